@@ -2,6 +2,7 @@
 
 use super::bounds::{Bounds, NAMED};
 use super::cycles::Graph;
+use super::moves::Recent;
 use super::observer::Observer;
 use super::outcome::{Coverage, Ending, Explored, Options, Progress, Strategy};
 use super::replay::LIVE;
@@ -58,7 +59,8 @@ pub(crate) fn search<'a>(
     let store = Mutex::new(store);
     let worker = |_| {
         let (cache, observer) = (Cache::new(&store), Observer::new(bounds, subject()));
-        Worker { rules, cache, observer, symmetry: symmetry.clone(), next: Vec::new(), scratch: Default::default() }
+        let (next, scratch) = Default::default();
+        Worker { rules, cache, observer, symmetry: symmetry.clone(), recent: Recent::new(), next, scratch }
     };
     let mut search = Search::new(rules, (0..options.jobs.max(1)).map(worker).collect(), groups, options);
     let witness = search.run(watch)?;
