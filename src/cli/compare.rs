@@ -66,7 +66,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let page = page(&one, &other, arguments.window);
     let name = |path: &Path| files::results_of(path).display().to_string().replace("/variants/", "-");
     let folder = arguments.out.join("compare").join(format!("{}--{}", name(&arguments.left), name(right)));
-    files::keep_inputs(&folder.join("report.html"), &[&arguments.left, right])?;
+    files::keep_inputs(&folder.join("report.html"), &[arguments.left.as_path(), right])?;
     let mut batch = Batch::new(&folder)?;
     batch.add("report.html", |file| file.write_all(page.as_bytes()))?;
     batch.finish()?;
