@@ -124,8 +124,9 @@ impl Finder<'_, '_, '_> {
             return false;
         }
         // An ignored message must leave a link on which it is in the way of others.
-        let in_the_way = consumed
-            .is_some_and(|place| bounds.messages > Some(1) || bounds.is_fifo(Packet(inbox[place as usize]).from(), node));
+        let in_the_way = consumed.is_some_and(|place| {
+            bounds.messages > Some(1) || bounds.is_fifo(Packet(inbox[place as usize]).from(), node)
+        });
         let moment = Moment { now: head.now, operations: if bounds.is_client[node] { used[OPERATIONS] } else { 0 } };
         for transition in self.cache.outcomes(local, input, moment) {
             let step = &self.cache.transitions[transition as usize];
