@@ -20,6 +20,7 @@ use std::sync::Mutex;
 
 /// How many blocks a round takes: for each thread if it goes breadth-first, and in all if it goes depth-first.
 const WIDE: usize = 32;
+const NARROW: usize = 4;
 const DEEP: usize = 8;
 
 /// What a snapshot or the memory of the monitors is taken to need, and a transition.
@@ -136,8 +137,10 @@ impl<'s, 'a> Search<'s, 'a> {
         let all = self.frontier.len();
         // The limits are looked at between rounds, so handlers with many choices get smaller rounds.
         let cost = self.workers[0].cache.store().widest.div_ceil(8);
+        // So do monitors that must see each run from its beginning.
+        let wide = if self.groups.contains(&Group::Unknown) { NARROW } else { WIDE };
         let taken = match self.options.strategy {
-            Strategy::BreadthFirst => 0..all.min((WIDE * self.workers.len()).div_ceil(cost)),
+            Strategy::BreadthFirst => 0..all.min((wide * self.workers.len()).div_ceil(cost)),
             Strategy::DepthFirst => all.saturating_sub(DEEP.div_ceil(cost))..all,
         };
         let blocks: Vec<Block> = self.frontier.drain(taken).collect();
