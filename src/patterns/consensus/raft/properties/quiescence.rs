@@ -9,7 +9,7 @@ use crate::sim::World;
 
 /// The server that leads in the latest term, with its core and its disk.
 pub(super) fn leader(world: &World<Msg>) -> Option<(NodeId, &Core<Store>, &RaftDisk<Store>)> {
-    let servers = world.ids().filter(|node| world.is_up(*node));
+    let servers = world.ids().filter(|node| !world.info(*node).client && world.is_up(*node));
     let servers = servers.filter_map(|node| core_of(world, node).map(|(core, disk)| (node, core, disk)));
     servers.filter(|(_, core, _)| core.leads()).max_by_key(|(_, _, disk)| disk.term)
 }
