@@ -98,6 +98,7 @@ impl Watchman {
         if world.info(node).client {
             let Some(client) = world.actor::<Client>(node) else { return };
             self.history.look_at_client(world, node, client, findings);
+            self.news.look_at_client(world, node, client);
             self.clients.look_at(world, node, client, findings);
         } else if node.index() < self.servers.len() {
             let Some(server) = world.actor::<Server>(node) else { return };
