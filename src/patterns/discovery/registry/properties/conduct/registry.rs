@@ -177,6 +177,8 @@ impl Answers {
         let ready = self.roll.ready(service, instance);
         let truth = match (wish, ready) {
             (Wish::Register, None) => self.roll.admits(service, instance).map(|()| Told::Departed)?,
+            // A successor of another service has come and gone while its lease lasts, so both answers are true.
+            (Wish::Register, _) if self.roll.departed.get(&instance.address) > Some(&instance.boot) => return Ok(()),
             (Wish::Renew, None) => Told::Unknown,
             _ => Told::Done,
         };
