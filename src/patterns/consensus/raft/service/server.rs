@@ -254,9 +254,10 @@ impl Server {
     }
 
     /// Hands an input to the core, and sends what it answers to the clients that asked.
-    #[inline(always)]
-    fn drive(&mut self, input: Input<Message<Store>>, ctx: &mut Context<Msg>) {
+    fn drive(&mut self, input: impl FnOnce() -> Input<Message<Store>>, ctx: &mut Context<Msg>) {
         let ((), replies) = ctx.embed(|inner| {
+            // Each caller gets a copy of this code that knows the kind of input.
+            let input = input();
             let mut tap = self.transcript.tap(&input, inner);
             self.core.handle(input, &mut tap);
         });
@@ -276,12 +277,12 @@ impl Server {
 
 impl Actor<Msg> for Server {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.drive(Input::Start, ctx);
+        self.drive(move || Input::Start, ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
-            Msg::Raft(message) => self.drive(Input::Message { from, message }, ctx),
+            Msg::Raft(message) => self.drive(move || Input::Message { from, message }, ctx),
             Msg::Request { serial, op } => {
                 let asked = match op {
                     Op::Get { key } => CoreOp::Read { query: Query { key } },
@@ -291,7 +292,7 @@ impl Actor<Msg> for Server {
                         Err(to) => CoreOp::Transfer { to },
                     },
                 };
-                self.drive(Input::Op { id: serial.op(from), op: asked }, ctx);
+                self.drive(move || Input::Op { id: serial.op(from), op: asked }, ctx);
             }
             // Servers ask nothing, so this is a stray.
             Msg::Response { .. } => {}
@@ -300,7 +301,7 @@ impl Actor<Msg> for Server {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if let Timer::Raft(timer) = timer {
-            self.drive(Input::Timer(timer), ctx);
+            self.drive(move || Input::Timer(timer), ctx);
         }
     }
 
