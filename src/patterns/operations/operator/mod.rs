@@ -281,6 +281,11 @@ impl Pattern for ControlPlane {
         load.vary(class, chance);
         if config.lease < Span::from_secs(1) {
             load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(chance.one_of(&[300, 300, 1_500])));
+            // One small cluster that changes all the time reuses its names soon, so that late writes meet newer objects.
+            if chance.below(3) == 0 {
+                (load.users, load.clusters, load.members, load.changes) = (1, 1, 2, 60);
+                load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(150));
+            }
         }
     }
 

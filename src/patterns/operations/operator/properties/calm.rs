@@ -41,7 +41,7 @@ pub(in super::super) struct Calm {
     pub(super) work: Work,
     pub(super) traffic: Traffic,
     wishes: Wishes,
-    /// The last change of anything but the lease, and when the lease last changed hands.
+    /// The last change of anything but the lease, and when the lease last changed hands or lapsed.
     pub(super) changed: Time,
     elected: Time,
     /// The last look, what the clocks showed then, and when one last was too wrong.
@@ -131,11 +131,17 @@ impl Calm {
         };
         let elected = settled + slowly(config.lease + config.renew_every().times(2)) + delays;
         let is_led = self.nodes[1].iter().any(leads);
-        if down[1] < config.operators.into() && now > elected && (!is_led || self.elected > elected) {
+        // The store refuses the copy of a renewal. If that answer comes first several times in a row, the leader stops for a moment.
+        let may_lapse = kinds.get("write").is_some_and(|counts| counts.duplicated > 0);
+        if may_lapse && !is_led {
+            self.elected = now;
+        }
+        let is_due = now > elected && !may_lapse;
+        if down[1] < config.operators.into() && is_due && (!is_led || self.elected > elected) {
             findings.violated(&LED, format!("nothing has gone wrong since {calm}, and no operator has kept the lease"));
         }
         let pretends = |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(node);
-        if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| now > elected) {
+        if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| is_due) {
             findings.violated(
                 &LED,
                 format!("{} still has the role of the leader, and its lease has ended", world.info(*node).name),
