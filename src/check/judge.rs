@@ -78,17 +78,7 @@ pub struct Judge<P: Protocol> {
 
 struct Watch<P: Protocol> {
     monitor: Box<dyn Monitor<P>>,
-    claims: Ledger,
-}
-
-/// Where the claims of one monitor stand. It names no protocol, so it is compiled once.
-struct Ledger(Vec<(Claim, Option<Standing>)>);
-
-/// The claims of these monitors, in their order.
-pub(crate) fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
-    let mut claims = Vec::new();
-    monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
-    claims
+    claims: Vec<(Claim, Option<Standing>)>,
 }
 
 /// The claim that every run is judged by: no handler panics.
@@ -102,7 +92,10 @@ pub(crate) const NO_PANIC: Claim = Claim {
 impl<P: Protocol> Judge<P> {
     /// A judge with these monitors.
     pub fn new(monitors: Vec<Box<dyn Monitor<P>>>) -> Self {
-        let watch = |monitor: Box<dyn Monitor<P>>| Watch { claims: Ledger::new(monitor.claims()), monitor };
+        let watch = |monitor: Box<dyn Monitor<P>>| {
+            let claims = monitor.claims().into_iter().map(|claim| (claim, None)).collect();
+            Watch { monitor, claims }
+        };
         Self { monitors: monitors.into_iter().map(watch).collect(), findings: Findings::default() }
     }
 
@@ -112,7 +105,7 @@ impl<P: Protocol> Judge<P> {
         for watch in &mut self.monitors {
             watch.monitor.step(world, &mut self.findings);
             if !self.findings.0.is_empty() {
-                watch.claims.take(&mut self.findings, world.now(), record, Some(world.stats().events), &mut broken);
+                watch.take(&mut self.findings, world.now(), record, Some(world.stats().events), &mut broken);
             }
         }
         broken
@@ -136,9 +129,17 @@ impl<P: Protocol> Judge<P> {
         for watch in &mut self.monitors {
             if complete {
                 watch.monitor.end(world, &mut self.findings);
-                watch.claims.take(&mut self.findings, world.now(), record, None, &mut Vec::new());
+                watch.take(&mut self.findings, world.now(), record, None, &mut Vec::new());
             }
-            watch.claims.close(complete, &mut judged);
+            for (claim, standing) in watch.claims.drain(..) {
+                let standing = standing.unwrap_or(match (claim.kind, complete) {
+                    (Kind::Always, _) => Standing::Held,
+                    (Kind::AtEnd, true) => Standing::Held,
+                    (Kind::Sometimes | Kind::Settles, true) => Standing::NeverHappened,
+                    (_, false) => Standing::Unknown,
+                });
+                judged.push(Judged { claim, standing });
+            }
         }
         (judged, self.findings.1)
     }
@@ -160,24 +161,7 @@ fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> Standing {
     }
 }
 
-impl Ledger {
-    fn new(claims: Vec<Claim>) -> Self {
-        Self(claims.into_iter().map(|claim| (claim, None)).collect())
-    }
-
-    /// Judges all claims at the end of a run, which is `complete` unless it was stopped.
-    fn close(&mut self, complete: bool, judged: &mut Vec<Judged>) {
-        for (claim, standing) in self.0.drain(..) {
-            let standing = standing.unwrap_or(match (claim.kind, complete) {
-                (Kind::Always, _) => Standing::Held,
-                (Kind::AtEnd, true) => Standing::Held,
-                (Kind::Sometimes | Kind::Settles, true) => Standing::NeverHappened,
-                (_, false) => Standing::Unknown,
-            });
-            judged.push(Judged { claim, standing });
-        }
-    }
-
+impl<P: Protocol> Watch<P> {
     /// Books findings; only the first of each claim counts.
     fn take(
         &mut self,
@@ -189,7 +173,7 @@ impl Ledger {
     ) {
         for (name, finding) in findings.0.drain(..) {
             let (claim, standing) =
-                self.0.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
+                self.claims.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
                     panic!("a monitor may only speak of its own claims, and `{name}` is none of them")
                 });
             match (finding, &standing) {

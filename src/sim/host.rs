@@ -52,7 +52,7 @@ pub(super) struct Host<P: Protocol> {
     pub(super) ops: OpenOps,
     pub(super) incarnation: u32,
     pub(super) info: NodeInfo,
-    pub(super) machine: Machine,
+    pub(super) machine: Machine<P>,
 }
 
 /// An input that waits.
@@ -139,8 +139,6 @@ pub(super) struct Disk<P: Protocol> {
     pub(super) queue: SyncQueue,
     pub(super) synced: P::Disk,
     unsynced: VecDeque<Write<P>>,
-    /// Writes that a sync reported as durable and that are not.
-    pub(super) lied: Vec<Write<P>>,
     pub(super) sync: Option<EventId>,
     pub(super) cause: RecordId,
 }
@@ -151,7 +149,6 @@ impl<P: Protocol> Disk<P> {
             synced: P::Disk::default(),
             unsynced: VecDeque::new(),
             queue: SyncQueue::new(seed, id.0, law),
-            lied: Vec::new(),
             sync: None,
             cause: RecordId::default(),
             fresh: Vec::new(),
@@ -185,25 +182,24 @@ impl<P: Protocol> Disk<P> {
     pub(super) fn end_sync(&mut self) -> u64 {
         self.sync = None;
         let count = self.queue.end();
-        for _ in 0..count {
-            let write = self.unsynced.pop_front().expect("a sync covers what was written");
-            self.keep(write);
+        for write in self.unsynced.drain(..count as usize) {
+            self.synced.apply(&write);
+            self.fresh.push(write);
         }
         count
     }
 
-    /// A sync that made nothing durable ends; tells how many writes it should have.
-    pub(super) fn end_sync_without_effect(&mut self) -> u64 {
+    /// A sync that made nothing durable ends; gives the writes back that it should have.
+    pub(super) fn end_sync_without_effect(&mut self) -> (u64, impl Iterator<Item = Write<P>>) {
         self.sync = None;
         let count = self.queue.end();
-        self.lied.extend((0..count).map_while(|_| self.unsynced.pop_front()));
-        count
+        (count, self.unsynced.drain(..count as usize))
     }
 
     /// Takes out what is not durable.
     pub(super) fn crash(&mut self) -> impl Iterator<Item = Write<P>> {
         self.queue.crash();
-        std::mem::take(&mut self.unsynced).into_iter()
+        self.unsynced.drain(..)
     }
 }
 

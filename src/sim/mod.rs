@@ -50,7 +50,6 @@ pub mod script;
 pub(crate) mod some_of;
 mod stats;
 pub(crate) mod steered;
-mod targets;
 mod timers;
 pub mod workload;
 mod world;

@@ -111,7 +111,13 @@ pub const PROTOCOLS: &[Protocol] = &[
     Protocol {
         pattern: "gossip",
         folder: "discovery/gossip",
-        parts: &["member", "message.rs", "operator.rs", "timing.rs", "view.rs"],
+        parts: &[
+            "member/anti_entropy.rs",
+            "member/lifecycle.rs",
+            "member/probe.rs",
+            "member/rumours.rs",
+            "member/suspicion.rs",
+        ],
         needs: None,
     },
     Protocol {

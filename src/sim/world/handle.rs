@@ -125,9 +125,7 @@ impl<P: Protocol> World<P> {
             return;
         }
         if !host.deferred.is_empty() {
-            while let Some(effect) = host.deferred.pop_front() {
-                self.effects.push(effect);
-            }
+            self.effects.extend(host.deferred.drain(..));
             let cause = host.deferred_cause;
             self.interpret(node, cause);
             // On a disk that takes no time, the writes that were put off have become durable just now.

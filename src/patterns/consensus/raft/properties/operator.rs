@@ -87,10 +87,7 @@ impl Monitor<Msg> for Operator {
             return;
         }
         for node in world.acted() {
-            if !world.info(*node).client {
-                self.note(world, *node);
-                continue;
-            }
+            self.note(world, *node);
             let Some(admin) = world.actor::<Admin>(*node) else { continue };
             for number in admin.asks() {
                 self.asked.entry(number).or_insert(world.now());

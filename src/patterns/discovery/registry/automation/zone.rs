@@ -1,7 +1,7 @@
 //! The zone: keeps plans and records on its disk, and answers clients.
 
 use super::{Automated, Automation, Version};
-use crate::actor::{Actor, Context, Input, Line};
+use crate::actor::{Actor, Context, Line};
 use crate::engine::{NodeId, Span};
 use crate::patterns::registry::bugs::Bug;
 use crate::patterns::registry::config::Config;
@@ -9,7 +9,6 @@ use crate::patterns::registry::counters::{PLANS_DELETED, PLANS_REFUSED, RECORDS_
 use crate::patterns::registry::disk::{Disk, Write, Zone};
 use crate::patterns::registry::message::{Listed, Msg};
 use crate::patterns::registry::revision::{Mark, Origin};
-use crate::patterns::registry::transcript::{Transcript, received};
 use crate::patterns::registry::words::listed;
 use std::sync::Arc;
 
@@ -19,7 +18,6 @@ pub struct ZoneServer {
     config: Arc<Config>,
     /// How often a record was changed since the start.
     changes: u64,
-    pub(in super::super) transcript: Transcript,
 }
 
 impl Zone {
@@ -32,7 +30,7 @@ impl Zone {
 impl ZoneServer {
     /// A zone without records.
     pub fn new(config: &Arc<Config>) -> Self {
-        Self { config: Arc::clone(config), transcript: Transcript::default(), changes: 0 }
+        Self { config: Arc::clone(config), changes: 0 }
     }
 
     fn automation(&self) -> Automation {
@@ -69,16 +67,14 @@ impl ZoneServer {
 
 impl Actor<Msg> for ZoneServer {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
         match message {
             Msg::Zone(Automated::Put { version, plan }) => {
                 ctx.write(Write::Plan(version, plan));
-                self.transcript.send(from, Msg::Zone(Automated::Kept { version }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Kept { version }));
             }
             Msg::Zone(Automated::Look { nonce }) => {
                 let zone = &ctx.disk().zone;
@@ -86,21 +82,21 @@ impl Actor<Msg> for ZoneServer {
                 let follows = |record: &u32| (*record, zone.records.get(record).copied());
                 let records = newest.map_or_else(Vec::new, |(_, plan)| plan.keys().map(follows).collect());
                 let newest = newest.map(|(version, _)| *version);
-                self.transcript.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }));
             }
             Msg::Zone(Automated::Apply { nonce, record, version }) => {
                 self.apply(record, version, ctx);
-                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
             }
             Msg::Zone(Automated::Delete { nonce, before }) => {
                 self.delete(before, ctx);
-                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
             }
             Msg::List { query, service } => {
                 let origin = Origin::of(ctx.id().0, ctx.disk().boots);
                 let list = ctx.disk().zone.answer(service.0).cloned().unwrap_or_default();
                 let mark = Mark { origin, revision: self.changes };
-                self.transcript.send(from, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
+                ctx.send(from, Msg::Listed { query, mark, list, held: Span::ZERO });
             }
             // Meant for others: a stray.
             _ => {}

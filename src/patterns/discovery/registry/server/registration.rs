@@ -82,7 +82,7 @@ impl Server {
             }
             _ => Told::Done,
         };
-        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
+        ctx.send(to, Msg::Told { nonce, answer });
     }
 
     fn renew_here(&mut self, from: NodeId, nonce: u32, service: Service, occupant: Occupant, ctx: &mut Context<Msg>) {
@@ -91,7 +91,7 @@ impl Server {
             self.copy(occupant, service, Wish::Renew, ctx);
         }
         let answer = if listed { Told::Done } else { Told::Unknown };
-        self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
+        ctx.send(from, Msg::Told { nonce, answer });
     }
 
     /// Renews the lease of an instance that is listed.
@@ -108,11 +108,11 @@ impl Server {
         let leader = self.core().and_then(|core| core.leads().then_some(ctx.id()));
         if leader.is_none() {
             let hint = self.leader_hint();
-            return self.transcript.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) }, ctx);
+            return ctx.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) });
         }
         if self.planted(Bug::RenewsUnconfirmed) {
             let answer = if self.renews(service, occupant, came) { Told::Done } else { Told::Unknown };
-            return self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
+            return ctx.send(from, Msg::Told { nonce, answer });
         }
         self.query(Open::Renewal { to: from, nonce, service, occupant, came }, Query::Holds(service, occupant), ctx);
     }
@@ -135,7 +135,7 @@ impl Server {
             (false, true) => Told::Unknown,
             (_, false) => Told::Elsewhere(self.leader_hint()),
         };
-        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
+        ctx.send(to, Msg::Told { nonce, answer });
     }
 
     /// Who leads, as far as this server knows.
