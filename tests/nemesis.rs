@@ -49,7 +49,7 @@ work = "10us"
 kinds = [
     "partition", "isolate", "crash", "restart", "blackout", "pause", "slow-disk", "stall", "disk-full", "disk-error",
     "clock-step", "clock-drift", "deaf", "mute", "slow-links", "lossy-links", "clog",
-    "late-message", "late-copy", "crash-upon",
+    "late-message", "late-copy", "crash-upon", "ring",
 ]
 every = "20ms..200ms"
 at_once = 6
@@ -70,7 +70,7 @@ fn every_kind_can_be_written_down_and_breaks_no_promise() {
         seen.extend(keys.filter(|key| !["at", "for"].contains(&key.as_str())).cloned());
     }
     let all = ["clock_drift", "clock_step", "clog", "crash", "degrade", "delay", "disk_error", "disk_full"];
-    let all = all.into_iter().chain(["late_copy", "one_way", "partition", "pause", "slow", "stall", "upon"]);
+    let all = all.into_iter().chain(["late_copy", "one_way", "partition", "pause", "ring", "slow", "stall", "upon"]);
     assert_eq!(seen.iter().map(String::as_str).collect::<Vec<_>>(), all.collect::<Vec<_>>());
 }
 

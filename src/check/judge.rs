@@ -78,7 +78,17 @@ pub struct Judge<P: Protocol> {
 
 struct Watch<P: Protocol> {
     monitor: Box<dyn Monitor<P>>,
-    claims: Vec<(Claim, Option<Standing>)>,
+    claims: Ledger,
+}
+
+/// Where the claims of one monitor stand. It names no protocol, so it is compiled once.
+struct Ledger(Vec<(Claim, Option<Standing>)>);
+
+/// The claims of these monitors, in their order.
+pub(crate) fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
+    let mut claims = Vec::new();
+    monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
+    claims
 }
 
 /// The claim that every run is judged by: no handler panics.
@@ -92,10 +102,7 @@ pub(crate) const NO_PANIC: Claim = Claim {
 impl<P: Protocol> Judge<P> {
     /// A judge with these monitors.
     pub fn new(monitors: Vec<Box<dyn Monitor<P>>>) -> Self {
-        let watch = |monitor: Box<dyn Monitor<P>>| {
-            let claims = monitor.claims().into_iter().map(|claim| (claim, None)).collect();
-            Watch { monitor, claims }
-        };
+        let watch = |monitor: Box<dyn Monitor<P>>| Watch { claims: Ledger::new(monitor.claims()), monitor };
         Self { monitors: monitors.into_iter().map(watch).collect(), findings: Findings::default() }
     }
 
@@ -105,7 +112,7 @@ impl<P: Protocol> Judge<P> {
         for watch in &mut self.monitors {
             watch.monitor.step(world, &mut self.findings);
             if !self.findings.0.is_empty() {
-                watch.take(&mut self.findings, world.now(), record, Some(world.stats().events), &mut broken);
+                watch.claims.take(&mut self.findings, world.now(), record, Some(world.stats().events), &mut broken);
             }
         }
         broken
@@ -129,17 +136,9 @@ impl<P: Protocol> Judge<P> {
         for watch in &mut self.monitors {
             if complete {
                 watch.monitor.end(world, &mut self.findings);
-                watch.take(&mut self.findings, world.now(), record, None, &mut Vec::new());
+                watch.claims.take(&mut self.findings, world.now(), record, None, &mut Vec::new());
             }
-            for (claim, standing) in watch.claims.drain(..) {
-                let standing = standing.unwrap_or(match (claim.kind, complete) {
-                    (Kind::Always, _) => Standing::Held,
-                    (Kind::AtEnd, true) => Standing::Held,
-                    (Kind::Sometimes | Kind::Settles, true) => Standing::NeverHappened,
-                    (_, false) => Standing::Unknown,
-                });
-                judged.push(Judged { claim, standing });
-            }
+            watch.claims.close(complete, &mut judged);
         }
         (judged, self.findings.1)
     }
@@ -161,7 +160,24 @@ fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> Standing {
     }
 }
 
-impl<P: Protocol> Watch<P> {
+impl Ledger {
+    fn new(claims: Vec<Claim>) -> Self {
+        Self(claims.into_iter().map(|claim| (claim, None)).collect())
+    }
+
+    /// Judges all claims at the end of a run, which is `complete` unless it was stopped.
+    fn close(&mut self, complete: bool, judged: &mut Vec<Judged>) {
+        for (claim, standing) in self.0.drain(..) {
+            let standing = standing.unwrap_or(match (claim.kind, complete) {
+                (Kind::Always, _) => Standing::Held,
+                (Kind::AtEnd, true) => Standing::Held,
+                (Kind::Sometimes | Kind::Settles, true) => Standing::NeverHappened,
+                (_, false) => Standing::Unknown,
+            });
+            judged.push(Judged { claim, standing });
+        }
+    }
+
     /// Books findings; only the first of each claim counts.
     fn take(
         &mut self,
@@ -173,7 +189,7 @@ impl<P: Protocol> Watch<P> {
     ) {
         for (name, finding) in findings.0.drain(..) {
             let (claim, standing) =
-                self.claims.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
+                self.0.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
                     panic!("a monitor may only speak of its own claims, and `{name}` is none of them")
                 });
             match (finding, &standing) {

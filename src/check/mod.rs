@@ -46,7 +46,7 @@ pub use progress::Progress;
 pub use service::Service;
 pub use settling::Settling;
 
-pub(crate) use judge::NO_PANIC;
+pub(crate) use judge::{NO_PANIC, claims_of};
 pub(crate) use progress::CLAIM as PROGRESS;
 pub(crate) use settling::CLAIM as SETTLING;
 

@@ -38,9 +38,15 @@ impl<P: Protocol> Settling<P> {
     }
 
     fn waiting(&self, world: &World<P>, core: &[NodeId]) -> Vec<(NodeId, String)> {
-        let down = core.iter().filter(|node| !world.is_up(**node)).map(|node| (*node, "is down".to_owned()));
-        let open = world.open_ops().map(|(client, op)| (client, format!("waits for the answer to operation {}", op.0)));
-        down.chain(open).chain((self.unsettled)(world, core)).collect()
+        let mut waiting = Vec::new();
+        for node in core.iter().filter(|node| !world.is_up(**node)) {
+            waiting.push((*node, "is down".to_owned()));
+        }
+        for (client, op) in world.open_ops() {
+            waiting.push((client, format!("waits for the answer to operation {}", op.0)));
+        }
+        waiting.append(&mut (self.unsettled)(world, core));
+        waiting
     }
 }
 

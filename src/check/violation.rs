@@ -159,6 +159,10 @@ impl State {
 
 /// The text with the names of nodes in place of their numbers: `#3` becomes `n4`.
 pub fn named(text: &str, name: impl Fn(NodeId) -> Option<String>) -> String {
+    replace_numbers(text, &name)
+}
+
+fn replace_numbers(text: &str, name: &dyn Fn(NodeId) -> Option<String>) -> String {
     let mut parts = text.split('#');
     let mut out = parts.next().unwrap_or_default().to_owned();
     for part in parts {

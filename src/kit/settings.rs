@@ -73,6 +73,7 @@ macro_rules! settings {
 }
 
 /// What is wrong with a setting that is not above `floor`, less than `least` or more than `most`, as far as these are given.
+#[inline(never)]
 pub fn problem<T: PartialOrd + Display>(
     path: [&'static str; 2],
     value: &T,

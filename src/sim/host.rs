@@ -52,7 +52,7 @@ pub(super) struct Host<P: Protocol> {
     pub(super) ops: OpenOps,
     pub(super) incarnation: u32,
     pub(super) info: NodeInfo,
-    pub(super) machine: Machine<P>,
+    pub(super) machine: Machine,
 }
 
 /// An input that waits.
@@ -139,6 +139,8 @@ pub(super) struct Disk<P: Protocol> {
     pub(super) queue: SyncQueue,
     pub(super) synced: P::Disk,
     unsynced: VecDeque<Write<P>>,
+    /// Writes that a sync reported as durable and that are not.
+    pub(super) lied: Vec<Write<P>>,
     pub(super) sync: Option<EventId>,
     pub(super) cause: RecordId,
 }
@@ -149,6 +151,7 @@ impl<P: Protocol> Disk<P> {
             synced: P::Disk::default(),
             unsynced: VecDeque::new(),
             queue: SyncQueue::new(seed, id.0, law),
+            lied: Vec::new(),
             sync: None,
             cause: RecordId::default(),
             fresh: Vec::new(),
@@ -182,24 +185,25 @@ impl<P: Protocol> Disk<P> {
     pub(super) fn end_sync(&mut self) -> u64 {
         self.sync = None;
         let count = self.queue.end();
-        for write in self.unsynced.drain(..count as usize) {
-            self.synced.apply(&write);
-            self.fresh.push(write);
+        for _ in 0..count {
+            let write = self.unsynced.pop_front().expect("a sync covers what was written");
+            self.keep(write);
         }
         count
     }
 
-    /// A sync that made nothing durable ends; gives the writes back that it should have.
-    pub(super) fn end_sync_without_effect(&mut self) -> (u64, impl Iterator<Item = Write<P>>) {
+    /// A sync that made nothing durable ends; tells how many writes it should have.
+    pub(super) fn end_sync_without_effect(&mut self) -> u64 {
         self.sync = None;
         let count = self.queue.end();
-        (count, self.unsynced.drain(..count as usize))
+        self.lied.extend((0..count).map_while(|_| self.unsynced.pop_front()));
+        count
     }
 
     /// Takes out what is not durable.
     pub(super) fn crash(&mut self) -> impl Iterator<Item = Write<P>> {
         self.queue.crash();
-        self.unsynced.drain(..)
+        std::mem::take(&mut self.unsynced).into_iter()
     }
 }
 

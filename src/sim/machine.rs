@@ -10,7 +10,8 @@ use crate::engine::trace::Impairment;
 use crate::engine::{Drift, Span};
 
 /// A node's machine.
-pub(super) struct Machine<P: Protocol> {
+#[derive(Default)]
+pub(super) struct Machine {
     pub(super) clock: Clock,
     /// What is wrong with the clock, by fault; together with its own drift.
     pub(super) drifts: Vec<(Option<usize>, Drift)>,
@@ -32,30 +33,9 @@ pub(super) struct Machine<P: Protocol> {
     pub(super) failed: bool,
     /// Whether recovery will find the last record torn.
     pub(super) torn: bool,
-    /// Writes that a sync reported as durable and that are not.
-    lied: Vec<Write<P>>,
 }
 
-impl<P: Protocol> Default for Machine<P> {
-    fn default() -> Self {
-        Self {
-            clock: Clock::default(),
-            drifts: Vec::new(),
-            slow: Vec::new(),
-            work: Span::ZERO,
-            stalls: 0,
-            rest: None,
-            lies: 0,
-            full: 0,
-            errors: 0,
-            failed: false,
-            torn: false,
-            lied: Vec::new(),
-        }
-    }
-}
-
-impl<P: Protocol> Machine<P> {
+impl Machine {
     /// A fault begins. What is over at once, such as a crash, leaves nothing here.
     pub(super) fn begin(&mut self, fault: usize, ailment: &Ailment) {
         match ailment {
@@ -109,11 +89,6 @@ impl<P: Protocol> Machine<P> {
         })
     }
 
-    /// How many writes a sync reported as durable that are not.
-    pub(super) fn lied(&self) -> usize {
-        self.lied.len()
-    }
-
     /// The drift that all its causes add up to.
     pub(super) fn drift(&self) -> Drift {
         let ppm = self.drifts.iter().fold(0_i32, |sum, (_, drift)| sum.saturating_add(drift.as_ppm()));
@@ -128,7 +103,7 @@ impl<P: Protocol> Host<P> {
         self.odd_clock = !machine.clock.is_true();
         self.odd_disk = !machine.slow.is_empty()
             || machine.stalls + machine.lies + machine.full + machine.errors > 0
-            || !machine.lied.is_empty();
+            || !self.disk.lied.is_empty();
         self.works = !machine.work.is_zero();
     }
 
@@ -156,7 +131,7 @@ impl<P: Protocol> Host<P> {
         }
         if self.machine.lies > 0 {
             self.disk.queue.write();
-            return self.machine.lied.push(write);
+            return self.disk.lied.push(write);
         }
         self.own_up();
         self.disk.write(write, lazily);
@@ -168,9 +143,7 @@ impl<P: Protocol> Host<P> {
             return self.disk.end_sync();
         }
         if self.machine.lies > 0 {
-            let (count, writes) = self.disk.end_sync_without_effect();
-            self.machine.lied.extend(writes);
-            return count;
+            return self.disk.end_sync_without_effect();
         }
         self.own_up();
         self.disk.end_sync()
@@ -178,7 +151,7 @@ impl<P: Protocol> Host<P> {
 
     /// An honest sync makes durable what earlier ones had only said to be.
     fn own_up(&mut self) {
-        for write in self.machine.lied.drain(..) {
+        for write in std::mem::take(&mut self.disk.lied) {
             self.disk.keep(write);
         }
         self.look_at_machine();
@@ -187,7 +160,7 @@ impl<P: Protocol> Host<P> {
     /// The disk after a crash: what is not durable is lost, or left as `policy` says. Tells how many writes were lost.
     pub(super) fn wreck(&mut self, seed: u64, policy: OnCrash, wipe: bool) -> u64 {
         self.machine.rest = None;
-        let mut pending = std::mem::take(&mut self.machine.lied);
+        let mut pending = std::mem::take(&mut self.disk.lied);
         pending.extend(self.disk.crash());
         let mut lost = pending.len() as u64;
         if wipe {

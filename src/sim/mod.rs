@@ -50,6 +50,7 @@ pub mod script;
 pub(crate) mod some_of;
 mod stats;
 pub(crate) mod steered;
+mod targets;
 mod timers;
 pub mod workload;
 mod world;

@@ -26,7 +26,8 @@ pub(crate) enum Stimulus<M> {
 
 /// The part of a world that replaces its queue and its network.
 pub(super) struct Steering<P: Protocol> {
-    pub(super) nodes: Vec<Pending<P>>,
+    #[allow(clippy::vec_box, reason = "the model checker swaps them several times for each state")]
+    pub(super) nodes: Vec<Box<Pending<P>>>,
     /// All operations with their clients. A schedule names an operation by its place here, from one.
     pub(super) operations: Vec<(NodeId, P::Op)>,
     pub(super) in_flight: Vec<InFlight<P>>,
@@ -99,7 +100,7 @@ pub(crate) struct Snapshot<P: Protocol> {
     pub(super) synced: P::Disk,
     pub(super) fresh: Vec<Write<P>>,
     pub(super) ops: OpenOps,
-    pub(super) pending: Pending<P>,
+    pub(super) pending: Box<Pending<P>>,
     pub(super) history: Vec<HistoryEvent<P>>,
     pub(super) only_synced: bool,
 }

@@ -225,6 +225,7 @@ fn glomers_takes_levels_and_the_options_of_maelstrom() {
     for level in "1 2 3a 3b 3c 3d 3e 4 5a 5b 5c 6a 6b 6c lin-kv".split(' ') {
         glomers(&format!("{level} --print")).exits(PASSED);
     }
+    says(&glomers("3c --print"), "\"ring\"");
     let line = "test -w kafka --node-count 3 --concurrency 2n --rate 0.5 --latency 20 --latency-dist uniform --nemesis kill,pause --log-stderr --print";
     let printed = glomers(line).exits(PASSED);
     ["clients = 6", "0.5/s", "0s..40ms", "[\"crash\", \"pause\"]"].iter().for_each(|part| says(&printed, part));
@@ -235,7 +236,7 @@ fn glomers_takes_levels_and_the_options_of_maelstrom() {
 }
 
 #[test]
-fn no_process_outlives_a_command_that_is_killed() {
+fn no_process_or_folder_outlives_a_command_that_is_killed() {
     let soon = |holds: &dyn Fn() -> bool| {
         (0..1_000).any(|_| {
             std::thread::sleep(Duration::from_millis(10));
@@ -254,8 +255,14 @@ fn no_process_outlives_a_command_that_is_killed() {
         let mut command =
             place.command(&["run", "s.toml"]).env("TMPDIR", place.path("")).stdout(Stdio::null()).spawn().unwrap();
         let has_started = soon(&|| alive() == 2);
+        let has_folder = || {
+            let mut entries = std::fs::read_dir(place.path("")).unwrap().flatten();
+            entries.any(|entry| entry.file_name().to_string_lossy().starts_with("faultlab-"))
+        };
+        let had_folder = has_folder();
         command.kill().unwrap();
         command.wait().unwrap();
         assert!(has_started && soon(&|| alive() == 0), "{time}");
+        assert!(had_folder && soon(&|| !has_folder()), "{time}");
     }
 }

@@ -15,6 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub(crate) const TRACED: &str = "--tether-traced";
 pub(crate) const PIPED: &str = "--tether-piped";
 pub(crate) const KEEPER: &str = "--tether-keeper";
+pub(crate) const JANITOR: &str = "--tether-janitor";
 
 /// The variables that a program inherits. Windows programs do not start without the last one.
 const INHERITED: [&str; 4] = ["PATH", "HOME", "LANG", "SystemRoot"];
@@ -89,6 +90,7 @@ pub(crate) fn host(role: &str) -> Result<Command, Trouble> {
 pub fn init() {
     match env::args_os().nth(1).as_ref().and_then(|role| role.to_str()) {
         Some(KEEPER) => group::keep(),
+        Some(JANITOR) => crate::folder::clean_up(),
         #[cfg(unix)]
         Some(role @ (TRACED | PIPED)) => {
             let Err(error) = execute(role);

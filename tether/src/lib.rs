@@ -11,6 +11,7 @@
 //!
 //! This package knows processes and no simulator. Its host must call [`init`] first in `main`.
 
+mod folder;
 mod launch;
 mod output;
 mod piped;
@@ -18,6 +19,7 @@ mod piped;
 mod traced;
 mod trouble;
 
+pub use folder::Folder;
 pub use launch::{Launch, init};
 pub use piped::{real, told};
 pub use traced::{CAN_SIMULATE, simulated};
@@ -80,15 +82,4 @@ pub struct Limits {
     pub lines: u64,
     /// Bytes of log in all.
     pub log: u64,
-}
-
-/// An empty folder for a program to work in. Dropping it deletes it.
-#[derive(Debug)]
-pub struct Folder(tempfile::TempDir);
-
-impl Folder {
-    /// Makes one among the system's temporary files.
-    pub fn new() -> Result<Self, Trouble> {
-        Ok(Self(tempfile::TempDir::with_prefix("faultlab-node-")?))
-    }
 }

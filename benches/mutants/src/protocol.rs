@@ -111,13 +111,7 @@ pub const PROTOCOLS: &[Protocol] = &[
     Protocol {
         pattern: "gossip",
         folder: "discovery/gossip",
-        parts: &[
-            "member/anti_entropy.rs",
-            "member/lifecycle.rs",
-            "member/probe.rs",
-            "member/rumours.rs",
-            "member/suspicion.rs",
-        ],
+        parts: &["member", "message.rs", "operator.rs", "timing.rs", "view.rs"],
         needs: None,
     },
     Protocol {

@@ -12,6 +12,7 @@
 //! | `transitions` | runs a handler with every choice, and with a crash before each sync |
 //! | `symmetry` | what a state becomes when servers change places |
 //! | `state` | a state of the cluster, and its fingerprint |
+//! | `moves` | what one node can do next within the bounds |
 //! | `successors` | the steps that a state allows, and partial-order reduction |
 //! | `observer` | shows states and steps to the monitors |
 //! | `round` | continues many states at once, with the same result on any number of threads |
@@ -25,6 +26,7 @@
 
 pub(crate) mod bounds;
 mod cycles;
+mod moves;
 mod observer;
 mod outcome;
 pub(crate) mod replay;

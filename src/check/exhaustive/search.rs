@@ -2,6 +2,7 @@
 
 use super::bounds::{Bounds, NAMED};
 use super::cycles::Graph;
+use super::moves::Recent;
 use super::observer::Observer;
 use super::outcome::{Coverage, Ending, Explored, Options, Progress, Strategy};
 use super::replay::LIVE;
@@ -19,6 +20,7 @@ use std::sync::Mutex;
 
 /// How many blocks a round takes: for each thread if it goes breadth-first, and in all if it goes depth-first.
 const WIDE: usize = 32;
+const NARROW: usize = 4;
 const DEEP: usize = 8;
 
 /// What a snapshot or the memory of the monitors is taken to need, and a transition.
@@ -58,7 +60,8 @@ pub(crate) fn search<'a>(
     let store = Mutex::new(store);
     let worker = |_| {
         let (cache, observer) = (Cache::new(&store), Observer::new(bounds, subject()));
-        Worker { rules, cache, observer, symmetry: symmetry.clone(), next: Vec::new(), scratch: Default::default() }
+        let (next, scratch) = Default::default();
+        Worker { rules, cache, observer, symmetry: symmetry.clone(), recent: Recent::new(), next, scratch }
     };
     let mut search = Search::new(rules, (0..options.jobs.max(1)).map(worker).collect(), groups, options);
     let witness = search.run(watch)?;
@@ -134,8 +137,10 @@ impl<'s, 'a> Search<'s, 'a> {
         let all = self.frontier.len();
         // The limits are looked at between rounds, so handlers with many choices get smaller rounds.
         let cost = self.workers[0].cache.store().widest.div_ceil(8);
+        // So do monitors that must see each run from its beginning.
+        let wide = if self.groups.contains(&Group::Unknown) { NARROW } else { WIDE };
         let taken = match self.options.strategy {
-            Strategy::BreadthFirst => 0..all.min((WIDE * self.workers.len()).div_ceil(cost)),
+            Strategy::BreadthFirst => 0..all.min((wide * self.workers.len()).div_ceil(cost)),
             Strategy::DepthFirst => all.saturating_sub(DEEP.div_ceil(cost))..all,
         };
         let blocks: Vec<Block> = self.frontier.drain(taken).collect();

@@ -130,6 +130,13 @@ pub(super) fn step(view: u128, transition: u32) -> u128 {
     view.wrapping_add(key(transition, 2))
 }
 
+/// The fingerprint of what the moves of a node depend on.
+#[inline]
+pub(super) fn situation(shared: u128, local: u32, inbox: &[u32]) -> u128 {
+    let own = shared.wrapping_add(key(local, 1));
+    inbox.iter().zip(3..).fold(own, |sum, (packet, role)| sum.wrapping_add(key(*packet, role)))
+}
+
 /// The fingerprint of a state. The age of a message counts where it decides which one arrives or is lost next.
 #[inline]
 pub(super) fn fingerprint(bounds: &Bounds, head: &Head, view: u128, packets: &[u32]) -> u128 {

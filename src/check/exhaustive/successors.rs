@@ -8,12 +8,18 @@
 //!
 //! Neither applies to a search for cycles, which needs every step.
 
-use super::bounds::{Bounds, CRASHES, DUPLICATES, LOSSES, OPERATIONS};
+use super::bounds::Bounds;
+use super::moves::{Recent, Situation};
 use super::observer::{Judged, Observer};
 use super::state::{self, Block, Edge, Head};
 use super::symmetry::{Part, Symmetry};
-use super::tables::{Cache, Input, Moment, Packet, Transition};
+use super::tables::{Cache, Packet, Transition};
 use crate::check::NO_PANIC;
+use crate::engine::digest::Digest;
+
+/// Bits of a footprint above those of the nodes: every step has the first, and a step whose order monitors see has the second.
+const ANY: u64 = 1 << 32;
+const SEEN: u64 = 1 << 33;
 
 /// What is fixed for a whole search.
 #[derive(Clone, Copy)]
@@ -51,6 +57,7 @@ pub(super) struct Worker<'s, 'a> {
     pub(super) cache: Cache<'s, 'a>,
     pub(super) observer: Observer<'a>,
     pub(super) symmetry: Symmetry,
+    pub(super) recent: Recent,
     /// The list of the state that is being made.
     pub(super) next: Vec<u32>,
     pub(super) scratch: Scratch,
@@ -71,12 +78,11 @@ impl Rules<'_> {
         self.nodes + self.memories
     }
 
-    /// Whether the other order of two steps is taken instead.
+    /// What a step affects besides its own node.
     #[inline]
-    fn is_asleep(&self, last: &Transition, next: &Transition) -> bool {
-        let talk = (last.receivers >> next.node | next.receivers >> last.node) & 1 == 1;
-        let seen = self.order_matters && last.visible && next.visible;
-        next.node < last.node && !talk && !seen && !last.global && !next.global
+    pub(super) fn footprint(&self, step: &Transition) -> u64 {
+        let seen = if self.order_matters && step.visible { SEEN } else { 0 };
+        if step.global { u64::MAX } else { ANY | seen | u64::from(step.receivers) }
     }
 
     /// Puts the messages of a step in flight. False if a search for cycles has no room for one: to lose it would not be fair.
@@ -112,97 +118,34 @@ impl Rules<'_> {
 impl Worker<'_, '_> {
     /// Takes all steps from a state, node by node. Tells whether anything but a fault could happen if there were no bounds.
     pub(super) fn expand(&mut self, source: Source, out: &mut Successors) -> bool {
-        let Rules { bounds, nodes, .. } = self.rules;
-        if (source.head.steps as usize) < nodes {
-            return self.take(source, source.head.steps as usize, Input::Start, None, None, out);
+        let (Source { head, words, .. }, nodes) = (source, self.rules.nodes);
+        // A move is taken if its node is awake, or if its footprint has one of the bits that conflict with the last step.
+        let (mut awake, mut conflicts) = (u64::MAX, 0);
+        if self.rules.sleeps && head.steps as usize > nodes {
+            let last = &self.cache.transitions[head.edge.transition()];
+            let footprint = self.rules.footprint(last);
+            (awake, conflicts) = (footprint | u64::MAX << last.node, 1 << last.node | footprint & SEEN);
         }
-        let (mut place, mut busy) = (self.rules.packets(), false);
-        for node in 0..nodes {
-            while source.words.get(place).is_some_and(|word| Packet(*word).to() == node) {
-                busy |= self.deliver(source, place, out);
-                place += 1;
-            }
-            let local = &self.cache.locals[source.words[node] as usize];
-            let (timers, syncs, asks) =
-                (local.budgets.len(), local.prospects.awaits_sync, local.prospects.operation.is_some());
-            busy |= timers > 0 || syncs || asks;
-            for timer in 0..timers {
-                let budget = self.cache.locals[source.words[node] as usize].budgets[timer];
-                self.take(source, node, Input::Timer(timer as u32), Some(budget), None, out);
-            }
-            let crashes = source.head.used[CRASHES] < bounds.crashes && bounds.may_crash[node];
-            for (possible, input) in [(syncs, Input::Sync), (asks, Input::Ask), (crashes, Input::Crash)] {
-                if possible {
-                    self.take(source, node, input, None, None, out);
+        let starting = Some(head.steps as usize).filter(|node| *node < nodes);
+        let shared = Digest::of(&(head.now, u128::from_le_bytes(head.used), starting.is_some()));
+        let (mut recent, mut first, mut busy) = (std::mem::take(&mut self.recent), self.rules.packets(), false);
+        for node in starting.map_or(0..nodes, |node| node..node + 1) {
+            let count = words[first..].iter().take_while(|word| Packet(**word).to() == node).count();
+            let situation = Situation { node, local: words[node], inbox: &words[first..first + count], head };
+            let moves = recent.moves(&self.rules, &mut self.cache, situation, shared);
+            let wanted = if awake >> node & 1 == 1 { ANY } else { conflicts };
+            for step in &moves.list {
+                if step.footprint & wanted != 0 && out.broken.is_none() {
+                    let edge = Edge::new(source.number, step.transition, step.duplicated);
+                    let next = Head { used: step.used, edge, steps: head.steps + 1, ..*head };
+                    let consumed = step.consumed.map(|place| first + place as usize);
+                    out.broken = self.apply(source, next, consumed, out).err().map(|property| (property, edge));
                 }
             }
+            busy |= moves.busy;
+            first += count;
         }
-        busy
-    }
-
-    /// The message at a place arrives, arrives and stays in flight, or is lost.
-    #[inline]
-    fn deliver(&mut self, source: Source, place: usize, out: &mut Successors) -> bool {
-        let (bounds, packet) = (self.rules.bounds, Packet(source.words[place]));
-        let (to, fifo) = (packet.to(), bounds.is_fifo(packet.from(), packet.to()));
-        let before = source.words[self.rules.packets()..place].iter().rev().map(|word| Packet(*word));
-        if before.take_while(|older| older.link() == packet.link()).any(|older| fifo || older == packet) {
-            return false;
-        }
-        let mut busy = false;
-        if fifo || bounds.duplicates.is_some() {
-            busy |= self.take(source, to, Input::Receive(packet), None, Some(place), out);
-        }
-        if packet.from() != to && bounds.duplicates != Some(0) {
-            busy |= self.take(source, to, Input::Receive(packet), Some(DUPLICATES), None, out);
-        }
-        if packet.from() != to && (fifo || bounds.liveness) {
-            self.take(source, to, Input::Lose(packet), Some(LOSSES), Some(place), out);
-        }
-        busy
-    }
-
-    /// Takes the transitions of an input, which may use a budget and take the message at a place out of flight. Tells whether one
-    /// of them has an effect.
-    #[inline]
-    fn take(
-        &mut self,
-        source: Source,
-        node: usize,
-        input: Input,
-        budget: Option<usize>,
-        consumed: Option<usize>,
-        out: &mut Successors,
-    ) -> bool {
-        let (rules, mut used, mut busy) = (self.rules, source.head.used, false);
-        if budget.is_some_and(|budget| !rules.bounds.spend(&mut used, budget)) {
-            return false;
-        }
-        // An ignored message must leave a link on which it is in the way of others.
-        let in_the_way = consumed.is_some_and(|place| {
-            rules.bounds.messages > Some(1) || rules.bounds.is_fifo(Packet(source.words[place]).from(), node)
-        });
-        let sleeps = rules.sleeps && source.head.steps as usize > rules.nodes;
-        let moment = Moment {
-            now: source.head.now,
-            operations: if rules.bounds.is_client[node] { used[OPERATIONS] } else { 0 },
-        };
-        for number in self.cache.outcomes(source.words[node], input, moment) {
-            let step = &self.cache.transitions[number as usize];
-            let ignored = !step.visible && step.sends.is_empty() && !in_the_way;
-            busy |= !ignored;
-            if ignored && rules.skips_ignored
-                || step.exceeds
-                || step.crashes > rules.bounds.crashes - used[CRASHES]
-                || sleeps && rules.is_asleep(&self.cache.transitions[source.head.edge.transition()], step)
-                || out.broken.is_some()
-            {
-                continue;
-            }
-            let edge = Edge::new(source.number, number, budget == Some(DUPLICATES));
-            let head = Head { used, edge, steps: source.head.steps + 1, ..*source.head };
-            out.broken = self.apply(source, head, consumed, out).err().map(|property| (property, edge));
-        }
+        self.recent = recent;
         busy
     }
 
@@ -214,8 +157,6 @@ impl Worker<'_, '_> {
             return Err(NO_PANIC.name);
         }
         head.now = step.now;
-        head.used[CRASHES] += step.crashes;
-        head.used[OPERATIONS] += step.operations;
         step.marks.iter().for_each(|mark| head.history.add(*mark));
         source.words.clone_into(next);
         next[step.node] = step.target;

@@ -86,7 +86,14 @@ fn latency(options: &Options) -> Option<Value> {
 /// One fault at a time. The first begins in the first half of the workload, so that no seed passes for lack of a fault.
 fn nemesis(options: &Options) -> Option<Table> {
     let kinds = options.nemesis.iter().flatten().map(|kind| if kind == "kill" { "crash" } else { kind });
-    let kinds: Vec<&str> = kinds.filter(|kind| *kind != "partition" || options.servers() > 1).collect();
+    let mut kinds: Vec<&str> = kinds.filter(|kind| *kind != "partition" || options.servers() > 1).collect();
+    if options.servers() >= 4
+        && let Some(place) = kinds.iter().position(|kind| *kind == "partition")
+    {
+        // One partition in four is a ring, and the other kinds keep their shares.
+        kinds = kinds.repeat(4);
+        kinds[place] = "ring";
+    }
     let interval = options.nemesis_interval.unwrap_or(Span::from_secs(10));
     let half = |span: Span| Span::from_nanos(span.as_nanos() / 2);
     let gap = interval.times(2).min(half(options.until()));

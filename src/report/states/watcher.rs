@@ -4,9 +4,9 @@ use super::{Change, Moment, Slot, States};
 use crate::actor::line::State;
 use crate::actor::sheet::{News, Sheet};
 use crate::actor::{Node, Protocol};
+use crate::engine::NodeId;
 use crate::engine::ordered::OrderedMap;
 use crate::engine::trace::RecordId;
-use crate::engine::{NodeId, Time};
 use crate::report::texts::Texts;
 use crate::report::timeline::Interval;
 use crate::sim::{Step, World};
@@ -23,7 +23,9 @@ type Values = Vec<(u32, u64)>;
 
 /// Records the states of a run's nodes.
 pub(super) struct Watcher<P: Protocol> {
-    book: Book<P>,
+    book: Book,
+    /// The numbers of the labels of timers.
+    alarms: OrderedMap<P::Timer, u32>,
     seen: Vec<Seen>,
     /// The last record that is looked at.
     last: RecordId,
@@ -52,7 +54,7 @@ struct Face {
 impl<P: Protocol> Watcher<P> {
     /// Watches within a window of time, no longer than up to the record `last`.
     pub(super) fn new(window: Interval, last: RecordId) -> Self {
-        Self { book: Book::new(window), seen: Vec::new(), last, looked: 0 }
+        Self { book: Book::new(window), alarms: OrderedMap::new(), seen: Vec::new(), last, looked: 0 }
     }
 
     /// Looks at what a step changed, at everything the first time. Whether there will be more to see.
@@ -90,14 +92,18 @@ impl<P: Protocol> Watcher<P> {
     }
 
     fn look_at(&mut self, world: &World<P>, id: NodeId, record: RecordId) {
-        let Self { book, seen, looked, .. } = self;
+        let Self { book, alarms, seen, looked, .. } = self;
         let (seen, before) = (&mut seen[id.index()], book.states.changes.len());
         *looked += 1;
         if seen.look(world, id) {
             *looked += (seen.now.sheet.lines().len() + seen.known[1].len()) as u64;
             book.note_lines(seen);
         }
-        book.note_numbers(&mut seen.known[2], world, id);
+        for (timer, at) in world.alarms(id) {
+            let label = *alarms.entry(timer).or_insert_with(|| book.label(Slot::Alarm, &format!("{timer:?}")));
+            book.now.push((label, at.unwrap_or(world.now()).as_nanos()));
+        }
+        book.note_numbers(&mut seen.known[2], world.waiting(id) as u64, world.unsynced(id));
         let changes = (book.states.changes.len() - before) as u32;
         if changes > 0 {
             book.states.moments.push(Moment { record, node: id, changes });
@@ -137,21 +143,19 @@ impl Face {
 }
 
 /// The states in the making, with the numbers of their labels.
-struct Book<P: Protocol> {
+struct Book {
     states: States,
     /// Labels behind their slots' numbers.
     labels: Texts,
-    /// The numbers of the labels of timers.
-    alarms: OrderedMap<P::Timer, u32>,
     /// A text and a list in the making, kept for their memory.
     label: String,
     now: Values,
 }
 
-impl<P: Protocol> Book<P> {
+impl Book {
     fn new(window: Interval) -> Self {
         let (labels, label) = (Texts::default(), String::new());
-        Self { states: States::none(window), labels, alarms: OrderedMap::new(), label, now: Vec::new() }
+        Self { states: States::none(window), labels, label, now: Vec::new() }
     }
 
     fn note_lines(&mut self, seen: &mut Seen) {
@@ -188,13 +192,9 @@ impl<P: Protocol> Book<P> {
         }
     }
 
-    fn note_numbers(&mut self, known: &mut Values, world: &World<P>, id: NodeId) {
-        let due = |at: Option<Time>| at.unwrap_or(world.now()).as_nanos();
-        for (timer, at) in world.alarms(id) {
-            let entry = (self.alarm(timer), due(at));
-            self.now.push(entry);
-        }
-        for (slot, count) in [(Slot::Inbox, world.waiting(id) as u64), (Slot::Unsynced, world.unsynced(id))] {
+    /// Notes the timers that were gathered, and these two counts.
+    fn note_numbers(&mut self, known: &mut Values, waiting: u64, unsynced: u64) {
+        for (slot, count) in [(Slot::Inbox, waiting), (Slot::Unsynced, unsynced)] {
             if count > 0 {
                 let entry = (self.label(slot, ""), count);
                 self.now.push(entry);
@@ -220,16 +220,6 @@ impl<P: Protocol> Book<P> {
 
     fn text(&mut self, text: &str) -> u64 {
         self.states.texts.number(text).into()
-    }
-
-    /// The number of a timer's label.
-    fn alarm(&mut self, timer: P::Timer) -> u32 {
-        if let Some(known) = self.alarms.get(&timer) {
-            return *known;
-        }
-        let label = self.label(Slot::Alarm, &format!("{timer:?}"));
-        self.alarms.insert(timer, label);
-        label
     }
 
     /// The number of a label.

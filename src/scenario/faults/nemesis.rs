@@ -210,7 +210,7 @@ impl NemesisTable {
     /// Whom a fault strikes, and how many servers these are at most.
     fn target(&self, kind: Kind, room: u32, run: &Run<'_>, chance: &mut Stream) -> (Who, u32) {
         let who = match self.targets.len() {
-            _ if kind == Kind::Blackout => Who::All,
+            _ if matches!(kind, Kind::Blackout | Kind::Ring) => Who::All,
             0 => usual_target(kind, room, run, chance),
             count => self.targets[chance.below(count as u64) as usize].0.clone(),
         };

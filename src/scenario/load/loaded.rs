@@ -1,8 +1,8 @@
 //! A scenario that was read, and what can be done with it; and every pattern as an [`AnyPattern`].
 
 use crate::actor::Protocol;
-use crate::check::Claim;
 use crate::check::exhaustive::{Options, Progress};
+use crate::check::{Claim, claims_of};
 use crate::engine::Span;
 use crate::engine::ordered::OrderedSet;
 use crate::engine::trace::RecordId;
@@ -161,7 +161,7 @@ impl<T: Pattern> AnyPattern for T {
 
     fn claims(&self) -> Vec<Claim> {
         let monitors = T::monitors(&T::Config::default(), &T::Load::default());
-        monitors.iter().flat_map(|monitor| monitor.claims()).collect()
+        claims_of(&monitors)
     }
 
     fn bugs(&self) -> &'static [Bug] {

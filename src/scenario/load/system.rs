@@ -1,7 +1,7 @@
 //! A system that is a value, as an [`AnyPattern`].
 
 use crate::actor::Protocol;
-use crate::check::Claim;
+use crate::check::{Claim, claims_of};
 use crate::scenario::catalogue::{AnyPattern, AnyScenario};
 use crate::scenario::pattern::added::Added;
 use crate::scenario::pattern::settings::SettingInfo;
@@ -34,7 +34,7 @@ impl<S: System> AnyPattern for SystemPattern<S> {
     }
 
     fn claims(&self) -> Vec<Claim> {
-        self.0.monitors().iter().flat_map(|monitor| monitor.claims()).collect()
+        claims_of(&self.0.monitors())
     }
 
     fn bugs(&self) -> &'static [Bug] {

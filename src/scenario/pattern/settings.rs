@@ -1,8 +1,8 @@
 //! The settings of a pattern: what can be wrong with them, and how tables show them.
 
 use crate::scenario::file::write;
-use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
+use schemars::{JsonSchema, Schema};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -106,15 +106,21 @@ pub struct SettingTable {
 
 /// The settings of a type, with their defaults, in the order of their names.
 pub fn settings_of<S: Settings>() -> Vec<SettingInfo> {
-    let schema = schema_of::<S>();
-    let defaults = serde_json::to_value(write::as_table(&S::default())).unwrap_or_default();
+    with_defaults(&schema_of::<S>(), &write::as_table(&S::default()))
+}
+
+fn with_defaults(schema: &Schema, defaults: &toml::Table) -> Vec<SettingInfo> {
+    let defaults = serde_json::to_value(defaults).unwrap_or_default();
     let default = |name: &str, _: &Value| defaults.get(name).map(as_toml).unwrap_or_default();
     listed(schema.as_value(), default)
 }
 
 /// The tables within `[config]` and `[workload]`. What a table has in common with one before it is not repeated.
 pub(in crate::scenario) fn tables_of<C: Settings, L: Settings>() -> Vec<SettingTable> {
-    let (config, load) = (schema_of::<C>(), schema_of::<L>());
+    tables(&schema_of::<C>(), &schema_of::<L>())
+}
+
+fn tables(config: &Schema, load: &Schema) -> Vec<SettingTable> {
     let mut all = Vec::new();
     nested(config.as_value(), config.as_value(), "config", &mut Vec::new(), &mut all);
     nested(load.as_value(), load.as_value(), "workload", &mut Vec::new(), &mut all);
@@ -137,7 +143,7 @@ pub(in crate::scenario) fn tables_of<C: Settings, L: Settings>() -> Vec<SettingT
     found
 }
 
-fn schema_of<S: Settings>() -> schemars::Schema {
+fn schema_of<S: Settings>() -> Schema {
     SchemaSettings::draft07().into_generator().into_root_schema_for::<S>()
 }
 

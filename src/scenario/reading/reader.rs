@@ -22,17 +22,31 @@ impl<'t> Findings<'t> {
         at: Range<usize>,
         most: usize,
     ) -> Option<T> {
+        let mut value = None;
+        let flawless =
+            self.repeat(table, at, most, &mut |reader| T::deserialize(reader).map(|read| value = Some(read)));
+        value.filter(|_| flawless)
+    }
+
+    /// Reads until all mistakes are left out, and tells whether there was none.
+    fn repeat<'i>(
+        &self,
+        table: &'t DeTable<'i>,
+        at: Range<usize>,
+        most: usize,
+        read: &mut dyn FnMut(Reader<'_, 't, 'i>) -> Result<(), Unread>,
+    ) -> bool {
         let (before, _) = self.count();
         loop {
             let (_, left_out) = self.count();
             let reader = Reader { value: Value::Table(table), findings: self };
-            match T::deserialize(reader) {
-                Ok(value) => return (self.count().0 == before).then_some(value),
+            match read(reader) {
+                Ok(()) => return self.count().0 == before,
                 Err(error) if self.count().1 == left_out => {
                     self.note(&error, at);
-                    return None;
+                    return false;
                 }
-                Err(_) if self.count().0 >= before + most => return None,
+                Err(_) if self.count().0 >= before + most => return false,
                 Err(_) => {}
             }
         }

@@ -9,7 +9,7 @@ use crate::check::exhaustive::replay::Replay;
 use crate::check::exhaustive::subject::{Subject, Typed};
 use crate::check::history::History;
 use crate::check::violation::{Scene, events_of};
-use crate::check::{Claim, Judge, Judged, Monitor, Progress, Settling};
+use crate::check::{Claim, Judge, Judged, Monitor, Progress, Settling, claims_of};
 use crate::engine::digest::Digest;
 use crate::engine::random::Stream;
 use crate::engine::trace::{NodeInfo, Record, RecordId, Recorder, Sink, Track, What};
@@ -228,8 +228,9 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     }
 
     fn claims(&self) -> Vec<Claim> {
-        let monitors = P::monitors(&self.config, &self.load).into_iter().chain(self.added.monitors());
-        monitors.flat_map(|monitor| monitor.claims()).collect()
+        let mut monitors = P::monitors(&self.config, &self.load);
+        monitors.extend(self.added.monitors());
+        claims_of(&monitors)
     }
 
     fn tolerance(&self) -> Tolerance {
@@ -343,8 +344,11 @@ fn short<S: Settings>(settings: &S) -> Table {
 /// The varied settings, except for those that the file says.
 fn keep<S: Settings>(file: &S, varied: S, said: Option<&Table>) -> S {
     let Some(said) = said else { return varied };
-    let (own, mut mixed) = (write::as_table(file), write::as_table(&varied));
-    mixed.retain(|key, _| !said.contains_key(key));
-    mixed.extend(own.into_iter().filter(|(key, _)| said.contains_key(key)));
-    reader::made(&mixed).unwrap_or(varied)
+    reader::made(&mixed(write::as_table(file), write::as_table(&varied), said)).unwrap_or(varied)
+}
+
+fn mixed(file: Table, mut varied: Table, said: &Table) -> Table {
+    varied.retain(|key, _| !said.contains_key(key));
+    varied.extend(file.into_iter().filter(|(key, _)| said.contains_key(key)));
+    varied
 }

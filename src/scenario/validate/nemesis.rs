@@ -82,17 +82,22 @@ fn kinds(nemesis: &NemesisTable, found: &mut Collector<'_>) {
         let help = "write such as kinds = [\"crash\", \"partition\", \"pause\"]";
         found.add(&["nemesis", "kinds"], "the nemesis has no kinds of faults", help);
     }
-    if nemesis.keep_majority && all().any(|kind| *kind == Kind::Blackout) {
-        let message = "a blackout harms all servers, but `keep_majority` protects a majority";
-        found.add(&["nemesis", "kinds"], message, "set keep_majority = false, or leave the blackout out");
+    for (harmful, name) in [(Kind::Blackout, "blackout"), (Kind::Ring, "ring")] {
+        if nemesis.keep_majority && all().any(|kind| *kind == harmful) {
+            let message = format!("a {name} harms all servers, but `keep_majority` protects a majority");
+            found.add(&["nemesis", "kinds"], message, format!("set keep_majority = false, or leave the {name} out"));
+        }
     }
 }
 
 /// Kinds that can do nothing in this cluster.
 fn without_effect(nemesis: &NemesisTable, file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let all = || nemesis.kinds.iter().chain(nemesis.phase.iter().flat_map(|phase| &phase.kinds));
-    let alone = infos.iter().filter(|info| !info.client).count() < 2;
-    if alone && all().any(|kind| *kind == Kind::Partition) {
+    let servers = infos.iter().filter(|info| !info.client).count();
+    if servers < 4 && all().any(|kind| *kind == Kind::Ring) {
+        found.add(&["nemesis", "kinds"], "a ring of fewer than four servers cuts no link", "use \"partition\"");
+    }
+    if servers < 2 && all().any(|kind| *kind == Kind::Partition) {
         let help = "\"isolate\" cuts a server off from its clients too";
         found.add(&["nemesis", "kinds"], "a partition needs two servers, and there is one", help);
     }

@@ -22,8 +22,8 @@ impl<P: Protocol> World<P> {
         self.hosts.iter_mut().for_each(crate::sim::host::Host::look_at_machine);
     }
 
-    pub(super) fn begin_ailment(&mut self, fault: usize, ailment: &Ailment, nodes: Vec<NodeId>, cause: RecordId) {
-        for node in nodes {
+    pub(super) fn begin_ailment(&mut self, fault: usize, ailment: &Ailment, nodes: &[NodeId], cause: RecordId) {
+        for &node in nodes {
             self.hosts[node.index()].machine.begin(fault, ailment);
             match ailment {
                 Ailment::Crash { wipe, .. } => self.take_down(node, cause, *wipe),

@@ -44,7 +44,7 @@ mod follow;
 mod snapshots;
 mod steer;
 
-use super::{Event, Step, World};
+use super::{Step, World};
 use crate::actor::{OpId, Protocol};
 use crate::engine::network::window::{Change, Release};
 use crate::engine::ordered::OrderedSet;
@@ -273,6 +273,8 @@ impl<P: Protocol> World<P> {
         self.carry_out(act);
     }
 
+    #[cold]
+    #[inline(never)]
     fn carry_out(&mut self, act: Act<P>) -> Step {
         match act {
             Act::Begin(action) => {
@@ -283,12 +285,12 @@ impl<P: Protocol> World<P> {
                 self.struck_groups.push(Vec::new());
                 self.fault_keys = Fault::keys(&self.faults);
                 self.driven.faults.push(fault);
-                self.handle(|world| world.dispatch(Event::FaultBegin(fault)))
+                self.handle(|world| world.begin_fault(fault))
             }
             Act::End(fault) => {
                 self.driven.faults.retain(|open| *open != fault);
                 self.faults[fault].lasts = Some(self.now.since(self.faults[fault].at));
-                self.handle(|world| world.dispatch(Event::FaultEnd(fault)))
+                self.handle(|world| world.end_fault(fault))
             }
             Act::Ask(client, op) => {
                 // The client may answer at once, so the operation is noted before it begins.

@@ -125,7 +125,9 @@ impl<P: Protocol> World<P> {
             return;
         }
         if !host.deferred.is_empty() {
-            self.effects.extend(host.deferred.drain(..));
+            while let Some(effect) = host.deferred.pop_front() {
+                self.effects.push(effect);
+            }
             let cause = host.deferred_cause;
             self.interpret(node, cause);
             // On a disk that takes no time, the writes that were put off have become durable just now.

@@ -2,13 +2,13 @@
 
 use super::{Event, World};
 use crate::actor::Protocol;
-use crate::engine::network::reach::Cut;
-use crate::engine::network::window::{Change, Scope};
+use crate::engine::network::window::Change;
 use crate::engine::ordered::Sorting;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Passage, RecordId, What};
 use crate::engine::{NodeId, Time};
 use crate::sim::fault::Action;
+use crate::sim::targets::scope;
 
 /// A message on its way.
 pub(super) struct Parted<P> {
@@ -28,50 +28,8 @@ pub(super) struct Clogged<P> {
 }
 
 impl<P: Protocol> World<P> {
-    /// What stops messages while the fault lasts; `None` if it stops none.
-    pub(super) fn cut(action: &Action, groups: Vec<Vec<NodeId>>) -> Option<Cut> {
-        let mut groups = groups.into_iter();
-        Some(match action {
-            Action::Partition(_) => Cut::Groups(groups.collect()),
-            // The bridge itself comes last and belongs to no side.
-            Action::Bridge(_) => Cut::Groups(groups.take(2).collect()),
-            Action::OneWay(_) => Cut::OneWay(groups.next()?, groups.next()?),
-            Action::Ring(_) => Cut::Ring(groups.next()?),
-            _ => return None,
-        })
-    }
-
-    /// How many nodes or links the fault meets.
-    pub(super) fn meets(action: &Action, groups: &[Vec<NodeId>]) -> u64 {
-        let parted = groups.iter().filter(|group| !group.is_empty()).count();
-        let nodes = groups.iter().map(Vec::len).sum::<usize>();
-        let met = match action {
-            Action::Partition(_) if parted < 2 => 0,
-            Action::Bridge(_) if parted < 3 => 0,
-            Action::Ring(_) if nodes < 4 => 0,
-            Action::OneWay(links) | Action::Window(links, _) => scope(groups, links.both_ways).links(),
-            _ => nodes,
-        };
-        met as u64
-    }
-
-    /// What pictures show of the fault: groups that cannot reach each other, or the ends of the links that it changes.
-    pub(super) fn picture(&self, action: &Action, groups: &[Vec<NodeId>]) -> (Vec<Vec<NodeId>>, Vec<NodeId>) {
-        match action {
-            Action::Partition(_) => (groups.to_vec(), Vec::new()),
-            Action::Bridge(_) => (groups[..2].to_vec(), Vec::new()),
-            Action::OneWay(_) | Action::Ring(_) | Action::Window(..) => {
-                let mut ends = groups.concat();
-                ends.sort_unstable();
-                ends.dedup();
-                (Vec::new(), ends)
-            }
-            Action::Crash(_) | Action::Pause(_) | Action::Node(..) => Default::default(),
-        }
-    }
-
-    pub(super) fn open_window(&mut self, fault: usize, both_ways: bool, change: Change, groups: Vec<Vec<NodeId>>) {
-        let scope = scope(&groups, both_ways);
+    pub(super) fn open_window(&mut self, fault: usize, both_ways: bool, change: Change, groups: &[Vec<NodeId>]) {
+        let scope = scope(groups, both_ways);
         if self.picks_messages(fault) {
             self.strikes[fault].met = 0;
         }
@@ -89,11 +47,7 @@ impl<P: Protocol> World<P> {
         if self.picks_messages(fault) {
             self.strikes[fault].met = met;
         }
-        let (mut free, held): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.clogged).into_iter().partition(|clogged| clogged.by == fault as u32);
-        self.clogged = held;
-        free.order_by_key(|clogged| clogged.place);
-        for Clogged { place, parted, .. } in free {
+        for Clogged { place, parted, .. } in self.unclog(&|clogged| clogged.by == fault as u32) {
             match self.network.clogs(parted.from, parted.to) {
                 Some(by) => self.clogged.push(Clogged { by, place, parted }),
                 None => self.go_on(self.now, parted),
@@ -104,12 +58,17 @@ impl<P: Protocol> World<P> {
     /// What was held up between these nodes goes on.
     pub(super) fn let_go_within(&mut self, nodes: &[NodeId]) {
         let within = |clogged: &Clogged<P>| nodes.contains(&clogged.parted.from) && nodes.contains(&clogged.parted.to);
-        let (mut free, held): (Vec<_>, Vec<_>) = std::mem::take(&mut self.clogged).into_iter().partition(within);
-        self.clogged = held;
-        free.order_by_key(|clogged| clogged.place);
-        for clogged in free {
+        for clogged in self.unclog(&within) {
             self.go_on(self.now, clogged.parted);
         }
+    }
+
+    /// Takes these messages out of those that are held up, in the order in which they go on.
+    fn unclog(&mut self, is_free: &dyn Fn(&Clogged<P>) -> bool) -> Vec<Clogged<P>> {
+        let mut free: Vec<_>;
+        (free, self.clogged) = std::mem::take(&mut self.clogged).into_iter().partition(is_free);
+        free.order_by_key(|clogged| clogged.place);
+        free
     }
 
     #[cold]
@@ -132,8 +91,4 @@ impl<P: Protocol> World<P> {
     fn go_on(&mut self, at: Time, Parted { from, to, cause, message }: Parted<P>) {
         self.queue.push(at, Event::Arrive { to, from, cause, message });
     }
-}
-
-fn scope(groups: &[Vec<NodeId>], both_ways: bool) -> Scope {
-    Scope { from: groups[0].clone(), to: groups[1].clone(), both_ways }
 }

@@ -25,12 +25,12 @@ impl<P: Protocol> World<P> {
     pub fn disk_standing(&self, id: NodeId) -> [u64; 4] {
         let host = &self.hosts[id.index()];
         let queue = &host.disk.queue;
-        [host.incarnation.into(), queue.written(), queue.durable(), host.machine.lied() as u64]
+        [host.incarnation.into(), queue.written(), queue.durable(), host.disk.lied.len() as u64]
     }
 
     /// How many of the node's writes a crash could take back now.
     pub fn unsynced(&self, id: NodeId) -> u64 {
         let host = &self.hosts[id.index()];
-        host.disk.queue.written() - host.disk.queue.durable() + host.machine.lied() as u64
+        host.disk.queue.written() - host.disk.queue.durable() + host.disk.lied.len() as u64
     }
 }

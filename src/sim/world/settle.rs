@@ -15,20 +15,18 @@ use crate::actor::Protocol;
 use crate::engine::NodeId;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Impairment, RecordId, What};
+use crate::sim::fault::{Candidate, Who};
 use crate::sim::host::Host;
 
 impl<P: Protocol> World<P> {
+    #[cold]
+    #[inline(never)]
     pub(super) fn settle(&mut self) {
         let Some(settle) = &self.settle else { return };
         let candidates: Vec<_> = self.hosts.iter().map(Host::candidate).collect();
-        let mut core = settle.core.choose(&candidates, &mut Stream::new(self.seed, Domain::Settle, 0));
-        core.retain(|node| !self.hosts[node.index()].info.client);
-        let names: Vec<&str> = core.iter().map(|node| self.info(*node).name.as_str()).collect();
-        let text = format!("settle: {} must converge", names.join(" "));
+        let (core, healed, text) = choose(&settle.core, &candidates, self.seed);
         let cause = self.trace(None, None, || What::Settle { text, core: core.clone() });
         self.digest_event(NodeId(core.len() as u32), code::SETTLE);
-        let clients = self.ids().filter(|id| self.info(*id).client);
-        let healed: Vec<NodeId> = core.iter().copied().chain(clients).collect();
         self.network.settle(&healed);
         self.let_go_within(&healed);
         for node in healed {
@@ -63,4 +61,14 @@ impl<P: Protocol> World<P> {
             self.trace(Some(cause), Some(node), || What::Mended { of });
         }
     }
+}
+
+/// The servers of the core, the same with all clients, and the text for the trace.
+fn choose(who: &Who, nodes: &[Candidate], seed: u64) -> (Vec<NodeId>, Vec<NodeId>, String) {
+    let mut core = who.choose(nodes, &mut Stream::new(seed, Domain::Settle, 0));
+    core.retain(|node| !nodes[node.index()].info.client);
+    let names: Vec<&str> = core.iter().map(|node| nodes[node.index()].info.name.as_str()).collect();
+    let clients = (0..nodes.len() as u32).map(NodeId).filter(|node| nodes[node.index()].info.client);
+    let healed = core.iter().copied().chain(clients).collect();
+    (core, healed, format!("settle: {} must converge", names.join(" ")))
 }

@@ -32,7 +32,7 @@ struct Piped {
 
 impl Piped {
     fn start(launch: &Launch, folder: &Folder) -> Result<Self, Trouble> {
-        let file = tempfile::NamedTempFile::new()?;
+        let file = tempfile::NamedTempFile::new_in(crate::folder::parent())?;
         let log = file.reopen()?;
         let mut group = Group::spawn(launch.prepare(PIPED, folder)?.stderr(file.into_file()))?;
         let (stdin, stdout) = group.program.stdin.take().zip(group.program.stdout.take()).expect("they are piped");

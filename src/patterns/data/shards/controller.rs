@@ -50,7 +50,7 @@ impl StateMachine for Map {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Controller {
     config: Config,
-    core: Core<Map>,
+    pub(super) core: Core<Map>,
     leads_since: Option<LocalTime>,
     /// When each server last renewed its lease, and where its log ended.
     renewals: OrderedMap<NodeId, (LocalTime, Position)>,

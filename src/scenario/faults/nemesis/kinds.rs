@@ -60,6 +60,8 @@ pub enum Kind {
     LateCopy,
     /// A node crashes at the moment when it receives a message of a random kind or writes, and restarts within 5 ms.
     CrashUpon,
+    /// Each server reaches only its two neighbours. Needs four servers and `keep_majority = false`.
+    Ring,
 }
 
 /// The longest restart.
@@ -90,6 +92,7 @@ impl Kind {
             Self::Isolate => fault.partition = Some(vec![who, Selector(Who::Named(vec!["*".into()]))]),
             Self::Crash | Self::Restart => fault.crash = Some(who),
             Self::Blackout => fault.crash = Some(Selector(Who::All)),
+            Self::Ring => fault.ring = Some(who),
             Self::Pause => fault.pause = Some(who),
             Self::SlowDisk => fault.slow = Some(SlowTable { who, work: 1, disk: 2 + chance.below(49) as u32 }),
             Self::Stall => fault.stall = Some(who),

@@ -24,7 +24,7 @@ impl<P: Protocol> World<P> {
         // Any message may be late, so there is no calm in which a monitor could demand progress.
         self.calm.begin(Time::ZERO);
         let steering = &mut self.driven.steering;
-        steering.nodes = vec![Pending::new(0); self.hosts.len()];
+        steering.nodes = vec![Box::new(Pending::new(0)); self.hosts.len()];
         let Some(driver) = &mut self.driver else { return 0 };
         for client in (0..driver.clients()).cycle().take(driver.clients() * operations as usize) {
             if steering.operations.len() < operations as usize {

@@ -59,7 +59,7 @@ impl<Q> Leader<Q> {
 
     /// All who still wait for an answer.
     pub(super) fn waiting(self) -> impl Iterator<Item = OpId> {
-        let reads = self.reads.into_iter().filter(|read| read.query.is_some()).map(|read| read.op);
+        let reads = self.reads.into_iter().filter(|read| read.follower.is_none()).map(|read| read.op);
         let asked = self.transfer.map(|transfer| transfer.op).into_iter().chain(self.change.map(|change| change.op));
         self.proposals.into_iter().map(|proposal| proposal.op).chain(reads).chain(asked)
     }

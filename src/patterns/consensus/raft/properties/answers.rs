@@ -139,6 +139,10 @@ impl Answers {
     /// The value of a key as of `revision`.
     fn value(&self, key: Key, revision: Index) -> Option<Value> {
         let values = self.values.get(&key)?;
+        // Most questions are about the latest value.
+        if let Some((_, value)) = values.last().filter(|(index, _)| *index <= revision) {
+            return *value;
+        }
         let later = values.partition_point(|(index, _)| *index <= revision);
         values[..later].last().and_then(|(_, value)| *value)
     }

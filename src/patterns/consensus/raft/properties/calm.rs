@@ -37,6 +37,11 @@ pub(crate) fn monitors(config: &Config, clients: u32) -> Vec<Box<dyn Monitor<Msg
     let patience = config.election_timeout.max;
     let tasks = move |world: &World<Msg>| {
         let Some((leader, core, disk)) = leader(world) else { return Vec::new() };
+        // Two leaders of one term break `election-safety`. No follower can serve both.
+        let rival = |node| core_of(world, node).is_some_and(|(other, its)| other.leads() && its.term == disk.term);
+        if world.ids().any(|node| node != leader && rival(node)) {
+            return Vec::new();
+        }
         let mut tasks = followers(world, leader, core, disk);
         tasks.extend(wishes(world, leader, core, patience));
         tasks

@@ -10,6 +10,7 @@
 //! | [`Leadership`] | elections while nothing goes wrong |
 //! | [`Operator`] | what the operator is told |
 //! | `calm` | what clients, followers and the operator wait for while nothing goes wrong |
+//! | `rules` | single steps: what a node must send, answer and set when it receives an input |
 //! | [`answers`] | what the clients of the key-value service receive |
 //!
 //! `history` translates the requests of clients for [`Linearizable`](crate::check::Linearizable), which judges them without
@@ -23,6 +24,7 @@ pub mod members;
 mod operator;
 pub(super) mod quiescence;
 mod replay;
+pub(super) mod rules;
 mod safety;
 mod snapshots;
 mod tail;

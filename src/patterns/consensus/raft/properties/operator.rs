@@ -87,7 +87,10 @@ impl Monitor<Msg> for Operator {
             return;
         }
         for node in world.acted() {
-            self.note(world, *node);
+            if !world.info(*node).client {
+                self.note(world, *node);
+                continue;
+            }
             let Some(admin) = world.actor::<Admin>(*node) else { continue };
             for number in admin.asks() {
                 self.asked.entry(number).or_insert(world.now());

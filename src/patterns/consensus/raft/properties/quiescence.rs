@@ -9,7 +9,7 @@ use crate::sim::World;
 
 /// The server that leads in the latest term, with its core and its disk.
 pub(super) fn leader(world: &World<Msg>) -> Option<(NodeId, &Core<Store>, &RaftDisk<Store>)> {
-    let servers = world.ids().filter(|node| world.is_up(*node));
+    let servers = world.ids().filter(|node| !world.info(*node).client && world.is_up(*node));
     let servers = servers.filter_map(|node| core_of(world, node).map(|(core, disk)| (node, core, disk)));
     servers.filter(|(_, core, _)| core.leads()).max_by_key(|(_, _, disk)| disk.term)
 }
@@ -46,6 +46,9 @@ pub(crate) fn leadership(world: &World<Msg>) -> Option<u64> {
     let opened = disk.term_at(core.commit()) == Some(disk.term);
     let catching_up = !opened || !suffice(&voters, |node| world.is_up(node) && length(node) >= core.commit());
     let steps: u64 = if catching_up { voters.iter().flatten().map(|node| length(*node)).sum() } else { 0 };
+    // Clients that ask again sooner than the network answers fill the log with copies. Then it is enough that the leader gets further.
+    let overloaded = disk.last_index() > core.commit() + world.len() as u64;
+    let steps = steps + if overloaded { core.commit() } else { 0 };
     Some(disk.term << 48 | (world.stats().note(TRANSFERS.name) & 0xffff) << 32 | steps)
 }
 

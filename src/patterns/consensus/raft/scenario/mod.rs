@@ -24,6 +24,7 @@ use crate::patterns::raft::admin::Admin;
 use crate::patterns::raft::counters::COUNTERS;
 use crate::patterns::raft::properties::history::CALLS;
 use crate::patterns::raft::properties::quiescence;
+use crate::patterns::raft::properties::rules::Rules;
 use crate::patterns::raft::properties::watchers::Watchers;
 use crate::patterns::raft::properties::{Leadership, Operator, calm};
 use crate::patterns::raft::server::core_of;
@@ -114,7 +115,8 @@ impl Pattern for Raft {
             Box::new(Leadership::new(config)),
             Box::new(Operator::new(config, load.reconfigure.len() + load.transfer.len())),
         ];
-        own.into_iter().chain(calm::monitors(config, load.clients)).collect()
+        let rules: Box<dyn Monitor<Msg>> = Box::new(Rules::new(config, load));
+        own.into_iter().chain(calm::monitors(config, load.clients)).chain([rules]).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

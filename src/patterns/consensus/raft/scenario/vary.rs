@@ -48,6 +48,17 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
         return servers_of_the_past(config, chance);
     }
     members(config, chance);
+    if class == Class::Swarm && chance.one_of(&[false, false, true]) {
+        rare_settings(config, chance);
+    }
+}
+
+/// Settings that are off by default, and that the profiles or a few users turn on.
+fn rare_settings(config: &mut Config, chance: &mut Stream) {
+    config.tick = chance.one_of(&[config.tick, Some(Span::from_millis(1))]);
+    config.leader_lease = chance.one_of(&[config.leader_lease, Some(config.election_timeout.min)]);
+    config.max_inflight_bytes = chance.one_of(&[config.max_inflight_bytes, 208]);
+    config.snapshot_work = chance.one_of(&[config.snapshot_work, Span::from_micros(50)]);
 }
 
 /// How often leaders speak: two heartbeats must be late for an election. More of them would only make elections rare.

@@ -6,10 +6,11 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer};
-use crate::actor::{Actor, Context, Line, OpId};
+use crate::actor::{Actor, Context, Input, Line, OpId};
 use crate::engine::{LocalTime, NodeId, Span, SpanRange};
 use crate::patterns::raft::Change;
 use crate::patterns::raft::counters::{ADMIN_GIVEN_UP, ADMIN_REFUSALS, ADMIN_STEPS};
+use crate::patterns::raft::transcript::{Tap, Transcript};
 use std::sync::Arc;
 
 /// A set of servers by number.
@@ -98,6 +99,7 @@ pub struct Admin {
     /// The place among the servers of the one that the next step asks first. It moves on from servers that were silent.
     first: usize,
     steps: Vec<(Step, Stage)>,
+    pub(in super::super) transcript: Transcript<Msg>,
 }
 
 impl Admin {
@@ -114,6 +116,7 @@ impl Admin {
             retry_pause: config.retry_pause,
             first: 0,
             steps: steps.iter().map(|step| (*step, Stage::NotYet)).collect(),
+            transcript: Transcript::default(),
         }
     }
 
@@ -131,7 +134,7 @@ impl Admin {
     }
 
     /// Asks the server at `target` to carry out a step, after so many hints.
-    fn ask(&mut self, number: u32, target: usize, hints: usize, ctx: &mut Context<Msg>) {
+    fn ask(&mut self, number: u32, target: usize, hints: usize, ctx: &mut Tap<Msg>) {
         let Some((step, stage)) = self.steps.get_mut(number as usize) else { return };
         let since = if let Stage::Asking { since, .. } = *stage { since } else { ctx.clock() };
         if step.within.is_some_and(|within| ctx.clock().since(since) >= within) {
@@ -145,7 +148,7 @@ impl Admin {
         ctx.arm(Timer::Step(number), self.request_timeout);
     }
 
-    fn on_response(&mut self, from: NodeId, number: u32, reply: Reply, ctx: &mut Context<Msg>) {
+    fn on_response(&mut self, from: NodeId, number: u32, reply: Reply, ctx: &mut Tap<Msg>) {
         let Some((_, stage)) = self.steps.get_mut(number as usize) else { return };
         let Stage::Asking { target, hints, .. } = *stage else { return };
         match reply {
@@ -169,36 +172,54 @@ impl Admin {
             Reply::Refused { .. } | Reply::NotLeader { .. } => ctx.arm(Timer::Step(number), self.retry_pause),
         }
     }
+
+    /// The time of a step has come, or the server that was asked for it did not help.
+    fn on_due(&mut self, number: u32, ctx: &mut Tap<Msg>) {
+        match self.steps.get(number as usize) {
+            Some((_, Stage::NotYet)) => {}
+            Some((_, Stage::Asking { target, .. })) => self.first = (target + 1) % self.servers.len(),
+            Some((_, Stage::Over { .. })) | None => return,
+        }
+        self.ask(number, self.first, 0, ctx);
+    }
+
+    /// Passes an input to its handler.
+    #[inline(always)]
+    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
+        let mut transcript = std::mem::take(&mut self.transcript);
+        let ctx = &mut transcript.tap(&input, ctx);
+        match input {
+            Input::Start => {
+                for (number, (step, _)) in self.steps.iter().enumerate() {
+                    ctx.arm(Timer::Step(number as u32), step.at);
+                }
+            }
+            Input::Op { id, .. } => ctx.reply(id, Answer::Refused),
+            Input::Message { from, message: Msg::Response { serial, reply } } => {
+                self.on_response(from, serial.number, reply, ctx)
+            }
+            Input::Timer(Timer::Step(number)) => self.on_due(number, ctx),
+            Input::Message { .. } | Input::Timer(_) => {}
+        }
+        self.transcript = transcript;
+    }
 }
 
 impl Actor<Msg> for Admin {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        for (number, (step, _)) in self.steps.iter().enumerate() {
-            ctx.arm(Timer::Step(number as u32), step.at);
-        }
+        self.handle(Input::Start, ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        if let Msg::Response { serial, reply } = message {
-            self.on_response(from, serial.number, reply, ctx);
-        }
+        self.handle(Input::Message { from, message }, ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        let Timer::Step(number) = timer else { return };
-        let target = match self.steps.get(number as usize) {
-            Some((_, Stage::NotYet)) => self.first,
-            Some((_, Stage::Asking { target, .. })) => {
-                self.first = (target + 1) % self.servers.len();
-                self.first
-            }
-            Some((_, Stage::Over { .. })) | None => return,
-        };
-        self.ask(number, target, 0, ctx);
+        self.handle(Input::Timer(timer), ctx);
     }
 
-    fn on_op(&mut self, id: OpId, _op: Op, ctx: &mut Context<Msg>) {
-        ctx.reply(id, Answer::Refused);
+    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
+        self.handle(Input::Op { id, op }, ctx);
     }
 
     fn role(&self) -> &'static str {

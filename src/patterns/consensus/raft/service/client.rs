@@ -11,10 +11,11 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer, Write};
-use crate::actor::{Actor, Context, OpId, Sheet};
+use crate::actor::{Actor, Context, Input, OpId, Sheet};
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::patterns::raft::Reads;
 use crate::patterns::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
+use crate::patterns::raft::transcript::{Tap, Transcript};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -59,6 +60,7 @@ pub struct Client {
     begun: u32,
     current: Option<Current>,
     waiting: VecDeque<(OpId, Op)>,
+    pub(in super::super) transcript: Transcript<Msg>,
 }
 
 impl Client {
@@ -80,11 +82,12 @@ impl Client {
             begun: 0,
             current: None,
             waiting: VecDeque::new(),
+            transcript: Transcript::default(),
         }
     }
 
     /// Begins the operation that has waited longest, unless one is being carried out.
-    fn begin_next(&mut self, ctx: &mut Context<Msg>) {
+    fn begin_next(&mut self, ctx: &mut Tap<Msg>) {
         if self.current.is_some() {
             return;
         }
@@ -110,7 +113,7 @@ impl Client {
     }
 
     /// Sends the current operation to the server believed to lead.
-    fn ask(&mut self, ctx: &mut Context<Msg>) {
+    fn ask(&mut self, ctx: &mut Tap<Msg>) {
         let Some(Current { op, serial, .. }) = self.current else { return };
         ctx.send(self.servers[self.target], Msg::Request { serial, op });
         if self.standing != Standing::Silent {
@@ -120,7 +123,7 @@ impl Client {
     }
 
     /// A server answered. Answers to earlier operations, and further answers to this one, are ignored.
-    fn on_response(&mut self, from: NodeId, serial: Serial, reply: Reply, ctx: &mut Context<Msg>) {
+    fn on_response(&mut self, from: NodeId, serial: Serial, reply: Reply, ctx: &mut Tap<Msg>) {
         let Some(current) = self.current.as_mut().filter(|current| current.serial == serial) else { return };
         match reply {
             // Done: go on with the next operation.
@@ -148,7 +151,7 @@ impl Client {
     }
 
     /// The current operation is answered; begins the next.
-    fn finish(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
+    fn finish(&mut self, answer: Answer, ctx: &mut Tap<Msg>) {
         let Some(Current { id, .. }) = self.current.take() else { return };
         self.standing = Standing::Fresh;
         ctx.disarm(Timer::Retry);
@@ -158,7 +161,7 @@ impl Client {
     }
 
     /// No answer came, or none that helps: ask the next server the same thing, now or when there is something to ask.
-    fn on_retry(&mut self, ctx: &mut Context<Msg>) {
+    fn on_retry(&mut self, ctx: &mut Tap<Msg>) {
         self.turn_to((self.target + 1) % self.servers.len());
         let Some(current) = &mut self.current else { return };
         current.hints = 0;
@@ -168,7 +171,7 @@ impl Client {
 
     /// The operation has taken too long. A command that was sent may still take effect, at any time; one that was not
     /// sent, or a read, has none.
-    fn on_give_up(&mut self, id: OpId, ctx: &mut Context<Msg>) {
+    fn on_give_up(&mut self, id: OpId, ctx: &mut Tap<Msg>) {
         ctx.count(GIVEN_UP, 1);
         if let Some(place) = self.waiting.iter().position(|(waiting, _)| *waiting == id) {
             self.waiting.remove(place);
@@ -179,36 +182,51 @@ impl Client {
         ctx.reply(id, answer);
         self.begin_next(ctx);
     }
-}
 
-impl Actor<Msg> for Client {
-    fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        ctx.write(Write::Boot);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        if let Msg::Response { serial, reply } = message {
-            self.on_response(from, serial, reply, ctx);
-        }
-    }
-
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        match timer {
-            Timer::Retry => self.on_retry(ctx),
-            Timer::GiveUp(id) => self.on_give_up(id, ctx),
-            // Clients have no core and no timetable.
-            Timer::Raft(_) | Timer::Step(_) => {}
-        }
-    }
-
-    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
-        // Operations that arrive faster than the service answers are refused. Otherwise the queue would only grow.
+    /// Takes an operation. Those that arrive faster than the service answers are refused, or the queue would only grow.
+    fn enqueue(&mut self, id: OpId, op: Op, ctx: &mut Tap<Msg>) {
         if self.waiting.len() >= MOST_WAITING {
             return ctx.reply(id, Answer::Refused);
         }
         ctx.arm(Timer::GiveUp(id), self.op_timeout);
         self.waiting.push_back((id, op));
         self.begin_next(ctx);
+    }
+
+    /// Passes an input to its handler.
+    #[inline(always)]
+    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
+        let mut transcript = std::mem::take(&mut self.transcript);
+        let ctx = &mut transcript.tap(&input, ctx);
+        match input {
+            Input::Start => ctx.write(Write::Boot),
+            Input::Op { id, op } => self.enqueue(id, op, ctx),
+            Input::Message { from, message: Msg::Response { serial, reply } } => {
+                self.on_response(from, serial, reply, ctx)
+            }
+            Input::Timer(Timer::Retry) => self.on_retry(ctx),
+            Input::Timer(Timer::GiveUp(id)) => self.on_give_up(id, ctx),
+            Input::Message { .. } | Input::Timer(_) => {}
+        }
+        self.transcript = transcript;
+    }
+}
+
+impl Actor<Msg> for Client {
+    fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.handle(Input::Start, ctx);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.handle(Input::Message { from, message }, ctx);
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.handle(Input::Timer(timer), ctx);
+    }
+
+    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
+        self.handle(Input::Op { id, op }, ctx);
     }
 
     fn role(&self) -> &'static str {

@@ -6,7 +6,7 @@
 use super::admin::Wish;
 use super::config::Config;
 use super::store::{Command, Key, Output, Query, Store};
-use crate::actor::{Actor, Context, Durable, Embeds, OpId, Protocol, Sheet};
+use crate::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet};
 use crate::engine::NodeId;
 use crate::engine::trace::Outcome;
 use crate::patterns::raft::Core;
@@ -14,6 +14,7 @@ use crate::patterns::raft::core::summary::standing;
 use crate::patterns::raft::disk::{Index, RaftDisk, RaftWrite};
 use crate::patterns::raft::membership::Refusal;
 use crate::patterns::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
+use crate::patterns::raft::transcript::Transcript;
 use crate::sim::World;
 
 /// Everything that goes over the wire.
@@ -236,6 +237,7 @@ impl Serial {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     core: Core<Store>,
+    pub(in super::super) transcript: Transcript<Message<Store>>,
 }
 
 impl Server {
@@ -243,7 +245,7 @@ impl Server {
     pub fn new(servers: impl IntoIterator<Item = NodeId>, config: &Config) -> Self {
         let core = Core::new(servers, Store::default(), config.settings());
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
-        Self { core: core.beginning_with(voters) }
+        Self { core: core.beginning_with(voters), transcript: Transcript::default() }
     }
 
     /// This server's part in the consensus.
@@ -251,9 +253,14 @@ impl Server {
         &self.core
     }
 
-    /// Runs one of the core's handlers and sends what it answers to the clients that asked.
-    fn drive(&mut self, ctx: &mut Context<Msg>, body: impl FnOnce(&mut Core<Store>, &mut Context<Message<Store>>)) {
-        let ((), replies) = ctx.embed(|inner| body(&mut self.core, inner));
+    /// Hands an input to the core, and sends what it answers to the clients that asked.
+    fn drive(&mut self, input: impl FnOnce() -> Input<Message<Store>>, ctx: &mut Context<Msg>) {
+        let ((), replies) = ctx.embed(|inner| {
+            // Each caller gets a copy of this code that knows the kind of input.
+            let input = input();
+            let mut tap = self.transcript.tap(&input, inner);
+            self.core.handle(input, &mut tap);
+        });
         for (op, ret) in replies {
             let (client, serial) = Serial::of(op);
             let reply = match ret {
@@ -270,12 +277,12 @@ impl Server {
 
 impl Actor<Msg> for Server {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.drive(ctx, |core, inner| core.on_start(inner));
+        self.drive(move || Input::Start, ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
-            Msg::Raft(message) => self.drive(ctx, |core, inner| core.on_message(from, message, inner)),
+            Msg::Raft(message) => self.drive(move || Input::Message { from, message }, ctx),
             Msg::Request { serial, op } => {
                 let asked = match op {
                     Op::Get { key } => CoreOp::Read { query: Query { key } },
@@ -285,7 +292,7 @@ impl Actor<Msg> for Server {
                         Err(to) => CoreOp::Transfer { to },
                     },
                 };
-                self.drive(ctx, |core, inner| core.on_op(serial.op(from), asked, inner));
+                self.drive(move || Input::Op { id: serial.op(from), op: asked }, ctx);
             }
             // Servers ask nothing, so this is a stray.
             Msg::Response { .. } => {}
@@ -294,7 +301,7 @@ impl Actor<Msg> for Server {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if let Timer::Raft(timer) = timer {
-            self.drive(ctx, |core, inner| core.on_timer(timer, inner));
+            self.drive(move || Input::Timer(timer), ctx);
         }
     }
 

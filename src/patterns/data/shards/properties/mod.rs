@@ -1,9 +1,11 @@
 //! What a sharded store promises, and under which settings.
 
 mod caches;
+mod controllers;
 mod flags;
 mod maps;
 mod news;
+mod reports;
 mod turns;
 
 use super::map::{Map, Shard, slot};
@@ -54,12 +56,15 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         Box::new(Service::new(config.give_up.times(2), 2).answered_by(|_| true)),
         Box::new(Backlog::new(timeout.times(3) / 2, tasks)),
     ];
-    let elections: [Box<dyn Monitor<Msg>>; 2] =
-        [Box::new(flags::Flags::new(config)), Box::new(turns::Turns::new(config, &promises))];
-    own.into_iter()
-        .chain(elections.into_iter().filter(|_| config.gossips()))
-        .chain(promises.monitors(config.clone()))
-        .collect()
+    let failovers: Vec<Box<dyn Monitor<Msg>>> = match config.gossips() {
+        true => vec![
+            Box::new(flags::Flags::new(config)),
+            Box::new(turns::Turns::new(config, &promises)),
+            Box::new(reports::Reports::new(config, &promises)),
+        ],
+        false => vec![Box::new(controllers::Controllers::new(timeout))],
+    };
+    own.into_iter().chain(failovers).chain(promises.monitors(config.clone())).collect()
 }
 
 /// The newest of each part of the servers' maps.

@@ -51,6 +51,10 @@ impl Server {
         self.peers[server.index()].failed.is_some()
     }
 
+    pub(in super::super) fn has_report(&self, from: NodeId, about: NodeId) -> bool {
+        self.peers[from.index()].report.0.contains(&about)
+    }
+
     /// The pings of a cluster that has run for a while are not in step.
     pub(super) fn spread_pings(&mut self, ctx: &mut Context<Msg>) {
         for peer in &mut self.peers {

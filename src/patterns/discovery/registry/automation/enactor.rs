@@ -4,12 +4,13 @@
 //! while it is under way, which may be long if it is slow, it does not see; only the zone can.
 
 use super::{Automated, Automation, Version};
-use crate::actor::{Actor, Context, Line};
+use crate::actor::{Actor, Context, Input, Line};
 use crate::engine::NodeId;
 use crate::patterns::registry::config::Config;
 use crate::patterns::registry::counters::ENACTMENTS;
 use crate::patterns::registry::disk::Disk;
 use crate::patterns::registry::message::{Msg, Timer};
+use crate::patterns::registry::transcript::{Transcript, received};
 use std::sync::Arc;
 
 /// What an enactor is about to do.
@@ -32,12 +33,13 @@ pub struct Enactor {
     zone: NodeId,
     nonces: u32,
     work: Work,
+    pub(in super::super) transcript: Transcript,
 }
 
 impl Enactor {
     /// An enactor of `zone`.
     pub fn new(zone: NodeId, config: &Arc<Config>) -> Self {
-        Self { config: Arc::clone(config), zone, nonces: 0, work: Work::Rest }
+        Self { config: Arc::clone(config), transcript: Transcript::default(), zone, nonces: 0, work: Work::Rest }
     }
 
     fn automation(&self) -> Automation {
@@ -63,7 +65,7 @@ impl Enactor {
             },
             Work::Delete(before) => Automated::Delete { nonce, before: *before },
         };
-        ctx.send(self.zone, Msg::Zone(asked));
+        self.transcript.send(self.zone, Msg::Zone(asked), ctx);
         ctx.arm(Timer::Retry, self.config.request_timeout);
     }
 
@@ -103,10 +105,12 @@ impl Enactor {
 
 impl Actor<Msg> for Enactor {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         self.rest(ctx);
     }
 
-    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match message {
             Msg::Zone(Automated::Seen { nonce, newest, records }) if nonce == self.nonces => {
                 self.on_seen(newest, records, ctx);
@@ -118,6 +122,7 @@ impl Actor<Msg> for Enactor {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Round => {
                 self.work = Work::Look;

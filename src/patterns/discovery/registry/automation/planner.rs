@@ -1,13 +1,14 @@
 //! The planner: asks the registry who there is, and makes plans of it.
 
 use super::{Automated, Plan, Version};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use crate::actor::{Actor, Context, Input, Line};
+use crate::engine::{LocalTime, NodeId};
 use crate::patterns::registry::config::Config;
 use crate::patterns::registry::counters::PLANS;
 use crate::patterns::registry::disk::{Disk, Write};
 use crate::patterns::registry::message::{Msg, Timer};
 use crate::patterns::registry::name::Service;
+use crate::patterns::registry::transcript::{Transcript, received};
 use crate::patterns::registry::words::listed;
 use std::sync::Arc;
 
@@ -17,6 +18,8 @@ pub struct Planner {
     config: Arc<Config>,
     registries: Arc<[NodeId]>,
     registry: usize,
+    /// Since when that registry owes an answer.
+    asked: Option<LocalTime>,
     zone: NodeId,
     boot: u32,
     plans: u32,
@@ -25,6 +28,7 @@ pub struct Planner {
     gathers: Option<u32>,
     /// What it knows, from this round or an earlier one.
     plan: Plan,
+    pub(in super::super) transcript: Transcript,
 }
 
 impl Planner {
@@ -32,8 +36,10 @@ impl Planner {
     pub fn new(registries: &Arc<[NodeId]>, zone: NodeId, config: &Arc<Config>) -> Self {
         Self {
             config: Arc::clone(config),
+            transcript: Transcript::default(),
             registries: Arc::clone(registries),
             registry: 0,
+            asked: None,
             zone,
             boot: 0,
             plans: 0,
@@ -43,13 +49,18 @@ impl Planner {
         }
     }
 
+    fn next_registry(&mut self) {
+        (self.registry, self.asked) = ((self.registry + 1) % self.registries.len(), None);
+    }
+
     /// Asks for the next service's list, or makes the plan if there is none left.
     fn gather(&mut self, record: u32, ctx: &mut Context<Msg>) {
         if record < self.config.services {
             self.gathers = Some(record);
             self.query += 1;
+            self.asked.get_or_insert(ctx.steady());
             let to = self.registries[self.registry];
-            ctx.send(to, Msg::List { query: self.query, service: Service(record) });
+            self.transcript.send(to, Msg::List { query: self.query, service: Service(record) }, ctx);
             return ctx.arm(Timer::Retry, self.config.request_timeout);
         }
         self.gathers = None;
@@ -60,28 +71,31 @@ impl Planner {
         self.plans += 1;
         ctx.count(PLANS, 1);
         let version = Version::new(self.boot, self.plans);
-        ctx.send(self.zone, Msg::Zone(Automated::Put { version, plan: self.plan.clone() }));
+        self.transcript.send(self.zone, Msg::Zone(Automated::Put { version, plan: self.plan.clone() }), ctx);
     }
 }
 
 impl Actor<Msg> for Planner {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
         ctx.arm(Timer::Round, self.planner().plan_every);
     }
 
     /// A list that is empty is left out: no plan takes away the last that answers.
-    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match (message, self.gathers) {
             (Msg::Listed { query, list, .. }, Some(record)) if query == self.query => {
+                self.asked = None;
                 if !list.is_empty() {
                     self.plan.insert(record, list);
                 }
                 self.gather(record + 1, ctx);
             }
             (Msg::Elsewhere { query, .. }, Some(_)) if query == self.query => {
-                self.registry = (self.registry + 1) % self.registries.len();
+                self.next_registry();
             }
             // A plan that was lost is made good by the next one.
             _ => {}
@@ -89,13 +103,18 @@ impl Actor<Msg> for Planner {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Timer(timer)));
         match (timer, self.gathers) {
             (Timer::Round, _) => {
                 ctx.arm(Timer::Round, self.planner().plan_every);
+                // Each round sets the timeout anew, so it never fires if rounds are shorter.
+                if self.asked.is_some_and(|asked| ctx.steady().since(asked) >= self.config.request_timeout) {
+                    self.next_registry();
+                }
                 self.gather(0, ctx);
             }
             (Timer::Retry, Some(record)) => {
-                self.registry = (self.registry + 1) % self.registries.len();
+                self.next_registry();
                 self.gather(record, ctx);
             }
             _ => {}

@@ -1,7 +1,7 @@
 //! The zone: keeps plans and records on its disk, and answers clients.
 
 use super::{Automated, Automation, Version};
-use crate::actor::{Actor, Context, Line};
+use crate::actor::{Actor, Context, Input, Line};
 use crate::engine::{NodeId, Span};
 use crate::patterns::registry::bugs::Bug;
 use crate::patterns::registry::config::Config;
@@ -9,6 +9,7 @@ use crate::patterns::registry::counters::{PLANS_DELETED, PLANS_REFUSED, RECORDS_
 use crate::patterns::registry::disk::{Disk, Write, Zone};
 use crate::patterns::registry::message::{Listed, Msg};
 use crate::patterns::registry::revision::{Mark, Origin};
+use crate::patterns::registry::transcript::{Transcript, received};
 use crate::patterns::registry::words::listed;
 use std::sync::Arc;
 
@@ -18,6 +19,7 @@ pub struct ZoneServer {
     config: Arc<Config>,
     /// How often a record was changed since the start.
     changes: u64,
+    pub(in super::super) transcript: Transcript,
 }
 
 impl Zone {
@@ -30,7 +32,7 @@ impl Zone {
 impl ZoneServer {
     /// A zone without records.
     pub fn new(config: &Arc<Config>) -> Self {
-        Self { config: Arc::clone(config), changes: 0 }
+        Self { config: Arc::clone(config), transcript: Transcript::default(), changes: 0 }
     }
 
     fn automation(&self) -> Automation {
@@ -67,14 +69,16 @@ impl ZoneServer {
 
 impl Actor<Msg> for ZoneServer {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match message {
             Msg::Zone(Automated::Put { version, plan }) => {
                 ctx.write(Write::Plan(version, plan));
-                ctx.send(from, Msg::Zone(Automated::Kept { version }));
+                self.transcript.send(from, Msg::Zone(Automated::Kept { version }), ctx);
             }
             Msg::Zone(Automated::Look { nonce }) => {
                 let zone = &ctx.disk().zone;
@@ -82,21 +86,21 @@ impl Actor<Msg> for ZoneServer {
                 let follows = |record: &u32| (*record, zone.records.get(record).copied());
                 let records = newest.map_or_else(Vec::new, |(_, plan)| plan.keys().map(follows).collect());
                 let newest = newest.map(|(version, _)| *version);
-                ctx.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }));
+                self.transcript.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }), ctx);
             }
             Msg::Zone(Automated::Apply { nonce, record, version }) => {
                 self.apply(record, version, ctx);
-                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
+                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
             }
             Msg::Zone(Automated::Delete { nonce, before }) => {
                 self.delete(before, ctx);
-                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
+                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
             }
             Msg::List { query, service } => {
                 let origin = Origin::of(ctx.id().0, ctx.disk().boots);
                 let list = ctx.disk().zone.answer(service.0).cloned().unwrap_or_default();
                 let mark = Mark { origin, revision: self.changes };
-                ctx.send(from, Msg::Listed { query, mark, list, held: Span::ZERO });
+                self.transcript.send(from, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
             }
             // Meant for others: a stray.
             _ => {}

@@ -123,14 +123,16 @@ impl Cache {
     /// Whom one could call: those whom checks let take calls, unless these are fewer than `fail_open` of all, for then the
     /// checks are more likely to be wrong; and of them those who are not avoided, unless all are.
     pub fn choices(&self, now: LocalTime, fail_open: Share) -> Vec<Occupant> {
-        let all: Vec<(Occupant, bool)> = of(self.in_use()).collect();
-        let ready = all.iter().filter(|(_, ready)| *ready).count() as u64;
+        let all = self.in_use();
+        let ready = all.values().filter(|(_, ready)| *ready).count() as u64;
         let trusted = ready * 1_000_000 >= all.len() as u64 * u64::from(fail_open.as_ppm());
-        let open: Vec<Occupant> =
-            all.into_iter().filter(|(_, ready)| *ready || !trusted).map(|(occupant, _)| occupant).collect();
-        let good = |occupant: &&Occupant| self.avoided.get(&occupant.address).is_none_or(|until| *until <= now);
-        let good: Vec<Occupant> = open.iter().filter(good).copied().collect();
-        if good.is_empty() { open } else { good }
+        let mut open = Vec::with_capacity(all.len());
+        open.extend(of(all).filter(|(_, ready)| *ready || !trusted).map(|(occupant, _)| occupant));
+        let good = |occupant: &Occupant| self.avoided.get(&occupant.address).is_none_or(|until| *until <= now);
+        if open.iter().any(good) {
+            open.retain(good);
+        }
+        open
     }
 
     /// A call to this address succeeded.

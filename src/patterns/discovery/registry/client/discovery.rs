@@ -84,7 +84,7 @@ impl Client {
 
     fn ask_list(&mut self, ctx: &mut Context<Msg>) {
         let query = self.asking.open(Wait::List, ctx.clock());
-        ctx.send(self.asking.to(), Msg::List { query, service: self.service });
+        self.transcript.send(self.asking.to(), Msg::List { query, service: self.service }, ctx);
         ctx.arm(Timer::Refresh, self.config.request_timeout);
     }
 
@@ -119,7 +119,7 @@ impl Client {
         // Consul adds up to a sixteenth, so that clients do not march in step.
         let most = self.config.wait.as_nanos() / 16;
         let wait = self.config.wait + Span::from_nanos(ctx.choose(most + 1));
-        ctx.send(self.asking.to(), Msg::Await { query, service: self.service, since, wait, full });
+        self.transcript.send(self.asking.to(), Msg::Await { query, service: self.service, since, wait, full }, ctx);
         ctx.arm(Timer::Refresh, wait + self.config.request_timeout);
     }
 
@@ -127,7 +127,7 @@ impl Client {
     fn watch(&mut self, ctx: &mut Context<Msg>) {
         let Some(after) = self.cache.mark() else { return self.ask_list(ctx) };
         let query = self.asking.open(Wait::Changes, ctx.clock());
-        ctx.send(self.asking.to(), Msg::Watch { query, service: self.service, after });
+        self.transcript.send(self.asking.to(), Msg::Watch { query, service: self.service, after }, ctx);
         ctx.disarm(Timer::Refresh);
         self.ping(ctx);
     }
@@ -143,7 +143,7 @@ impl Client {
             return self.watch(ctx);
         }
         self.asking.pinged = Some(ctx.clock());
-        ctx.send(self.asking.to(), Msg::Ping { query: self.asking.query });
+        self.transcript.send(self.asking.to(), Msg::Ping { query: self.asking.query }, ctx);
         ctx.arm(Timer::Ping, self.config.request_timeout);
     }
 
@@ -223,7 +223,9 @@ impl Client {
 
     /// The registry has come so far, and has told this watcher everything up to `after`.
     fn on_pong(&mut self, after: Revision, upto: Revision, ctx: &mut Context<Msg>) {
-        let (Some(own), Some(pinged)) = (self.cache.mark(), self.asking.pinged.take()) else { return };
+        let Some(pinged) = self.asking.pinged.take() else { return };
+        // Changes are of no use to a client that has dropped its list.
+        let Some(own) = self.cache.mark() else { return self.ask_list(ctx) };
         if own.revision < after && self.config.bug != Some(Bug::IgnoresGaps) {
             return self.watch_again(ctx);
         }

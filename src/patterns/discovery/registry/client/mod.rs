@@ -11,8 +11,9 @@ use super::config::{Config, Discovery};
 use super::disk::Disk;
 use super::message::{Answer, Call, Msg, Timer};
 use super::name::{Occupant, Service};
+use super::transcript::{Transcript, received};
 use super::words::{listed, place};
-use crate::actor::{Actor, Context, Line, OpId};
+use crate::actor::{Actor, Context, Input, Line, OpId};
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::registry::counters::{EJECTIONS, FAILED_CALLS, MISDIRECTED, NOBODY_KNOWN, STALE_PICKS};
 use cache::Cache;
@@ -51,6 +52,7 @@ pub struct Client {
     open: Option<Open>,
     waiting: VecDeque<OpId>,
     serials: u32,
+    pub(super) transcript: Transcript,
 }
 
 impl Client {
@@ -58,6 +60,7 @@ impl Client {
     pub fn new(service: Service, number: usize, sources: &Arc<[NodeId]>, config: &Arc<Config>) -> Self {
         Self {
             config: Arc::clone(config),
+            transcript: Transcript::default(),
             service,
             asking: Asking::new(Arc::clone(sources), number),
             cache: Cache::default(),
@@ -137,7 +140,7 @@ impl Client {
         open = Open { serial: self.serials, to: Some(choice), stale, attempts: open.attempts + 1, ..open };
         self.open = Some(open);
         ctx.count(STALE_PICKS, u64::from(stale));
-        ctx.send(choice.address, Msg::Call { serial: self.serials, service: self.service });
+        self.transcript.send(choice.address, Msg::Call { serial: self.serials, service: self.service }, ctx);
         ctx.arm(Timer::Call, self.config.call_timeout);
     }
 
@@ -188,7 +191,7 @@ impl Client {
     fn end(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
         let Some(open) = self.open.take() else { return };
         ctx.disarm(Timer::Call);
-        ctx.reply(open.op, answer);
+        self.transcript.reply(open.op, answer, ctx);
         self.begin(ctx);
     }
 
@@ -210,15 +213,18 @@ impl Client {
 
 impl Actor<Msg> for Client {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         self.start_discovery(ctx);
     }
 
     fn on_op(&mut self, id: OpId, Call: Call, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Op { id, op: Call }));
         self.waiting.push_back(id);
         self.begin(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match message {
             Msg::Called { serial, occupant, served } => self.on_called(serial, occupant, served, ctx),
             message => self.on_news(from, message, ctx),
@@ -226,6 +232,7 @@ impl Actor<Msg> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Call => self.on_call_timeout(ctx),
             Timer::Refresh => self.refresh(ctx),

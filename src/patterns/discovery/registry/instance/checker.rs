@@ -5,7 +5,7 @@
 //! ready again by itself. Its lease says nothing about either, for the thread that renews it may be well.
 
 use super::probe::Check;
-use crate::actor::{Actor, Context, Line};
+use crate::actor::{Actor, Context, Input, Line};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::patterns::registry::config::{Checks, Config};
@@ -13,6 +13,7 @@ use crate::patterns::registry::counters::HEALTH_CHANGES;
 use crate::patterns::registry::disk::{Disk, Write};
 use crate::patterns::registry::message::{Msg, Timer, Told, Wish, first_nonce, serial};
 use crate::patterns::registry::name::{Occupant, Service};
+use crate::patterns::registry::transcript::{Transcript, received};
 use std::sync::Arc;
 
 /// What a checker knows about an address.
@@ -54,6 +55,7 @@ pub struct Checker {
     /// What the registry has not confirmed, by the number of the message.
     reports: OrderedMap<NodeId, (u32, u64, Occupant, Service, bool)>,
     finding: Option<Finding>,
+    pub(in super::super) transcript: Transcript,
 }
 
 impl Patient {
@@ -72,6 +74,7 @@ impl Checker {
         let unknown = || Patient { seen: None, ready: Check::new(true), alive: Check::new(true), probe: None };
         Self {
             config: Arc::clone(config),
+            transcript: Transcript::default(),
             checks: config.checks.unwrap_or_default(),
             registries: Arc::clone(registries),
             registry: 0,
@@ -101,8 +104,8 @@ impl Checker {
         self.probes = (self.probes + 2) % (1 << 16);
         let Some(patient) = self.patients.get_mut(&address) else { return };
         patient.probe = Some((self.probes, false, false));
-        ctx.send(address, Msg::Probe { nonce: self.probes, readiness: false });
-        ctx.send(address, Msg::Probe { nonce: self.probes + 1, readiness: true });
+        self.transcript.send(address, Msg::Probe { nonce: self.probes, readiness: false }, ctx);
+        self.transcript.send(address, Msg::Probe { nonce: self.probes + 1, readiness: true }, ctx);
         ctx.arm(Timer::Unanswered(address), self.checks.timeout);
         ctx.arm(Timer::Probe(address), self.checks.every);
     }
@@ -148,7 +151,7 @@ impl Checker {
         let dead = restart_after > 0 && patient.alive.observe(lives, 1, restart_after, None) == Some(false);
         if dead {
             patient.alive = Check::new(true);
-            ctx.send(address, Msg::Restart { occupant });
+            self.transcript.send(address, Msg::Restart { occupant }, ctx);
         }
         // The registry lists every new registration as ready, so a failed check is reported again and again.
         if changed.is_some() || !healthy {
@@ -178,7 +181,7 @@ impl Checker {
         report.0 = self.nonces;
         let (nonce, serial, occupant, service, healthy) = *report;
         let wish = Wish::Check(healthy);
-        ctx.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish });
+        self.transcript.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish }, ctx);
     }
 
     /// Reports were not confirmed. A log takes a sender's changes in their order only, so they go one by one, each under a
@@ -227,6 +230,7 @@ impl Checker {
 impl Actor<Msg> for Checker {
     /// Addresses are probed one after the other, spread over the interval.
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
         self.nonces = first_nonce(self.boot);
@@ -235,7 +239,8 @@ impl Actor<Msg> for Checker {
         }
     }
 
-    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match message {
             Msg::Probed { nonce, occupant, service, ready } => self.on_probed(nonce, occupant, service, ready, ctx),
             Msg::Restarted { occupant, service } => self.on_restarted(occupant, service),
@@ -246,6 +251,7 @@ impl Actor<Msg> for Checker {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Probe(address) => self.probe(address, ctx),
             Timer::Unanswered(address) => self.conclude(address, ctx),

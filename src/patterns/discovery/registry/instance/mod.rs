@@ -17,7 +17,8 @@ use super::config::{Config, Deep};
 use super::disk::{Disk, Write};
 use super::message::{Msg, Timer, Told, Wish, first_nonce, serial};
 use super::name::{Occupant, Service};
-use crate::actor::{Actor, Context, Line};
+use super::transcript::{Transcript, received};
+use crate::actor::{Actor, Context, Input, Line};
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::registry::counters::RESTARTS;
 use std::sync::Arc;
@@ -78,6 +79,7 @@ pub struct Instance {
     /// When its latest registration was confirmed first.
     listed_since: Option<LocalTime>,
     promise: Option<Promise>,
+    pub(super) transcript: Transcript,
 }
 
 impl Instance {
@@ -91,6 +93,7 @@ impl Instance {
     ) -> Self {
         Self {
             config: Arc::clone(config),
+            transcript: Transcript::default(),
             registries: Arc::clone(registries),
             dependency,
             first: service,
@@ -184,7 +187,7 @@ impl Instance {
         self.asked = Some((self.nonces, wish, ctx.clock()));
         let (nonce, serial) = (self.nonces, serial(self.boot, self.changes));
         let (occupant, service) = (self.occupant(ctx), self.service());
-        ctx.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish });
+        self.transcript.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish }, ctx);
         ctx.arm(Timer::Retry, self.config.request_timeout);
     }
 
@@ -283,7 +286,11 @@ impl Instance {
         let own = self.service();
         let checks_name = self.config.verify && self.config.bug != Some(Bug::ServesAnybody);
         let refuses = !self.serves() || (checks_name && wanted != own);
-        ctx.send(from, Msg::Called { serial: call, occupant: self.occupant(ctx), served: (!refuses).then_some(own) });
+        self.transcript.send(
+            from,
+            Msg::Called { serial: call, occupant: self.occupant(ctx), served: (!refuses).then_some(own) },
+            ctx,
+        );
     }
 
     /// A checker asks how it is. A deep check asks the same of what this instance depends on, and leaves the checker waiting
@@ -301,24 +308,34 @@ impl Instance {
             Some(dependency) => {
                 // The checker's address travels along in the number, so that nothing need be remembered.
                 assert!(nonce < 1 << 16, "checkers count their probes in 16 bits");
-                ctx.send(dependency, Msg::Depend { nonce: from.0 << 17 | nonce << 1 | u32::from(readiness) });
+                self.transcript.send(
+                    dependency,
+                    Msg::Depend { nonce: from.0 << 17 | nonce << 1 | u32::from(readiness) },
+                    ctx,
+                );
             }
             None => self.probed(from, nonce, readiness, ctx),
         }
     }
 
-    fn probed(&self, to: NodeId, nonce: u32, readiness: bool, ctx: &mut Context<Msg>) {
+    fn probed(&mut self, to: NodeId, nonce: u32, readiness: bool, ctx: &mut Context<Msg>) {
         let ready = !readiness || self.phase != Phase::Starting;
-        ctx.send(to, Msg::Probed { nonce, occupant: self.occupant(ctx), service: self.service(), ready });
+        self.transcript.send(
+            to,
+            Msg::Probed { nonce, occupant: self.occupant(ctx), service: self.service(), ready },
+            ctx,
+        );
     }
 }
 
 impl Actor<Msg> for Instance {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Start));
         self.begin(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.transcript.note(received(from, &message));
         match message {
             Msg::Told { nonce, answer } => self.on_told(from, nonce, answer, ctx),
             Msg::Call { serial, service } => self.on_call(from, serial, service, ctx),
@@ -332,7 +349,11 @@ impl Actor<Msg> for Instance {
                     ctx.count(RESTARTS, 1);
                     self.begin(ctx);
                 }
-                ctx.send(from, Msg::Restarted { occupant: self.occupant(ctx), service: self.service() });
+                self.transcript.send(
+                    from,
+                    Msg::Restarted { occupant: self.occupant(ctx), service: self.service() },
+                    ctx,
+                );
             }
             // Meant for others: a stray.
             _ => {}
@@ -340,6 +361,7 @@ impl Actor<Msg> for Instance {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Ready => {
                 self.phase = Phase::Registering;

@@ -49,6 +49,10 @@ impl Rows {
         let (was_healthy, last, row) = self.rows.entry(occupant).or_insert((true, good, 0));
         *row = if *last == good { *row + 1 } else { 1 };
         *last = good;
+        if healthy != good && *row >= if good { checks.rise } else { checks.fall } {
+            let (word, what) = if good { ("unready", "good") } else { ("ready", "bad") };
+            findings.broken(ROW, format!("{occupant:?} still counts as {word} after {row} {what} results in a row"));
+        }
         let needed = if healthy { checks.rise } else { checks.fall };
         if std::mem::replace(was_healthy, healthy) != healthy && (healthy != good || *row < needed) {
             let (word, what) = if healthy { ("ready", "good") } else { ("unready", "bad") };

@@ -5,6 +5,7 @@
 
 use super::accounts::Account;
 use super::departures::{Departures, Lists};
+use crate::actor::Input;
 use crate::check::{Claim, Findings, Kind};
 use crate::engine::ordered::{OrderedMap, OrderedSet};
 use crate::engine::{NodeId, Span, Time};
@@ -81,6 +82,8 @@ pub struct Histories {
     starts: OrderedMap<NodeId, u32>,
     /// The latest mark and the count of picks of each client.
     clients: OrderedMap<NodeId, (Option<Mark>, u64)>,
+    /// When each client last received the answer to a ping.
+    pongs: OrderedMap<NodeId, Time>,
 }
 
 impl Histories {
@@ -92,6 +95,7 @@ impl Histories {
             pasts: OrderedMap::new(),
             starts: OrderedMap::new(),
             clients: OrderedMap::new(),
+            pongs: OrderedMap::new(),
         }
     }
 
@@ -158,6 +162,9 @@ impl Histories {
         if !self.followed {
             return;
         }
+        if let Some(Input::Message { message: Msg::Pong { .. }, .. }) = client.transcript.input {
+            self.pongs.insert(node, world.now());
+        }
         let now = (client.cache().mark(), client.picked().count);
         let before = self.clients.insert(node, now).unwrap_or_default();
         let Some(mark) = now.0 else { return };
@@ -183,6 +190,7 @@ impl Histories {
             && let Some((occupant, false)) = client.picked().last
             && let Some(replaced) = past.replaced(client.service(), mark.revision)
             && world.now().since(replaced) > self.stale_after
+            && !self.may_trust_a_copy(world, node)
         {
             let text = format!(
                 "{name} picked {occupant:?} from a list that the registry replaced {} ago, without marking the list as outdated",
@@ -190,6 +198,13 @@ impl Histories {
             );
             findings.broken(FRESH, text);
         }
+    }
+
+    /// A known weakness: pings have no numbers of their own, so a watcher takes the late copy of an answer for a new one.
+    fn may_trust_a_copy(&self, world: &World<Msg>, client: NodeId) -> bool {
+        let copied = |kind| world.stats().kinds().get(kind).is_some_and(|counts| counts.duplicated > 0);
+        self.pongs.get(&client).is_some_and(|at| world.now().since(*at) <= self.stale_after)
+            && (copied("ping") || copied("pong"))
     }
 }
 

@@ -14,6 +14,7 @@
 //! | [`visible`] | the new become visible, and clients forget who is gone |
 //! | [`checks`] | checks need a row |
 //! | [`records`] | a zone's records never go back, and keep their answers |
+//! | `conduct` | each node does what its settings say, judged by what it receives and sends |
 //!
 //! `quiescence` says what a registry still waits for.
 
@@ -21,6 +22,7 @@ mod accounts;
 pub mod calm;
 pub mod checks;
 pub mod clients;
+pub(super) mod conduct;
 pub mod departures;
 pub mod history;
 pub mod leases;
@@ -33,8 +35,9 @@ use super::client::Client;
 use super::config::Config;
 use super::instance::Instance;
 use super::layout::Layout;
-use super::message::Msg;
-use super::server::Server;
+use super::message::{Msg, Wish};
+use super::revision::Mark;
+use super::server::{Received, Server};
 use super::workload::Load;
 use crate::check::{Claim, Findings, Monitor};
 use crate::engine::ordered::OrderedMap;
@@ -43,10 +46,20 @@ use crate::sim::World;
 use accounts::Account;
 use calm::Calm;
 
+/// A registry at the last look.
+#[derive(Clone, Copy, PartialEq)]
+struct Seen {
+    list: (u32, Mark),
+    leads: Option<u64>,
+    received: Option<Received>,
+    sweeps: u64,
+}
+
 /// Watches a whole cluster.
 pub struct Watchman {
     layout: Layout,
     calm: Calm,
+    servers: Vec<Option<Seen>>,
     accounts: OrderedMap<NodeId, Account>,
     /// Over which period self-preservation counts renewals.
     period: Span,
@@ -67,6 +80,7 @@ impl Watchman {
         Self {
             layout,
             calm: Calm::default(),
+            servers: vec![None; config.registries as usize],
             accounts: OrderedMap::new(),
             period: config.preserve_window,
             leases: leases::Bounds::new(config),
@@ -81,18 +95,31 @@ impl Watchman {
     }
 
     fn look(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
-        if let Some(server) = world.actor::<Server>(node) {
+        if world.info(node).client {
+            let Some(client) = world.actor::<Client>(node) else { return };
+            self.history.look_at_client(world, node, client, findings);
+            self.news.look_at_client(world, node, client);
+            self.clients.look_at(world, node, client, findings);
+        } else if node.index() < self.servers.len() {
+            let Some(server) = world.actor::<Server>(node) else { return };
+            // Queries and most messages of a log change nothing that is judged here.
+            let list = (world.incarnation(node), server.mark());
+            let seen = Seen { list, leads: server.leads(), received: server.received(), sweeps: server.heard().looks };
+            let before = self.servers[node.index()].replace(seen);
+            if before == Some(seen) {
+                return;
+            }
             self.calm.look_at(node, server);
             let account = self.accounts.entry(node).or_default();
             account.look_at(world, node, server, self.period);
             self.news.look_at_server(world, node, server);
             self.leases.look_at(world, node, (server, account), &self.calm, findings);
-            self.history.look_at_server(world, node, (server, account), &self.departures, findings);
+            let changed = before.is_none_or(|before| before.list != list);
+            if changed || account.news().is_some_and(|news| news.wish == Wish::Deregister) {
+                self.history.look_at_server(world, node, (server, account), &self.departures, findings);
+            }
         } else if let Some(instance) = world.actor::<Instance>(node) {
             self.departures.look_at_instance(world, node, instance, &self.accounts, findings);
-        } else if let Some(client) = world.actor::<Client>(node) {
-            self.history.look_at_client(world, node, client, findings);
-            self.clients.look_at(world, node, client, findings);
         } else {
             self.checks.look_at(world, node, findings);
             self.records.look_at(world, node, findings);

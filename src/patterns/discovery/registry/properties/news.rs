@@ -39,6 +39,8 @@ pub(super) struct News {
     cached: Span,
     /// How far each registry had come.
     seen: OrderedMap<NodeId, Mark>,
+    /// When each client last began a watch.
+    watched: OrderedMap<NodeId, Time>,
     open: VecDeque<(Service, Mark, Time)>,
 }
 
@@ -53,6 +55,7 @@ impl News {
             settled: told.then(|| config.stale_after() + config.request_timeout.times(2)),
             cached: config.response_cache,
             seen: OrderedMap::new(),
+            watched: OrderedMap::new(),
             open: VecDeque::new(),
         }
     }
@@ -73,6 +76,12 @@ impl News {
         }
     }
 
+    pub(super) fn look_at_client(&mut self, world: &World<Msg>, node: NodeId, client: &Client) {
+        if client.transcript.sent.iter().any(|(_, message)| matches!(message, Msg::Watch { .. })) {
+            self.watched.insert(node, world.now());
+        }
+    }
+
     pub(super) fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let Some(settled) = self.settled else { return };
         while let Some((service, mark, at)) = self.open.front().copied() {
@@ -88,7 +97,9 @@ impl News {
                     continue;
                 };
                 let own = client.cache().mark().filter(|own| own.origin == mark.origin);
-                if own.is_some_and(|own| own.revision < mark.revision) {
+                // A ping that overtakes its watch makes the client begin again, and that can happen any number of times.
+                let begins_again = self.watched.get(&node).is_some_and(|watched| *watched > at);
+                if !begins_again && own.is_some_and(|own| own.revision < mark.revision) {
                     let (name, late) = (&world.info(node).name, world.now().since(at));
                     let text = format!("{name} does not know a change of {service:?} that was made {late} ago");
                     return findings.broken(AT_ONCE, text);

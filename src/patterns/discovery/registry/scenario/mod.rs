@@ -18,7 +18,7 @@ pub mod workload;
 use super::bugs::Bug;
 use super::config::{Config, Kind};
 use super::message::{Call, Msg};
-use super::properties::{Watchman, clients::answers, quiescence};
+use super::properties::{Watchman, clients::answers, conduct::Conduct, quiescence};
 use super::server::core_of;
 use crate::check::Monitor;
 use crate::engine::random::Stream;
@@ -104,6 +104,7 @@ impl Pattern for Registry {
         if config.registry == Kind::Raft {
             monitors.push(Box::new(Watch::new(core_of).by(Safety::default())));
         }
+        monitors.push(Box::new(Conduct::new(config)));
         monitors
     }
 

@@ -6,7 +6,7 @@
 
 use super::workload::Load;
 use crate::engine::random::Stream;
-use crate::engine::{Share, Span, SpanRange};
+use crate::engine::{Rate, Share, Span, SpanRange};
 use crate::patterns::registry::automation::Automation;
 use crate::patterns::registry::config::{Checks, Config, Deep, Discovery, Kind};
 use crate::scenario::{Class, Pace};
@@ -45,6 +45,12 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     // A registry with a log caches no answers.
     if config.registry != Kind::Raft && chance.below(4) == 0 {
         config.response_cache = Span::from_millis(chance.one_of(&[50, 300]));
+    }
+    config.patience = chance.one_of(&[config.patience, config.patience, Span::from_millis(100)]);
+    if let Some(automation) = &mut config.automation {
+        // The timeout of the planner fires only in a long round.
+        automation.plan_every = chance.one_of(&[automation.plan_every, automation.plan_every, Span::from_millis(700)]);
+        automation.self_repair = chance.below(2) == 0;
     }
 }
 
@@ -113,6 +119,10 @@ pub(super) fn load(_: &Config, load: &mut Load, _: Class, chance: &mut Stream) {
     load.clients = chance.one_of(&[1, 2, 3, 6]);
     let think = chance.one_of(&[20, 100, 300]);
     load.pace = Pace::closed(Span::ZERO..=Span::from_millis(think));
+    // Calls queue up at a client only if they come whatever happens.
+    if chance.below(6) == 0 {
+        load.pace = Pace { think: None, rate: Some(Rate::per_second(15)), arrivals: None };
+    }
 }
 
 fn checks(rough: bool, chance: &mut Stream) -> Checks {

@@ -15,8 +15,10 @@
 //! | [`waiting`] | holding a question until there is news | Consul's blocking queries, the long poll of Nacos' configuration service |
 //! | [`watch`] | sending every change, in order | etcd's watch |
 //! | [`peers`] | copying to other registries, best effort | Eureka's peer replication |
+//! | `observe` | what properties read | |
 
 mod expiry;
+mod observe;
 pub mod peers;
 pub mod preservation;
 mod queries;
@@ -33,8 +35,9 @@ use super::message::{Listed, Msg, Timer, Wish};
 use super::name::{Occupant, Service};
 use super::revision::{Change, Mark, Origin, Revision};
 use super::store::{Catalog, Command, Output};
+use super::transcript::{Transcript, received};
 use super::words::place;
-use crate::actor::{Actor, Context, Line, OpId};
+use crate::actor::{Actor, Context, Input, Line, OpId};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{LocalTime, NodeId};
 use crate::patterns::raft::disk::RaftDisk;
@@ -108,6 +111,7 @@ pub struct Server {
     proposed: u32,
     heard: Heard,
     received: Option<Received>,
+    pub(super) transcript: Transcript,
 }
 
 impl Server {
@@ -137,6 +141,7 @@ impl Server {
             heard: Heard::default(),
             received: None,
             config: Arc::clone(config),
+            transcript: Transcript::default(),
         }
     }
 
@@ -245,9 +250,9 @@ impl Server {
 
 impl Actor<Msg> for Server {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
-        self.heard.looks = 0;
         if let Some(preservation) = &mut self.preservation {
             preservation.begin(ctx.clock());
         }
@@ -264,6 +269,7 @@ impl Actor<Msg> for Server {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.note(received(from, &message));
         if let Msg::Ask { occupant, wish, .. } | Msg::Copy { occupant, wish, .. } = message {
             let count = self.received.map_or(0, |latest| latest.count) + 1;
             self.received = Some(Received { count, occupant, wish });
@@ -276,7 +282,7 @@ impl Actor<Msg> for Server {
             Msg::List { query, .. } | Msg::Await { query, .. } | Msg::Watch { query, .. } | Msg::Ping { query }
                 if self.peers.is_newcomer() =>
             {
-                ctx.send(from, Msg::Elsewhere { query, leader: None });
+                self.transcript.send(from, Msg::Elsewhere { query, leader: None }, ctx);
             }
             Msg::List { query, service } => self.on_list(from, query, service, ctx),
             Msg::Await { query, service, since, wait, full } => {
@@ -296,6 +302,7 @@ impl Actor<Msg> for Server {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Raft(timer) => self.drive(ctx, |core, inner| core.on_timer(timer, inner)),
             Timer::Sweep => self.sweep(ctx),

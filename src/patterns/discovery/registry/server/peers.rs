@@ -11,8 +11,8 @@
 //! because its empty list would be wrong, and clients might believe it. Eureka's peers open for traffic after their `syncUp`, and
 //! Nacos' reject questions while they are starting.
 
+use super::Server;
 use super::registration::command;
-use super::{Hold, Server};
 use crate::actor::Context;
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::registry::bugs::Bug;
@@ -48,10 +48,10 @@ impl Peers {
 
 impl Server {
     /// Copies what it was told.
-    pub(super) fn copy(&self, occupant: Occupant, service: Service, wish: Wish, ctx: &mut Context<Msg>) {
+    pub(super) fn copy(&mut self, occupant: Occupant, service: Service, wish: Wish, ctx: &mut Context<Msg>) {
         let own = ctx.id();
         for peer in self.peers.all.iter().filter(|peer| **peer != own) {
-            ctx.send(*peer, Msg::Copy { occupant, service, wish });
+            self.transcript.send(*peer, Msg::Copy { occupant, service, wish }, ctx);
         }
     }
 
@@ -71,7 +71,7 @@ impl Server {
         self.count_renewal(wish, now);
         match command(wish, occupant, service) {
             None if self.renews(service, occupant, now) || self.planted(Bug::NeverAsksPeers) => {}
-            None => ctx.send(from, Msg::Unheard { occupant, service }),
+            None => self.transcript.send(from, Msg::Unheard { occupant, service }, ctx),
             Some(command) => {
                 self.apply_here(&command, ctx);
                 if wish == Wish::Register && self.catalog().holds(service, occupant) {
@@ -82,9 +82,9 @@ impl Server {
     }
 
     /// A peer got the copy of a renewal and does not know the instance.
-    pub(super) fn on_unheard(&self, from: NodeId, occupant: Occupant, service: Service, ctx: &mut Context<Msg>) {
+    pub(super) fn on_unheard(&mut self, from: NodeId, occupant: Occupant, service: Service, ctx: &mut Context<Msg>) {
         if self.catalog().holds(service, occupant) {
-            ctx.send(from, Msg::Copy { occupant, service, wish: Wish::Register });
+            self.transcript.send(from, Msg::Copy { occupant, service, wish: Wish::Register }, ctx);
         }
     }
 
@@ -100,12 +100,12 @@ impl Server {
         // An answer to an earlier start's question must not be taken for one to this.
         let query = self.boot << 8 | self.peers.attempts;
         self.peers.attempt = Some((query, ctx.clock()));
-        ctx.send(others[query as usize % others.len()], Msg::Sync { query });
+        self.transcript.send(others[query as usize % others.len()], Msg::Sync { query }, ctx);
         ctx.arm(Timer::Sync, self.config.request_timeout);
     }
 
     /// A newcomer wants to know everything. Another newcomer has nothing to tell.
-    pub(super) fn on_sync(&self, from: NodeId, query: u32, ctx: &mut Context<Msg>) {
+    pub(super) fn on_sync(&mut self, from: NodeId, query: u32, ctx: &mut Context<Msg>) {
         if self.peers.is_newcomer() {
             return;
         }
@@ -114,7 +114,7 @@ impl Server {
             self.leases.age(occupant, now).map(|age| (service, occupant, record.ready, age))
         };
         let all = self.catalog().records().filter_map(aged).collect();
-        ctx.send(from, Msg::Synced { query, all });
+        self.transcript.send(from, Msg::Synced { query, all }, ctx);
     }
 
     /// A peer tells everything.
@@ -128,7 +128,7 @@ impl Server {
                 false => age + now.since(asked),
             };
             let known = self.catalog().holds(service, occupant);
-            if known || age >= lease || !matches!(self.hold, Hold::Local(_)) {
+            if known || age >= lease {
                 continue;
             }
             ctx.count(SYNCED, 1);

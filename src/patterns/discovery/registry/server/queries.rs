@@ -20,7 +20,7 @@ impl Server {
         match &self.hold {
             Hold::Local(_) => {
                 let (mark, list) = self.look_up(service, ctx.clock());
-                ctx.send(from, Msg::Listed { query, mark, list, held: Span::ZERO });
+                self.transcript.send(from, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
             }
             Hold::Log(_) => self.query(Open::List { to: from, query }, Query::List(service), ctx),
         }
@@ -44,7 +44,7 @@ impl Server {
     pub(super) fn list_found(&mut self, to: NodeId, query: u32, output: Output, ctx: &mut Context<Msg>) {
         if let Output::List(revision, list) = output {
             let mark = Mark { origin: self.origin, revision };
-            ctx.send(to, Msg::Listed { query, mark, list, held: Span::ZERO });
+            self.transcript.send(to, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
         }
     }
 
@@ -119,11 +119,15 @@ impl Server {
         let (query, held) = (waiter.query, asked.since(waiter.came));
         let over = self.planted(Bug::WaitsForNextChange) && waiter.until <= asked;
         if !self.has_news(&waiter) || over {
-            return ctx.send(to, Msg::Unchanged { query, held });
+            return self.transcript.send(to, Msg::Unchanged { query, held }, ctx);
         }
         match waiter.full {
-            true => ctx.send(to, Msg::Listed { query, mark: Mark { origin: self.origin, revision }, list, held }),
-            false => ctx.send(to, Msg::Stale { query }),
+            true => self.transcript.send(
+                to,
+                Msg::Listed { query, mark: Mark { origin: self.origin, revision }, list, held },
+                ctx,
+            ),
+            false => self.transcript.send(to, Msg::Stale { query }, ctx),
         }
     }
 
@@ -142,7 +146,7 @@ impl Server {
     /// How far have you come?
     pub(super) fn on_ping(&mut self, from: NodeId, query: u32, ctx: &mut Context<Msg>) {
         if !self.watches.hears(from, query, ctx.clock()) {
-            return ctx.send(from, Msg::NoWatch { query });
+            return self.transcript.send(from, Msg::NoWatch { query }, ctx);
         }
         match &self.hold {
             Hold::Local(_) => self.pong(from, query, ctx),

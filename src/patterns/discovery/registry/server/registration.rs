@@ -82,7 +82,7 @@ impl Server {
             }
             _ => Told::Done,
         };
-        ctx.send(to, Msg::Told { nonce, answer });
+        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
     }
 
     fn renew_here(&mut self, from: NodeId, nonce: u32, service: Service, occupant: Occupant, ctx: &mut Context<Msg>) {
@@ -91,7 +91,7 @@ impl Server {
             self.copy(occupant, service, Wish::Renew, ctx);
         }
         let answer = if listed { Told::Done } else { Told::Unknown };
-        ctx.send(from, Msg::Told { nonce, answer });
+        self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
     }
 
     /// Renews the lease of an instance that is listed.
@@ -108,11 +108,11 @@ impl Server {
         let leader = self.core().and_then(|core| core.leads().then_some(ctx.id()));
         if leader.is_none() {
             let hint = self.leader_hint();
-            return ctx.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) });
+            return self.transcript.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) }, ctx);
         }
         if self.planted(Bug::RenewsUnconfirmed) {
             let answer = if self.renews(service, occupant, came) { Told::Done } else { Told::Unknown };
-            return ctx.send(from, Msg::Told { nonce, answer });
+            return self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
         }
         self.query(Open::Renewal { to: from, nonce, service, occupant, came }, Query::Holds(service, occupant), ctx);
     }
@@ -135,7 +135,7 @@ impl Server {
             (false, true) => Told::Unknown,
             (_, false) => Told::Elsewhere(self.leader_hint()),
         };
-        ctx.send(to, Msg::Told { nonce, answer });
+        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
     }
 
     /// Who leads, as far as this server knows.

@@ -87,16 +87,16 @@ impl Server {
                 self.renewal_confirmed(to, nonce, service, occupant, came, &output, ctx);
             }
             (Open::Change { to, nonce, .. } | Open::Renewal { to, nonce, .. }, None) => {
-                ctx.send(to, Msg::Told { nonce, answer: Told::Elsewhere(leader) });
+                self.transcript.send(to, Msg::Told { nonce, answer: Told::Elsewhere(leader) }, ctx);
             }
             (Open::List { to, query }, Some(output)) => self.list_found(to, query, output, ctx),
             (Open::Waited { to, waiter, asked }, Some(output)) => self.waiter_served(to, waiter, asked, output, ctx),
             (Open::Ping { to, query }, Some(_)) => self.pong(to, query, ctx),
             (Open::List { to, query } | Open::Ping { to, query }, None) => {
-                ctx.send(to, Msg::Elsewhere { query, leader });
+                self.transcript.send(to, Msg::Elsewhere { query, leader }, ctx);
             }
             (Open::Waited { to, waiter, .. }, None) => {
-                ctx.send(to, Msg::Elsewhere { query: waiter.query, leader });
+                self.transcript.send(to, Msg::Elsewhere { query: waiter.query, leader }, ctx);
             }
             // An instance that has a lease after that has registered again.
             (Open::Expiry(ended), Some(_)) => ended.into_iter().for_each(|occupant| self.leases.has_ended(occupant)),

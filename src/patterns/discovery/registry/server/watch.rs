@@ -15,6 +15,7 @@ use crate::patterns::registry::message::Msg;
 use crate::patterns::registry::name::Service;
 use crate::patterns::registry::revision::{Mark, Origin, Revision};
 use crate::patterns::registry::store::Catalog;
+use crate::patterns::registry::transcript::Transcript;
 
 /// Who watches, as its registry knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -31,7 +32,10 @@ struct Watcher {
 
 /// All watchers of a registry; each node watches once.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Watches(OrderedMap<NodeId, Watcher>);
+pub struct Watches {
+    all: OrderedMap<NodeId, Watcher>,
+    pub(super) transcript: Transcript,
+}
 
 impl Watches {
     /// A client starts to watch from `after` on, perhaps again.
@@ -48,28 +52,28 @@ impl Watches {
     ) {
         let told = after.revision;
         if after.origin != origin || catalog.since(told).is_err() {
-            self.0.remove(&from);
+            self.all.remove(&from);
             ctx.count(WATCHES_REFUSED, 1);
-            return ctx.send(from, Msg::Compacted { query });
+            return self.transcript.send(from, Msg::Compacted { query }, ctx);
         }
         let mut watcher = Watcher { query, service, told, seen: told, heard: ctx.clock() };
-        watcher.tell(from, catalog, ctx);
-        self.0.insert(from, watcher);
+        watcher.tell(from, catalog, &mut self.transcript, ctx);
+        self.all.insert(from, watcher);
     }
 
     /// The catalogue has changed: notifies the watchers that it concerns.
     pub fn serve(&mut self, catalog: &Catalog, ctx: &mut Context<Msg>) {
-        for (client, watcher) in self.0.iter_mut() {
-            watcher.tell(*client, catalog, ctx);
+        for (client, watcher) in self.all.iter_mut() {
+            watcher.tell(*client, catalog, &mut self.transcript, ctx);
         }
     }
 
     /// The catalogue has jumped to a later state: clients that missed changes must request the list.
     pub fn jump(&mut self, catalog: &Catalog, ctx: &mut Context<Msg>) {
-        self.0.retain(|client, watcher| {
+        self.all.retain(|client, watcher| {
             let keeps_up = catalog.since(watcher.seen).is_ok();
             if !keeps_up {
-                ctx.send(*client, Msg::Compacted { query: watcher.query });
+                self.transcript.send(*client, Msg::Compacted { query: watcher.query }, ctx);
             }
             keeps_up
         });
@@ -77,38 +81,38 @@ impl Watches {
 
     /// Whether this node has this watch here; if so it is alive.
     pub fn hears(&mut self, from: NodeId, query: u32, now: LocalTime) -> bool {
-        let watcher = self.0.get_mut(&from).filter(|watcher| watcher.query == query);
+        let watcher = self.all.get_mut(&from).filter(|watcher| watcher.query == query);
         watcher.map(|watcher| watcher.heard = now).is_some()
     }
 
     /// Tells a watcher how far the catalogue has come.
     pub fn pong(&mut self, from: NodeId, query: u32, catalog: &Catalog, ctx: &mut Context<Msg>) {
-        match self.0.get_mut(&from).filter(|watcher| watcher.query == query) {
+        match self.all.get_mut(&from).filter(|watcher| watcher.query == query) {
             Some(watcher) => {
                 let (after, upto) = (watcher.told, catalog.revision());
                 watcher.told = upto;
-                ctx.send(from, Msg::Pong { query, after, upto });
+                self.transcript.send(from, Msg::Pong { query, after, upto }, ctx);
             }
-            None => ctx.send(from, Msg::NoWatch { query }),
+            None => self.transcript.send(from, Msg::NoWatch { query }, ctx),
         }
     }
 
     /// Forgets watchers that have been silent for so long.
     pub fn forget_silent(&mut self, silence: Span, now: LocalTime) {
-        self.0.retain(|_, watcher| now.since(watcher.heard) <= silence);
+        self.all.retain(|_, watcher| now.since(watcher.heard) <= silence);
     }
 }
 
 impl Watcher {
     /// Tells what has happened since it was told last.
-    fn tell(&mut self, client: NodeId, catalog: &Catalog, ctx: &mut Context<Msg>) {
+    fn tell(&mut self, client: NodeId, catalog: &Catalog, transcript: &mut Transcript, ctx: &mut Context<Msg>) {
         let upto = catalog.revision();
         if catalog.touched(self.service) > self.seen
             && let Ok(events) = catalog.since(self.seen)
         {
             let events = events.filter(|event| event.service == self.service).copied().collect();
             ctx.count(WATCH_EVENTS, 1);
-            ctx.send(client, Msg::Events { query: self.query, after: self.told, upto, events });
+            transcript.send(client, Msg::Events { query: self.query, after: self.told, upto, events }, ctx);
             self.told = upto;
         }
         self.seen = upto;
