@@ -6,7 +6,7 @@
 use super::config::{Config, Load, Termination};
 use super::locks::Waiting;
 use crate::engine::random::Stream;
-use crate::engine::{Share, Span};
+use crate::engine::{Rate, Share, Span};
 use crate::patterns::business::{DealMix, Traffic};
 use crate::scenario::{Class, Pace};
 
@@ -33,6 +33,7 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     config.resend = millis(chance, &[20, 100, 300]);
     config.retry = millis(chance, &[50, 200, 1_000]);
     config.give_up = chance.one_of(&[config.give_up, config.give_up, Span::from_secs(1)]);
+    config.one_phase = chance.below(5) > 0;
 }
 
 /// Draws another load.
@@ -52,4 +53,12 @@ pub(super) fn load(config: &Config, load: &mut Load, class: Class, chance: &mut 
     };
     load.clients = chance.one_of(&[1, 2, 4, 8]);
     load.pace = Pace::closed(Span::ZERO..=Span::from_millis(chance.one_of(&[2, 20, 100])));
+    // Local transactions then queue behind each other, and behind those in doubt.
+    if config.business.accounts > 1 && chance.below(3) == 0 {
+        load.deals.local = Share::from_ppm(500_000);
+    }
+    // Only in an open loop do requests wait at their client.
+    if chance.below(8) == 0 {
+        load.pace = Pace { think: None, rate: Some(Rate::per_second(100)), arrivals: None };
+    }
 }
