@@ -28,6 +28,7 @@ pub mod coordinator;
 pub mod disk;
 pub mod doubt;
 pub mod locks;
+mod lookahead;
 pub mod message;
 pub mod outcome;
 pub mod participant;

@@ -4,6 +4,7 @@ use super::bugs::Bug;
 use super::client::Client;
 use super::config::{self, Config, Load};
 use super::coordinator::Coordinator;
+use super::lookahead::Lookahead;
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::properties::Promises;
@@ -96,7 +97,8 @@ impl Pattern for TwoPhaseCommit {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
-        std::iter::once(promises).chain(calm::monitors(config)).collect()
+        let lookahead: Box<dyn Monitor<Msg>> = Box::new(Lookahead::new(config));
+        std::iter::once(promises).chain(calm::monitors(config)).chain([lookahead]).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {
