@@ -2,6 +2,7 @@
 
 use super::config::Config;
 use super::disk::{Global, Status};
+use super::expiry::Expiry;
 use super::message::{Answer, Msg};
 use super::{CALLS_AGAIN, CANCELLATIONS, EXPIRIES, TIMEOUTS, TRIES_REFUSED, TRIES_TIMED_OUT};
 use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
@@ -26,7 +27,13 @@ pub(super) fn monitors(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
         }
         tasks
     });
-    vec![Box::new(service), Box::new(backlog), Box::new(good_path(config)), Box::new(Deadline::new(config.give_up))]
+    vec![
+        Box::new(service),
+        Box::new(backlog),
+        Box::new(good_path(config)),
+        Box::new(Deadline::new(config.give_up)),
+        Box::new(Expiry::new(config)),
+    ]
 }
 
 fn good_path(config: &Config) -> GoodPath {

@@ -17,6 +17,7 @@ mod bugs;
 mod calm;
 mod config;
 pub mod disk;
+mod expiry;
 pub mod manager;
 pub mod message;
 pub mod participant;
