@@ -1,9 +1,11 @@
 //! What a saga owes when nothing goes wrong: an answer to each application, and an end to each saga.
 
+use super::answers::Answers;
 use super::config::Config;
 use super::disk::Due;
 use super::message::{Answer, Msg, Timer};
-use super::{CALLS_AGAIN, CALLS_FAILED, STEPS_FAILED, STEPS_UNKNOWN};
+use super::policies::Policies;
+use super::{CALLS_AGAIN, CALLS_FAILED, SAGAS_STARTED, STEPS_FAILED, STEPS_TRIED, STEPS_UNKNOWN};
 use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
 use crate::engine::{NodeId, Share};
 use crate::patterns::business::{DealId, Scans};
@@ -29,6 +31,8 @@ pub(super) fn monitors(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
         Box::new(good_path(config, steps)),
         Box::new(Deadline::new(config.give_up)),
         Box::new(Scans::new(Timer::Scan, scan, |world, node| calls(world, node).map(|(_, due)| due.at).min())),
+        Box::new(Answers::new(config.request_timeout)),
+        Box::new(Policies::new(config)),
     ]
 }
 
@@ -38,7 +42,10 @@ fn good_path(config: &Config, steps: u64) -> GoodPath {
     let asked_again =
         |stats: &Stats| stats.note(CALLS_FAILED.name) == 0 && GoodPath::sent(stats, "start") > stats.invoked;
     let unfounded = |stats: &Stats| stats.failed > stats.note(STEPS_FAILED.name);
+    let parties = u64::from(config.business.parties());
+    let too_many = move |stats: &Stats| stats.note(STEPS_TRIED.name) > stats.note(SAGAS_STARTED.name) * parties;
     GoodPath::default()
+        .never("more steps were requested than the sagas have", too_many, retry, 1)
         .zero(STEPS_UNKNOWN, retry, 1)
         .never("a call was repeated that had not failed", called_again, retry, 1)
         .never("a saga failed although none of its steps had", unfounded, retry, 1)

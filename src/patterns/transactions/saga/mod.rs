@@ -14,6 +14,7 @@
 //! | [`disk`] | what survives a crash |
 //! | [`properties`] | what must hold in every run |
 
+mod answers;
 pub mod application;
 mod bugs;
 mod calm;
@@ -21,9 +22,11 @@ mod choreography;
 mod config;
 pub mod disk;
 pub mod message;
+mod odds;
 pub mod orchestrator;
 pub mod participant;
 mod pattern;
+mod policies;
 pub mod properties;
 pub mod slip;
 mod studies;
