@@ -1,7 +1,7 @@
 //! What `expiry` promises: a participant asks about each reservation that has expired, and about no other.
 //!
 //! The manager repeats its calls anyway, so all transactions end even if participants never ask. This monitor therefore watches the
-//! scans themselves. It judges only those that begin on time and take none, because it must know what the participant's clock showed.
+//! scans themselves. It judges only those that begin on time and take no time, because it must know what the participant's clock showed.
 
 use super::EXPIRIES;
 use super::config::{Config, OnExpiry};
@@ -81,6 +81,11 @@ impl Monitor<Msg> for Expiry {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let Some(expiry) = self.expiry else { return };
+        // A busy participant counts and sets its timer when its work is done, in a step that need not list it as changed.
+        let before = std::mem::replace(&mut self.counted, world.stats().note(EXPIRIES.name));
+        for (node, seen) in world.ids().zip(&mut self.participants) {
+            seen.unplanned.take_if(|_| world.alarms(node).next().is_some());
+        }
         for &node in world.changed() {
             let Some(seen) = self.participants.get_mut(node.index()) else { continue };
             for write in world.became_durable(node) {
@@ -89,7 +94,6 @@ impl Monitor<Msg> for Expiry {
                     seen.reserved.extend((*phase == Phase::Forward).then_some((*deal, *now)));
                 }
             }
-            let before = std::mem::replace(&mut self.counted, world.stats().note(EXPIRIES.name));
             let (name, asked) = (&world.info(node).name, self.counted - before);
             if seen.has_scanned(node, world)
                 && world.unsynced(node) == 0
@@ -98,7 +102,6 @@ impl Monitor<Msg> for Expiry {
                 let text = format!("{name} asked about {asked} reservations, but {expired} are older than {expiry}");
                 findings.violated(&ON_TIME, text);
             }
-            // A busy participant sets its timer only when its work is done.
             if let Some(since) = seen.unplanned.filter(|_| !seen.reserved.is_empty() && world.waiting(node) == 0)
                 && let Some(calm) = world.calm_since()
                 && world.now() > since.max(calm) + expiry + world.slowest().times(10)
