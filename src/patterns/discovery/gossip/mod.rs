@@ -4,19 +4,21 @@
 
 mod bugs;
 mod config;
+mod load;
 mod member;
 mod message;
 mod operator;
 mod properties;
 mod studies;
 mod timing;
+mod transcript;
 mod vary;
 mod view;
 
 pub use bugs::Bug;
 pub use config::{Config, Detector, Dissemination, Election, ProbeOrder, Profile};
+pub use load::Load;
 pub use message::Msg;
-pub use operator::Load;
 
 use crate::check::Monitor;
 use crate::engine::random::Stream;
@@ -99,7 +101,7 @@ impl Pattern for Gossip {
     }
 
     fn load(config: &Config, load: &Load) -> (Box<dyn workload::Workload<Msg>>, workload::Pace) {
-        (Box::new(operator::Churn::new(config, load)), load.pace.build())
+        (Box::new(load::Churn::new(config, load)), load.pace.build())
     }
 
     fn read_op(text: &str) -> Result<Command, String> {

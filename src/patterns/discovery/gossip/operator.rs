@@ -1,25 +1,9 @@
 //! The operator: a client that tells members to join, to leave, to stop, or to change their tags.
 
-use super::config::Config;
-use super::message::{Answer, Change, Command, Disk, Msg, Timer};
+use super::message::{Answer, Command, Disk, Msg, Timer};
 use crate::actor::{Actor, Context, OpId, Sheet};
 use crate::engine::ordered::OrderedMap;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
 use crate::engine::{NodeId, Span};
-use crate::scenario::Pace;
-use crate::sim::workload::Workload;
-
-crate::settings! {
-    /// `[workload]` of a gossip scenario. Members are busy without it.
-    #[non_exhaustive]
-    pub struct Load in "workload" {
-        /// How many random commands the operator gives: "join n6", "leave n4", "kill n5" or "tag n3=7". Seeds only get tags.
-        commands: u32 = 0, sweep [0, 4, 10];
-        /// When it gives them: { think = "100ms..1s" } after each answer, or at a fixed { rate = "2/s" }.
-        pace: Pace = Pace::closed(Span::from_millis(100)..=Span::from_secs(1));
-    }
-}
 
 /// How long the operator waits for an answer, and how often it asks.
 const RETRY: Span = Span::from_millis(200);
@@ -67,43 +51,5 @@ impl Actor<Msg> for Operator {
 
     fn tell(&self, _: &Disk, sheet: &mut Sheet) {
         sheet.number("commands without an answer", self.open.len() as u64);
-    }
-}
-
-/// Draws commands.
-pub(super) struct Churn {
-    commands: u32,
-    seeds: u32,
-    /// Whether each node was last told to be a member.
-    inside: Vec<bool>,
-}
-
-impl Churn {
-    pub(super) fn new(config: &Config, load: &Load) -> Self {
-        let inside = config.ids().map(|node| node.0 < config.members).collect();
-        Self { commands: load.commands, seeds: config.seeds, inside }
-    }
-}
-
-impl Workload<Msg> for Churn {
-    fn next(&mut self, _: usize, number: u64, chance: &mut Stream) -> Option<Command> {
-        if number >= self.commands.into() {
-            return None;
-        }
-        let member = NodeId(chance.below(self.inside.len() as u64) as u32);
-        let change = match self.inside[member.index()] {
-            false => Change::Join,
-            true if member.0 >= self.seeds && chance.below(2) == 0 => chance.one_of(&[Change::Leave, Change::Kill]),
-            true => Change::Tag(1 + chance.below(99) as u16),
-        };
-        self.inside[member.index()] = !matches!(change, Change::Leave | Change::Kill);
-        Some(Command { member, change })
-    }
-
-    fn outcome(&self, answer: &Answer) -> Outcome {
-        match answer {
-            Answer::Done => Outcome::Ok,
-            Answer::TimedOut => Outcome::Unknown,
-        }
     }
 }

@@ -37,7 +37,7 @@ pub(super) fn config(config: &mut Config, class: Class, chance: &mut Stream) {
         gossip_interval: if dissemination == Push { interval / 2 } else { interval * 2 },
         fanout: chance.one_of(&[1, 2]),
         retransmit_mult: chance.one_of(&[1, 4]),
-        lose_interest: chance.one_of(&[None, None, Some(2)]).filter(|_| dissemination == Push),
+        lose_interest: chance.one_of(&[None, None, None, None, Some(1), Some(2)]).filter(|_| dissemination == Push),
         packet_rumours: chance.one_of(&[1, 32]),
         gossip_to_dead: interval * chance.one_of(&[0, 0, 30]),
         sync_interval: interval * 2,

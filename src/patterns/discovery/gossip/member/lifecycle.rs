@@ -4,17 +4,18 @@
 //! forgotten its incarnation, and catches up when it refutes what the others remember about it.
 
 use super::{Member, Phase};
-use crate::actor::{Context, OpId};
+use crate::actor::OpId;
 use crate::engine::{NodeId, Span};
 use crate::patterns::gossip::Detector;
 use crate::patterns::gossip::message::{Change, Intent, Msg, Timer};
+use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::{Record, Status, View};
 
 /// How many rounds of gossip a member stays after it has announced that it leaves: 1 s by default, as in Serf.
 const FAREWELL_ROUNDS: u64 = 5;
 
 impl Member {
-    pub(super) fn start(&mut self, ctx: &mut Context<Msg>) {
+    pub(super) fn start(&mut self, ctx: &mut Tap) {
         match ctx.disk().0 {
             Some(Intent { inside: true, tag, .. }) => self.join(Record { tag, ..Record::FIRST }, ctx),
             Some(_) => {}
@@ -29,7 +30,7 @@ impl Member {
     }
 
     /// Begins as one of the first members.
-    fn found(&mut self, ctx: &mut Context<Msg>) {
+    fn found(&mut self, ctx: &mut Tap) {
         self.phase = Phase::Joined;
         self.start_timers(ctx);
         ctx.arm(Timer::Reconnect, Span::ZERO..=self.config.reconnect_interval);
@@ -40,7 +41,7 @@ impl Member {
         }
     }
 
-    fn join(&mut self, own: Record, ctx: &mut Context<Msg>) {
+    fn join(&mut self, own: Record, ctx: &mut Tap) {
         *self = Self::new(self.id, self.config.clone(), View::new(self.config.nodes(), 0));
         self.phase = Phase::Joining;
         self.announce(own, ctx);
@@ -49,7 +50,7 @@ impl Member {
     }
 
     /// Each timer begins at a random moment, so that the members do not send in bursts.
-    fn start_timers(&mut self, ctx: &mut Context<Msg>) {
+    fn start_timers(&mut self, ctx: &mut Tap) {
         ctx.arm(Timer::Period, Span::ZERO..=self.config.probe_interval);
         ctx.arm(Timer::Sync, Span::ZERO..=self.config.sync_period(self.view.live()));
         if self.config.election.is_some() {
@@ -59,7 +60,7 @@ impl Member {
         self.report(ctx);
     }
 
-    pub(super) fn on_command(&mut self, from: NodeId, id: OpId, change: Change, ctx: &mut Context<Msg>) {
+    pub(super) fn on_command(&mut self, from: NodeId, id: OpId, change: Change, ctx: &mut Tap) {
         let mut intent = ctx.disk().0.unwrap_or_default();
         if id > intent.command {
             intent.command = id;
@@ -78,7 +79,7 @@ impl Member {
     }
 
     /// Tells the cluster what the operator has changed.
-    fn follow(&mut self, Intent { inside, tag, .. }: Intent, ctx: &mut Context<Msg>) {
+    fn follow(&mut self, Intent { inside, tag, .. }: Intent, ctx: &mut Tap) {
         let alive = Record { incarnation: self.own().incarnation + 1, status: Status::Alive, tag };
         match (self.is_inside(), inside) {
             (false, false) => {}

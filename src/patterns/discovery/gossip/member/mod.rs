@@ -21,9 +21,10 @@ mod rumours;
 mod suspicion;
 
 use super::config::{Config, Detector};
-use super::message::{Disk, Msg, Timer};
+use super::message::{Disk, Msg, Rumour, Timer};
+use super::transcript::{Exchange, Tap, Transcript};
 use super::view::{Record, Status, View};
-use crate::actor::{Actor, Context, Sheet};
+use crate::actor::{Actor, Context, Input, Sheet};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{LocalTime, NodeId};
 use std::sync::Arc;
@@ -58,6 +59,7 @@ pub(super) struct Member {
     /// The tag that each member has reported. Only one member keeps it.
     catalog: OrderedMap<NodeId, u16>,
     ballot: election::Ballot,
+    transcript: Transcript,
 }
 
 impl Member {
@@ -75,6 +77,7 @@ impl Member {
             partners: anti_entropy::Partners::default(),
             catalog: OrderedMap::new(),
             ballot: election::Ballot::default(),
+            transcript: Transcript::default(),
         }
     }
 
@@ -104,6 +107,15 @@ impl Member {
         self.rumours.len()
     }
 
+    /// These rumours, and how often it has sent each.
+    pub(super) fn rumours(&self) -> impl Iterator<Item = (Rumour, u32)> {
+        self.rumours.iter()
+    }
+
+    pub(super) fn last_exchange(&self) -> Option<&Exchange> {
+        self.transcript.0.as_deref()
+    }
+
     pub(super) fn catalog(&self) -> &OrderedMap<NodeId, u16> {
         &self.catalog
     }
@@ -111,14 +123,8 @@ impl Member {
     fn is_live(&self, node: NodeId) -> bool {
         self.view.get(node).is_live()
     }
-}
 
-impl Actor<Msg> for Member {
-    fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.start(ctx);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+    fn receive(&mut self, from: NodeId, message: Msg, ctx: &mut Tap) {
         if let Msg::Command(id, command) = message {
             return self.on_command(from, id, command.change, ctx);
         }
@@ -151,7 +157,7 @@ impl Actor<Msg> for Member {
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+    fn wake(&mut self, timer: Timer, ctx: &mut Tap) {
         if !self.is_inside() {
             return;
         }
@@ -171,6 +177,27 @@ impl Actor<Msg> for Member {
             Timer::Victory => self.win(ctx),
             Timer::Retry(_) => {}
         }
+    }
+}
+
+impl Actor<Msg> for Member {
+    fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        let mut tap = Tap { ctx, transcript: Transcript::start(self.id, &self.config) };
+        self.start(&mut tap);
+        self.transcript = tap.transcript;
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        let mut tap =
+            Tap { ctx, transcript: self.transcript.turn(|| Input::Message { from, message: message.clone() }) };
+        self.receive(from, message, &mut tap);
+        self.transcript = tap.transcript;
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        let mut tap = Tap { ctx, transcript: self.transcript.turn(|| Input::Timer(timer)) };
+        self.wake(timer, &mut tap);
+        self.transcript = tap.transcript;
     }
 
     fn role(&self) -> &'static str {

@@ -4,10 +4,10 @@
 //! the rumours that were sent least often come first.
 
 use super::Member;
-use crate::actor::Context;
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::patterns::gossip::Dissemination;
 use crate::patterns::gossip::message::{Msg, Rumour, Timer};
+use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::Status;
 
 /// The rumours that a member still spreads, at most one about each member.
@@ -32,6 +32,10 @@ impl Queue {
         self.entries.len()
     }
 
+    pub(super) fn iter(&self) -> impl Iterator<Item = (Rumour, u32)> {
+        self.entries.iter().map(|entry| (entry.rumour, entry.sent))
+    }
+
     /// Fills a packet, and forgets the rumours that have been sent `limit` times.
     fn take(&mut self, room: u32, limit: u32, with_fresh: bool) -> Vec<Rumour> {
         let due = self.entries.iter_mut().rev().filter(|entry| with_fresh || !entry.is_fresh);
@@ -48,7 +52,7 @@ impl Queue {
 
 impl Member {
     /// Queues a rumour in place of an older one about the same member.
-    pub(super) fn spread(&mut self, rumour: Rumour, ctx: &mut Context<Msg>) {
+    pub(super) fn spread(&mut self, rumour: Rumour, ctx: &mut Tap) {
         self.rumours.entries.retain(|entry| entry.rumour.about != rumour.about);
         self.rumours.entries.push(Entry { rumour, sent: 0, is_fresh: true });
         self.resume_gossip(ctx);
@@ -59,7 +63,7 @@ impl Member {
     }
 
     /// Schedules the next round, unless it is scheduled or not needed.
-    pub(super) fn resume_gossip(&mut self, ctx: &mut Context<Msg>) {
+    pub(super) fn resume_gossip(&mut self, ctx: &mut Tap) {
         if self.rumours.is_scheduled || !self.needs_rounds() {
             return;
         }
@@ -73,7 +77,7 @@ impl Member {
     }
 
     /// One round of gossip.
-    pub(super) fn gossip(&mut self, ctx: &mut Context<Msg>) {
+    pub(super) fn gossip(&mut self, ctx: &mut Tap) {
         self.rumours.entries.iter_mut().for_each(|entry| entry.is_fresh = false);
         let now = ctx.steady();
         let died_lately = |node| self.deaths.get(&node).is_some_and(|at| now.since(*at) < self.config.gossip_to_dead);
@@ -93,7 +97,7 @@ impl Member {
     }
 
     /// Fresh rumours wait for the next round, so that the answer does not repeat what the question brought.
-    pub(super) fn on_pull(&mut self, from: NodeId, ctx: &mut Context<Msg>) {
+    pub(super) fn on_pull(&mut self, from: NodeId, ctx: &mut Tap) {
         let packet = self.rumours.take(self.config.packet_rumours, self.config.retransmits(self.view.live()), false);
         if !packet.is_empty() {
             ctx.send(from, Msg::Push(packet));
@@ -115,7 +119,7 @@ impl Member {
     }
 
     /// Rumour mongering: tells the sender which of its rumours are no news.
-    pub(super) fn give_feedback(&self, from: NodeId, rumours: &[Rumour], ctx: &mut Context<Msg>) {
+    pub(super) fn give_feedback(&self, from: NodeId, rumours: &[Rumour], ctx: &mut Tap) {
         if self.config.lose_interest.is_none() {
             return;
         }
@@ -125,7 +129,7 @@ impl Member {
         }
     }
 
-    pub(super) fn lose_interest(&mut self, known: &[Rumour], ctx: &mut Context<Msg>) {
+    pub(super) fn lose_interest(&mut self, known: &[Rumour], ctx: &mut Tap) {
         let Some(odds) = self.config.lose_interest else { return };
         self.rumours.entries.retain(|entry| !known.contains(&entry.rumour) || ctx.choose(odds.into()) > 0);
     }

@@ -2,7 +2,7 @@
 //!
 //! It cannot guarantee that a member which is declared dead has crashed: a slow member looks the same. `accuracy` counts these mistakes.
 //! `records` judges every change of a view, `deadlines` what each member must finish by itself, and `convergence` what all must agree
-//! on in the calm. `commands` and `leaders` judge the operator's answers and the elections.
+//! on in the calm. `commands` and `leaders` judge the operator's answers and the elections, and `rules` the single steps of one member.
 
 mod accuracy;
 mod commands;
@@ -10,12 +10,13 @@ mod convergence;
 mod deadlines;
 mod leaders;
 mod records;
+mod rules;
 
 pub(super) use convergence::unsettled;
 
 use super::member::LONGEST_GAP;
 use super::{Config, Detector, Msg};
-use crate::check::Monitor;
+use crate::check::{Deadline, Monitor};
 use crate::engine::Span;
 
 pub(super) fn all(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
@@ -23,8 +24,10 @@ pub(super) fn all(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
         Box::new(records::Records::new(config)),
         Box::new(deadlines::Deadlines::new(config)),
         Box::new(convergence::Convergence::new(config)),
-        Box::new(commands::Commands::default()),
+        Box::new(commands::Commands::new(config.members)),
         Box::new(leaders::Leaders::default()),
+        Box::new(rules::Rules::new(config)),
+        Box::new(Deadline::new(commands::GIVE_UP)),
     ]
 }
 
