@@ -28,8 +28,8 @@ enum Stage {
     Writing { number: u64 },
 }
 
-/// The right to use the storage, until a moment on the client's clock or until its timer fires, whichever comes first. The clock alone
-/// could be set back, and the timer alone fires late after a pause.
+/// The right to use the storage, until a moment on the client's monotonic clock. A timer alone would not do: it fires late after a
+/// pause, and a late grant can arrive after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Lease {
     token: Token,
@@ -49,14 +49,15 @@ impl Client {
         self.current.map(|current| current.op)
     }
 
-    /// The token of the lease that the client trusts at `now` on its clock.
-    pub fn holds(&self, now: LocalTime) -> Option<Token> {
+    /// The token of the lease that the client trusts when its two clocks show these times.
+    pub fn holds(&self, wall: LocalTime, steady: LocalTime) -> Option<Token> {
+        let now = self.config.clock(wall, steady);
         self.current?.lease.filter(|lease| now < lease.until).map(|lease| lease.token)
     }
 
     /// Asks for a lease, the first or another one.
     fn acquire(&self, op: OpId, ctx: &mut Context<Msg>) {
-        let sent = ctx.clock();
+        let sent = self.config.clock(ctx.clock(), ctx.steady());
         if !self.config.has(Bug::WallClock) {
             ctx.arm(Timer::Lapse(sent), self.config.trusted());
         }
@@ -83,7 +84,7 @@ impl Client {
         let is_new = current.lease.is_some_and(|lease| lease.token != token);
         let mut until = sent + self.config.trusted();
         if self.config.has(Bug::LeaseFromAnswer) {
-            until = ctx.clock() + self.config.trusted();
+            until = self.config.clock(ctx.clock(), ctx.steady()) + self.config.trusted();
             ctx.arm(Timer::Lapse(sent), self.config.trusted());
         }
         current.lease = Some(Lease { token, sent, until });
@@ -168,7 +169,7 @@ impl Actor<Msg> for Client {
             }
             (Timer::Worked, Stage::Working { number }) => {
                 // The best that a client can do, and not enough: it may be paused between this check and the write.
-                if self.holds(ctx.clock()).is_none() {
+                if self.holds(ctx.clock(), ctx.steady()).is_none() {
                     return self.end(Answer::NotAdded, ctx);
                 }
                 self.current = Some(Current { stage: Stage::Writing { number }, ..current });

@@ -11,7 +11,7 @@ mod study;
 use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service};
 use crate::engine::random::Stream;
 use crate::engine::trace::Outcome;
-use crate::engine::{Share, Span, SpanRange};
+use crate::engine::{LocalTime, Share, Span, SpanRange};
 use crate::scenario::study::{Model, Study};
 use crate::scenario::{self, Class, Counter, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug};
 use crate::sim::{Cluster, Stats, workload};
@@ -32,12 +32,12 @@ crate::settings! {
         /// How long a client works between reading the number and writing it.
         work: SpanRange = SpanRange::new(Span::from_millis(5), Span::from_millis(50)), sweep [SHORT_WORK, SHORT_WORK, LONG_WORK];
         /// How long it takes from checking the lease to sending the write. A client does not notice a pause in this time.
-        gap: Span = Span::from_millis(1);
+        gap: Span = Span::from_millis(1), sweep [1, 1, 40].map(Span::from_millis);
         /// How long a client waits before it repeats a request. The lock service does not queue requests, so this is also how often
         /// a client tries to get the lock.
         retry: Span = Span::from_millis(50), from Span::from_millis(1), sweep [10, 10, 50, 50, 200].map(Span::from_millis);
         /// How long the lock stays closed after a lease that was not released: Consul's lock delay.
-        lock_delay: Span = Span::ZERO;
+        lock_delay: Span = Span::ZERO, sweep [0, 0, 0, 100].map(Span::from_millis);
         /// How long a client tries before it gives up.
         give_up: Span = Span::from_secs(30), from Span::from_millis(10), sweep [30, 30, 2].map(Span::from_secs);
         /// A bug to plant: `faultlab explain lock` lists them.
@@ -94,6 +94,11 @@ impl Config {
         self.bug == Some(bug)
     }
 
+    /// The clock on which a client measures its lease.
+    fn clock(&self, wall: LocalTime, steady: LocalTime) -> LocalTime {
+        if self.has(Bug::WallClock) { wall } else { steady }
+    }
+
     /// How long a client trusts its lease: a tenth less, so that clocks may differ.
     pub fn trusted(&self) -> Span {
         Span::from_nanos(self.lease.as_nanos() / 10 * 9)
@@ -110,6 +115,7 @@ impl Config {
         GoodPath::default()
             .never("a client repeated a request to the storage", repeated, self.retry, 1)
             .zero(LOST, self.renew_every(), 1)
+            .never("an addition ended with an unknown outcome", |stats| stats.unknown > 0, self.renew_every(), 1)
             .during(self.give_up)
     }
 

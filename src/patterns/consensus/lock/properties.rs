@@ -166,7 +166,7 @@ impl Monitor<Msg> for Answers {
 
 fn holds(world: &World<Msg>, client: NodeId) -> Option<Token> {
     let actor = world.actor::<Client>(client).filter(|_| world.is_up(client))?;
-    actor.holds(world.local_clock(client))
+    actor.holds(world.local_clock(client), world.steady_clock(client))
 }
 
 impl Monitor<Msg> for Exclusion {
