@@ -54,6 +54,13 @@ fn a_crash_among_a_thousand_members_becomes_known() {
 }
 
 #[test]
+fn a_member_that_is_killed_while_it_leaves_can_join_again() {
+    let ask = |(at, change)| format!("[[operation]]\nat = '{at}ms'\nclient = 'operator'\nask = '{change} n4'\n");
+    let text = [(100, "leave"), (300, "kill"), (500, "join")].map(ask).concat();
+    assert_eq!(load(&text).unwrap().run(&RunOptions::default()).verdict, Verdict::Pass);
+}
+
+#[test]
 fn every_profile_is_valid() {
     for profile in [Profile::Consul, Profile::ConsulWan, Profile::Swim, Profile::Akka, Profile::Cassandra] {
         assert_eq!(Gossip::problems(&Config::of(Some(profile)), &Load::default()), [], "{profile:?}");

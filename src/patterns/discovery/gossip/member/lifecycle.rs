@@ -83,7 +83,11 @@ impl Member {
         let alive = Record { incarnation: self.own().incarnation + 1, status: Status::Alive, tag };
         match (self.is_inside(), inside) {
             (false, false) => {}
-            (false, true) => self.join(alive, ctx),
+            (false, true) => {
+                // A member that was killed while it was leaving still has this timer.
+                ctx.disarm(Timer::Depart);
+                self.join(alive, ctx);
+            }
             (true, true) => {
                 self.announce(alive, ctx);
                 self.report(ctx);
