@@ -13,7 +13,7 @@ use std::ops::{Deref, DerefMut};
 /// The member that records, the largest cluster in which it does, and for how many steps. The README names all three.
 pub(super) const WITNESS: NodeId = NodeId(1);
 const NODES: u32 = 10;
-const STEPS: u32 = 500;
+const STEPS: u32 = 200;
 
 /// One input and its effects.
 #[derive(Debug)]
