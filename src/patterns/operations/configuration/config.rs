@@ -169,16 +169,20 @@ impl Config {
         within + within / 10
     }
 
-    /// How soon an instance is in touch with a server again after something went wrong. An answer may have been lost, and then it waits in vain
-    /// and tries every server.
-    pub(crate) fn in_touch_within(&self) -> Span {
-        let cycle = match self.follow {
+    /// How long an instance goes without an answer if nothing changes.
+    pub(crate) fn cycle(&self) -> Span {
+        match self.follow {
             Follow::Poll => self.poll_every,
             Follow::LongPoll | Follow::Blocking => self.wait,
             Follow::Watch => self.ping_every,
-        };
+        }
+    }
+
+    /// How soon an instance is in touch with a server again after something went wrong. An answer may have been lost, and then it waits in vain
+    /// and tries every server.
+    pub(crate) fn in_touch_within(&self) -> Span {
         let attempts = (self.request_timeout + self.reconnect.max).times(u64::from(self.servers) + 1);
-        let within = self.startup.max + cycle + attempts;
+        let within = self.startup.max + self.cycle() + attempts;
         within + within / 10
     }
 

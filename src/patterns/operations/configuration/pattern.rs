@@ -8,7 +8,7 @@ use super::properties::Watchman;
 use super::release::Quality;
 use super::server::Server;
 use super::{Bug, COUNTERS, studies, vary};
-use crate::check::{Monitor, Service};
+use crate::check::{Deadline, Monitor, Service};
 use crate::engine::random::Stream;
 use crate::engine::trace::Outcome;
 use crate::engine::{NodeId, Share, Span};
@@ -109,6 +109,8 @@ impl Pattern for Configuration {
                                     from a backup. The settings of a revision are listed by the revisions that set them: `!` marks a value \
                                     that does harm, `?` one that cannot be read.";
     const ROLES: &'static [&'static str] = &["first", "copy", "instance"];
+    const CLIENTS_FAIL: bool = true;
+    const STAY_DOWN: &'static [&'static str] = &["copy", "instance"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.problems()).chain(load.pace.problem()).collect()
@@ -155,7 +157,12 @@ impl Pattern for Configuration {
         let answered = config.request_timeout.times(4);
         vec![
             Box::new(Watchman::new(config, load.clients)),
-            Box::new(Service::new(answered, 10).answered_by(|answer| *answer != Answer::Unknown)),
+            Box::new(
+                Service::new(answered, 10)
+                    .answered_by(|answer| *answer != Answer::Unknown)
+                    .promptly(config.request_timeout, 10),
+            ),
+            Box::new(Deadline::new(config.request_timeout.times(10))),
         ]
     }
 

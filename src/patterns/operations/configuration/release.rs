@@ -174,6 +174,11 @@ impl Book {
         &self.releases[0]
     }
 
+    /// How many revisions it has.
+    pub(crate) fn kept(&self) -> usize {
+        self.releases.len()
+    }
+
     /// Whether there is a revision to go back to.
     pub(crate) fn has_before(&self) -> bool {
         self.releases.len() > 1

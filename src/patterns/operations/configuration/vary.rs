@@ -26,8 +26,8 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     config.stalls_after = length(&[500, 1_000]);
     config.shows_after = length(&[0, 50, 300]);
     config.trial = length(&[0, 100]);
-    // What a message and its answer take at worst in the network of this class.
-    config.request_timeout = if class >= Class::Swarm { millis(300) } else { millis(60) };
+    // What a message and its answer take at worst in the network of this class. Some swarms get less.
+    config.request_timeout = if class >= Class::Swarm { length(&[100, 300]) } else { millis(60) };
     config.reconnect = SpanRange::new(Span::ZERO, length(&[10, 100]));
     config.startup = SpanRange::new(millis(10), millis(100));
     config.file = chance.below(2) == 0;
@@ -44,6 +44,8 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     config.groups = chance.one_of(&[None, None, Some(config.instances.min(2))]);
     config.validate = chance.below(2) == 0;
     config.keep_last_good = chance.below(4) != 0;
+    config.check = chance.below(8) != 0;
+    config.pull_every = (chance.below(8) == 0).then(|| millis(300));
 }
 
 /// Draws another load.

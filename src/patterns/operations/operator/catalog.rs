@@ -87,6 +87,11 @@ impl Catalog {
         (after >= self.forgotten).then(|| wanted.copied().collect())
     }
 
+    /// How many changes it remembers.
+    pub(super) fn remembered(&self) -> usize {
+        self.log.len()
+    }
+
     /// The objects that a reader wants to see.
     pub fn select(&self, interest: Interest) -> Vec<Object> {
         self.objects.values().filter(|object| interest.covers(object)).copied().collect()

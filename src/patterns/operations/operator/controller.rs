@@ -69,6 +69,11 @@ impl Operator {
         self.queue.waiting()
     }
 
+    /// The write that it works on, and whether that is sent.
+    pub(super) fn job(&self) -> Option<(Write, bool)> {
+        self.current.map(|job| (job.write, job.number.is_some()))
+    }
+
     /// Its copy has changed.
     fn look(&mut self, changed: &[Changed], ctx: &mut Context<Msg>) {
         if self.config.trigger == Trigger::Edge {

@@ -51,6 +51,11 @@ impl Host {
         self.processes.values().filter_map(|process| process.key.cluster().zip(process.key.slot()))
     }
 
+    /// Its copy of its members.
+    pub(super) fn informer(&self) -> &Informer {
+        &self.informer
+    }
+
     /// Starts what should run, stops what should not, and tells the store.
     fn sync(&mut self, ctx: &mut Context<Msg>) {
         for object in self.informer.catalog.select(Interest::Host(ctx.id())) {

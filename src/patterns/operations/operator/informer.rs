@@ -77,6 +77,14 @@ impl Informer {
         self.catalog.revision > 0 || self.state == State::Watching
     }
 
+    /// The number of the list that it waits for.
+    pub(super) fn listing(&self) -> Option<u64> {
+        match self.state {
+            State::Listing(number) => Some(number),
+            State::Watching | State::Mending => None,
+        }
+    }
+
     fn list(&mut self, config: &Config, ctx: &mut Context<Msg>) {
         let by = self.ticket(ctx);
         self.state = State::Listing(by.number);

@@ -22,7 +22,7 @@ pub mod user;
 mod words;
 mod workload;
 
-use crate::check::{Monitor, Service};
+use crate::check::{Deadline, Monitor, Service};
 use crate::engine::random::Stream;
 use crate::engine::{NodeId, Share, Span, SpanRange};
 use crate::scenario::Gauge;
@@ -76,7 +76,7 @@ crate::settings! {
         silence: Span = Span::from_secs(5), from Span::from_millis(20);
         /// How often those who watch are told that nothing has changed.
         bookmarks: Span = Span::from_secs(1), from Span::from_millis(10);
-        /// How many changes the store and the API servers remember. Who has missed more must list everything again.
+        /// How many changes the store and the API servers remember. A node that has missed more must list everything again.
         history: u32 = 200, from 1, to 100_000, sweep [5, 50, 200];
         /// How long the store or an API server is busy with a list.
         list_cost: Span = Span::ZERO;
@@ -199,6 +199,13 @@ const MAX_MEMBERS: u32 = 100;
 /// cluster meanwhile, so that it must be read again several times.
 const STEPS: u64 = 100;
 
+/// Users need the store and an API server. The bound for an answer has room to try two others that are down.
+fn can_serve(world: &World<Msg>) -> Option<u64> {
+    let apis = || world.ids().skip(1).take_while(|node| world.actor::<api::ApiServer>(*node).is_some());
+    let down = apis().filter(|node| !world.is_up(*node)).count();
+    (world.is_up(message::STORE) && down < apis().count().min(3)).then_some(0)
+}
+
 /// The pattern.
 pub struct ControlPlane;
 
@@ -212,6 +219,7 @@ impl Pattern for ControlPlane {
         "an operator that turns wishes into clusters, and the control plane through which it sees them";
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["store", "api", "leader", "standby", "host"];
+    const STAY_DOWN: &'static [&'static str] = &["leader", "api", "standby"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         let silence = (config.silence <= config.bookmarks).then(|| {
@@ -264,13 +272,20 @@ impl Pattern for ControlPlane {
         config.vary(class, chance);
         if class >= Class::Swarm && chance.below(3) > 0 {
             config.hurry();
+            config.resync = Span::from_millis(chance.one_of(&[0, 0, 0, 500]));
+            config.give_up = Span::from_secs(chance.one_of(&[2, 30]));
         }
     }
 
     fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
         load.vary(class, chance);
         if config.lease < Span::from_secs(1) {
-            load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(300));
+            load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(chance.one_of(&[300, 300, 1_500])));
+            // One small cluster that changes all the time reuses its names soon, so that late writes meet newer objects.
+            if chance.below(3) == 0 {
+                (load.users, load.clusters, load.members, load.changes) = (1, 1, 2, 60);
+                load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(150));
+            }
         }
     }
 
@@ -288,11 +303,14 @@ impl Pattern for ControlPlane {
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         vec![
             Box::new(properties::Records::default()),
-            Box::new(properties::Answers::default()),
+            Box::new(properties::Answers::new(config)),
             Box::new(properties::Nodes::new(config)),
-            Box::new(properties::Wishes::new(config, load)),
+            Box::new(properties::Calm::new(config, load)),
+            Box::new(Deadline::new(config.give_up)),
             Box::new(
-                Service::new(config.timeout.times(4), STEPS).answered_by(|answer| *answer != message::Answer::Unknown),
+                Service::new(config.timeout.times(4), STEPS)
+                    .under(can_serve)
+                    .answered_by(|answer| *answer != message::Answer::Unknown),
             ),
         ]
     }

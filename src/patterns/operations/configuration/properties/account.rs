@@ -1,7 +1,7 @@
 //! What was released, written down from the disk of the first server.
 
 use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Time};
+use crate::engine::{LocalTime, NodeId, Span, Time};
 use crate::patterns::configuration::config::Config;
 use crate::patterns::configuration::disk::Write;
 use crate::patterns::configuration::message::{FIRST, Msg};
@@ -16,7 +16,7 @@ pub struct Account {
     /// Since when the centre meant which revisions for whom, the latest last.
     stands: Vec<Stand>,
     /// When the first server began to write that a revision reaches a stage. It waits for its disk before it tells others, but its timers run.
-    begun: OrderedMap<Mark, Time>,
+    pub(super) begun: OrderedMap<Mark, (Time, LocalTime)>,
     last: Mark,
 }
 
@@ -46,7 +46,7 @@ pub(super) enum Origin {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stand {
     pub(super) since: Time,
-    latest: Version,
+    pub(super) latest: Version,
     before: Version,
     pub(super) stage: u32,
 }
@@ -68,14 +68,24 @@ impl Account {
         self.stands.iter().rfind(|stand| stand.since <= time)
     }
 
+    /// How many changes may be on their way after `time`, if each `spreads` for so long. And how many of them a watch may be unable to
+    /// follow: they come too soon after another one, or the centre has forgotten the revision before.
+    pub(super) fn changes_after(&self, time: Time, spreads: Span, retention: u32) -> (u64, u64) {
+        let recent = self.stands.windows(2).rev().take_while(|pair| pair[1].since + spreads >= time);
+        let is_hard = |pair: &&[Stand]| {
+            pair[1].since < pair[0].since + spreads || pair[0].latest.history != pair[1].latest.history || retention < 3
+        };
+        (recent.clone().count() as u64, recent.filter(is_hard).count() as u64)
+    }
+
     /// When a revision reached a stage, by the memory of the first server.
     pub(super) fn began(&self, mark: Mark) -> Option<Time> {
-        self.begun.get(&mark).copied()
+        self.begun.get(&mark).map(|(time, _)| *time)
     }
 
     /// When a revision was released, by the memory of the first server.
     pub(super) fn released_at(&self, version: Version) -> Option<Time> {
-        self.begun.range((version, 0)..).next().filter(|(mark, _)| mark.0 == version).map(|(_, time)| *time)
+        self.begun.range((version, 0)..).next().filter(|(mark, _)| mark.0 == version).map(|(_, (time, _))| *time)
     }
 
     /// Reads the book of the first server, durable or not.
@@ -83,7 +93,7 @@ impl Account {
         let mark = world.node(FIRST).disk().book.as_ref().map(|book| book.mark()).unwrap_or_default();
         if mark != self.last {
             self.last = mark;
-            self.begun.insert(mark, world.now());
+            self.begun.insert(mark, (world.now(), world.steady_clock(FIRST)));
         }
     }
 

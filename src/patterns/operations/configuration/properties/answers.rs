@@ -60,6 +60,41 @@ impl Answers {
         }
     }
 
+    /// The centre refuses a change if, and only if, there is a reason.
+    pub(super) fn refusal(
+        &self,
+        write: &Write,
+        account: &Account,
+        config: &Config,
+        world: &World<Msg>,
+        findings: &mut Findings,
+    ) {
+        let (request, refused) = match write {
+            Write::Refuse(operator, number) => ((*operator, *number), true),
+            Write::Release { by: Some(request), .. } => (*request, false),
+            _ => return,
+        };
+        let asked = self.open.values().find(|(_, open)| *open == Some(request));
+        // A crash may have taken back the write that was the reason.
+        let stand = account.stand(world.now()).filter(|_| world.stats().writes_lost == 0);
+        let Some(((change, _), stand)) = asked.zip(stand) else { return };
+        let has_reason = match change {
+            Change::Publish(quality) => {
+                stand.stage < config.last_stage() || self.validates && *quality == Quality::Malformed
+            }
+            Change::Rollback => account
+                .find(stand.latest)
+                .is_some_and(|entry| matches!(entry.origin, Origin::Deployed | Origin::Restored)),
+            Change::Restore => false,
+        };
+        if refused != has_reason {
+            let (did, name) =
+                (if refused { "refused without a reason" } else { "had to refuse" }, name(world, request.0));
+            findings
+                .violated(&TRUE, format!("{name} asked for {change:?} after {}, which the centre {did}", stand.latest));
+        }
+    }
+
     /// Operators begin and end operations.
     pub(super) fn listen(&mut self, account: &Account, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {

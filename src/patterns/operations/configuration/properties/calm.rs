@@ -1,9 +1,11 @@
 //! What must have happened when nothing goes wrong for a while.
 
 use super::account::Stand;
+use super::traffic::KINDS;
 use super::{ARRIVE, MOVING, ROLLED_BACK, Watchman, name};
 use crate::check::Findings;
 use crate::engine::{NodeId, Span, Time};
+use crate::patterns::configuration::config::Follow;
 use crate::patterns::configuration::instance::Instance;
 use crate::patterns::configuration::message::{FIRST, Msg};
 use crate::sim::World;
@@ -16,7 +18,7 @@ impl Watchman {
     pub(super) fn look_in_the_calm(&self, world: &World<Msg>, findings: &mut Findings) {
         let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
-        let in_touch = calm + self.config.in_touch_within() + delays;
+        let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
         let arrives = self.config.known_within() + delays;
         if world.now() < in_touch + arrives {
             return;
@@ -30,6 +32,75 @@ impl Watchman {
         self.look_for_stage(calm, delays, world, findings);
     }
 
+    /// Applies the tight bounds. They hold only while clocks keep time and no node has a backlog.
+    pub(super) fn look_closely(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
+        if !self.clocks_keep_time(calm, world) || world.ids().any(|node| world.waiting(node) > 0) {
+            return;
+        }
+        self.look_for_verdict(calm, world, findings);
+        let kinds = world.stats().kinds();
+        if kinds.values().all(|counts| counts.duplicated == 0) {
+            let sent = KINDS.map(|kind| kinds.get(kind).map_or(0, |counts| counts.sent));
+            self.count_messages(sent, calm, world, findings);
+        }
+        let recently = self.config.cycle().times(2) + self.config.known_within();
+        let (_, hard) = self.account.changes_after(world.now(), recently, self.config.retention);
+        let poll = match self.config.follow {
+            Follow::Poll => self.config.poll_every,
+            // Questions that overtake each other can break a watch until the next ping.
+            Follow::Watch if hard > 0 => self.config.ping_every,
+            _ => Span::ZERO,
+        };
+        let (arrives, in_touch) = (poll + poll / 10 + world.slowest().times(STEPS), self.in_touch(calm, world));
+        // The copy of an old question may come at any time, and take the place of the present one.
+        let repeated = kinds.get("await").is_some_and(|counts| counts.duplicated > 0);
+        let copied = self.copied_since(calm, world, findings).filter(|_| !repeated && self.answers_in_time(world));
+        let due = copied
+            .filter(|copied| world.now() > in_touch.max(*copied) + arrives)
+            .and_then(|copied| self.account.stand(copied));
+        for (node, seen) in self.config.all_instances().zip(&self.seen).filter(|(node, _)| world.is_up(*node)) {
+            self.look_for_effect(node, seen, calm, world, findings);
+            if let Some(stand) = due {
+                self.look_for_change(node, stand, stand.since, world, findings);
+            }
+        }
+    }
+
+    /// Whether the last look was in this calm, and no clock has been wrong by more than a sixteenth since.
+    fn clocks_keep_time(&mut self, calm: Time, world: &World<Msg>) -> bool {
+        let (looked, clocks) = &mut self.clocks;
+        let span = world.now().since(*looked);
+        let mut right = std::mem::replace(looked, world.now()) > calm;
+        clocks.resize(world.len(), Default::default());
+        for (node, clock) in world.ids().zip(clocks) {
+            let now = world.steady_clock(node);
+            right &= (span - span / 16..=span + span / 16).contains(&now.since(std::mem::replace(clock, now)));
+        }
+        right
+    }
+
+    /// When every instance is in touch with a server. It may wait in vain for a lost answer, and for each server that is down.
+    pub(super) fn in_touch(&self, calm: Time, world: &World<Msg>) -> Time {
+        let config = &self.config;
+        let down = (0..config.servers).filter(|server| !world.is_up(NodeId(*server))).count() as u64;
+        let attempt = config.cycle() + config.request_timeout + config.reconnect.max;
+        let copies = config.known_within() + world.slowest().times(2 * u64::from(config.servers));
+        let within = attempt.max(config.startup.max).max(copies + config.reconnect.max) + attempt.times(down);
+        calm + within + within / 10 + world.slowest().times(6)
+    }
+
+    /// Whether `request_timeout` leaves room for the delays, and for clocks that differ while a server holds a question.
+    pub(super) fn answers_in_time(&self, world: &World<Msg>) -> bool {
+        let config = &self.config;
+        let delays = world.slowest().times(8);
+        match config.follow {
+            Follow::Poll => delays < config.request_timeout,
+            Follow::Watch => delays < config.request_timeout.min(config.ping_every),
+            Follow::LongPoll | Follow::Blocking => delays + config.wait / 7 < config.request_timeout,
+        }
+    }
+
     /// Whether changes can reach all instances. Instances that lose their server find another one, unless there is a chain.
     fn can_spread(&self, world: &World<Msg>) -> bool {
         world.is_up(FIRST)
@@ -39,8 +110,8 @@ impl Watchman {
     fn look_for_change(&self, node: NodeId, stand: &Stand, settled: Time, world: &World<Msg>, findings: &mut Findings) {
         let Some(instance) = world.actor::<Instance>(node) else { return };
         let meant = stand.meant(node, &self.config);
-        // It keeps what it has, whatever that is.
-        if !self.account.is_readable(meant) {
+        // It keeps what it has, whatever that is. It may have skipped a good revision on its way to one that cannot be read.
+        if !self.account.is_readable(meant.max(instance.newest())) || !self.account.is_readable(meant) {
             return;
         }
         let running = instance.running().map(|running| running.version).unwrap_or_default();

@@ -1,12 +1,12 @@
 //! What must hold of an instance after every event.
 
 use super::account::Origin;
-use super::{FILES, FORWARD, IN_TURN, KEPT, WHOLE, Watchman, name};
+use super::{EFFECT, FILES, FORWARD, IN_TURN, KEPT, WHOLE, Watchman, name};
 use crate::check::Findings;
-use crate::engine::{NodeId, Time};
+use crate::engine::{LocalTime, NodeId, Span, Time};
 use crate::patterns::configuration::disk::Write;
 use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::Msg;
+use crate::patterns::configuration::message::{Msg, Timer};
 use crate::patterns::configuration::release::{Quality, Version};
 use crate::sim::World;
 
@@ -17,9 +17,18 @@ pub(super) struct Seen {
     /// The revision that it ran; `None` if it had no settings.
     running: Option<Version>,
     /// Whether it worked with the newest revision that it had.
-    well: bool,
+    pub(super) well: bool,
     /// The last time at which it did, and with which revision.
     last_well: (Version, Time),
+    /// The newest revision that it had received, and when that or its health last changed.
+    pub(super) newest: Version,
+    pub(super) changed: Time,
+    /// When it took its settings over, also by its own clock.
+    applied: (Time, LocalTime),
+    /// The revision in its file.
+    file: Option<Version>,
+    /// When its question times out, while it has a file and no settings.
+    timeout: Option<Time>,
 }
 
 impl Seen {
@@ -38,16 +47,41 @@ impl Watchman {
         let (now, before) = (world.now(), self.seen[place]);
         let mut seen = before;
         if let (true, Some(running)) = (before.well, before.running) {
-            seen.last_well = (running, now);
+            // After a restart it may run an older revision.
+            seen.last_well = seen.last_well.max((running, now));
         }
         let Some(instance) = world.actor::<Instance>(node).filter(|_| world.is_up(node)) else {
             (seen.well, seen.running) = (false, None);
             self.seen[place] = seen;
             return;
         };
-        (seen.incarnation, seen.well) = (world.incarnation(node), instance.is_well());
+        (seen.incarnation, seen.newest) = (world.incarnation(node), instance.newest());
         seen.running = instance.running().map(|running| running.version);
+        seen.well = instance.serves() && seen.running == Some(seen.newest);
+        seen.file = world.node(node).disk().file.as_ref().map(|file| file.version);
+        if seen.running != before.running {
+            seen.applied = (now, world.steady_clock(node));
+        }
+        if (seen.well, seen.newest) != (before.well, before.newest) {
+            seen.changed = now;
+        }
+        if let Some(file) = seen.file.filter(|_| seen.newest == Version::default()) {
+            let alarm = world.alarms(node).find(|(timer, _)| *timer == Timer::Timeout);
+            seen.timeout = alarm.and_then(|(_, due)| due);
+            if before.timeout == Some(now) && alarm.is_none() && before.incarnation == seen.incarnation {
+                findings.violated(
+                    &EFFECT,
+                    format!("{} got no answer, and does not start with {file} from its file", name(world, node)),
+                );
+            }
+        }
         self.seen[place] = seen;
+        let saves = seen.file != before.file && seen.incarnation == before.incarnation && seen.file == seen.running;
+        if (saves || seen.changed == now)
+            && let Some(text) = self.wrong_effect(instance, &seen, saves, world.steady_clock(node), now)
+        {
+            findings.violated(&EFFECT, format!("{} {text}", name(world, node)));
+        }
         let earlier = before.running.filter(|_| before.incarnation == seen.incarnation);
         let name = || name(world, node);
         match (earlier, instance.running()) {
@@ -70,6 +104,57 @@ impl Watchman {
             }
             _ => {}
         }
+    }
+
+    /// What is wrong with the way in which an instance treats its settings. It `saves` them if it has just written its file.
+    fn wrong_effect(
+        &self,
+        instance: &Instance,
+        seen: &Seen,
+        saves: bool,
+        clock: LocalTime,
+        now: Time,
+    ) -> Option<String> {
+        let (config, newest) = (&self.config, seen.newest);
+        let running = instance.running()?;
+        // Settings that no revision has are the matter of another property.
+        let quality = self.account.find(running.version).filter(|entry| *entry.release == *running)?.release.quality();
+        let ran = now.since(seen.applied.0).max(clock.since(seen.applied.1));
+        let wrong = match (quality, instance.serves()) {
+            (Quality::Good, false) => "has stopped",
+            (Quality::Harmful, false) if ran < config.shows_after / 2 => "has stopped before `shows_after`",
+            (Quality::Malformed, true) => "works",
+            (Quality::Malformed, _) if config.keep_last_good => "has not kept its last good settings",
+            _ if running.version < newest && !config.keep_last_good => "ignores a newer revision",
+            (_, false) if saves => "saves them although they have stopped it",
+            _ if saves && !config.file => "saves them although `file` is off",
+            _ => return None,
+        };
+        Some(format!("has run the settings {running:?} for {ran}, and {wrong}"))
+    }
+
+    /// In the calm, harmful settings show their harm and good ones go into the file.
+    pub(super) fn look_for_effect(
+        &self,
+        node: NodeId,
+        seen: &Seen,
+        calm: Time,
+        world: &World<Msg>,
+        findings: &mut Findings,
+    ) {
+        let Some(instance) = world.actor::<Instance>(node).filter(|instance| instance.serves()) else { return };
+        let Some(running) = instance.running() else { return };
+        let ran = world.now().since(seen.applied.0);
+        let is_over = |span: Span| calm <= seen.applied.0 && ran > span + span / 10 + world.slowest().times(4);
+        let wrong = match running.quality() {
+            Quality::Harmful if is_over(self.config.shows_after) => "still works",
+            _ if self.config.file && seen.file < seen.running && is_over(self.config.trial) => "has not saved them",
+            _ => return,
+        };
+        findings.violated(
+            &EFFECT,
+            format!("{} has run the settings {running:?} for {ran}, and {wrong}", name(world, node)),
+        );
     }
 
     /// An instance has taken new values over.

@@ -2,27 +2,32 @@
 //!
 //! [`account`] writes down what the first server released and when. Everything else is judged against this account, and not against what
 //! servers or instances say of themselves: `instances` has what must hold of each instance after every event, `calm` what must have happened
-//! when nothing goes wrong for a while, `rollout` the end of each stage, and `answers` what operators are told.
+//! when nothing goes wrong for a while, `rollout` the end of each stage, `servers` their copies, `traffic` the number of messages, and
+//! `answers` what operators are told.
 
 pub mod account;
 mod answers;
 mod calm;
 mod instances;
 mod rollout;
+mod servers;
+mod traffic;
 
 use crate::check::{Claim, Findings, Monitor};
-use crate::engine::{NodeId, Time};
+use crate::engine::{LocalTime, NodeId, Time};
 use crate::patterns::configuration::config::Config;
 use crate::patterns::configuration::message::{FIRST, Msg};
 use crate::sim::World;
 use account::Account;
 use answers::Answers;
 use instances::Seen;
+use servers::Copied;
 use std::sync::Arc;
+use traffic::Traffic;
 
 const FORWARD: Claim = Claim::always(
     "revisions-never-go-back",
-    "From start to end an instance takes over only newer revisions",
+    "From start to end an instance or a server takes over only newer revisions",
     "A server that lags behind would undo a change, and perhaps a repair.",
 );
 const WHOLE: Claim = Claim::always(
@@ -67,8 +72,23 @@ const HEALTHY: Claim = Claim::always(
 );
 const TRUE: Claim = Claim::always(
     "answers-are-true",
-    "What an operator is told was released was released once, and what was refused never is",
+    "What an operator is told was released was released once, and a change is refused only for a reason and then never released",
     "Operators act on the answer, above all during an outage.",
+);
+const CAUSE: Claim = Claim::always(
+    "withdrawals-have-a-cause",
+    "The centre withdraws a good revision only after its stage has stalled",
+    "A centre that withdraws every revision does no harm, and changes nothing.",
+);
+const EFFECT: Claim = Claim::always(
+    "settings-have-their-effect",
+    "Only bad values stop an instance, and nodes keep files and revisions as the scenario says",
+    "A file or a last good revision is needed rarely, so its absence shows only in an outage.",
+);
+const FRUGAL: Claim = Claim::always(
+    "no-needless-messages",
+    "While nothing goes wrong, no question times out, and nodes ask as often as intervals and changes call for",
+    "Thousands of instances that ask without a pause overload the centre.",
 );
 
 /// Watches the centre, its instances and its operators.
@@ -78,6 +98,11 @@ pub struct Watchman {
     answers: Answers,
     /// By the number of the instance.
     seen: Vec<Seen>,
+    /// By the number of the server.
+    copies: Vec<Copied>,
+    traffic: Traffic,
+    /// The last look in the calm, and what the clocks of the nodes showed then.
+    clocks: (Time, Vec<LocalTime>),
     /// When to look next at instances that may have missed a change.
     look_at: Time,
 }
@@ -90,6 +115,9 @@ impl Watchman {
             account: Account::default(),
             answers: Answers::new(&config, operators),
             seen: vec![Seen::default(); config.instances as usize],
+            copies: vec![Copied::default(); config.servers as usize],
+            traffic: Traffic::default(),
+            clocks: Default::default(),
             look_at: Time::ZERO,
             config,
         }
@@ -107,7 +135,7 @@ fn name(world: &World<Msg>, node: NodeId) -> &str {
 
 impl Monitor<Msg> for Watchman {
     fn claims(&self) -> Vec<Claim> {
-        vec![FORWARD, WHOLE, KEPT, FILES, ARRIVE, ROLLED_BACK, IN_TURN, MOVING, HEALTHY, TRUE]
+        vec![FORWARD, WHOLE, KEPT, FILES, ARRIVE, ROLLED_BACK, IN_TURN, MOVING, HEALTHY, TRUE, CAUSE, EFFECT, FRUGAL]
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
@@ -116,9 +144,15 @@ impl Monitor<Msg> for Watchman {
                 self.account.read(world);
                 for write in world.became_durable(FIRST) {
                     self.answers.compare(write, world, findings);
+                    self.answers.refusal(write, &self.account, &self.config, world, findings);
+                    self.look_at_values(write, findings);
+                    self.withdrawal(write, world, findings);
                     self.end_of_stage(write, world, findings);
                     self.account.note(write, &self.config, world.now());
                 }
+            }
+            if node.0 < self.config.servers {
+                self.look_at_server(*node, world, findings);
             } else if let Some(place) = self.place(*node) {
                 self.look(*node, place, world, findings);
             }
@@ -127,6 +161,7 @@ impl Monitor<Msg> for Watchman {
         if world.now() >= self.look_at {
             self.look_at = world.now() + (self.config.known_within() + self.config.request_timeout) / 4;
             self.look_in_the_calm(world, findings);
+            self.look_closely(world, findings);
         }
     }
 }

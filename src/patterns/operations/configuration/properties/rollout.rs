@@ -1,15 +1,73 @@
-//! What must hold when a stage ends well.
+//! When a stage may end, and when it must.
 
-use super::{HEALTHY, Watchman, name};
+use super::{CAUSE, HEALTHY, MOVING, Watchman, name};
 use crate::check::Findings;
+use crate::engine::{Span, Time};
 use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::Msg;
+use crate::patterns::configuration::message::{FIRST, Msg};
+use crate::patterns::configuration::release::Quality;
 use crate::sim::World;
 
 impl Watchman {
+    /// The centre withdraws a revision by itself.
+    pub(super) fn withdrawal(&self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
+        let Write::Release { by: None, .. } = write else { return };
+        // A crash may have taken back the revision that was the cause.
+        let Some(stand) = self.account.stand(world.now()).filter(|_| world.stats().writes_lost == 0) else { return };
+        let Some((began, clock)) = self.account.begun.get(&(stand.latest, stand.stage)) else { return };
+        let lasted = world.now().since(*began).max(world.steady_clock(FIRST).since(*clock));
+        let is_good = self.account.find(stand.latest).is_some_and(|entry| entry.release.quality() == Quality::Good);
+        let is_early = lasted < (self.config.stage_time + self.config.stalls_after) / 10 * 9;
+        if !self.config.check || stand.stage == self.config.last_stage() || is_good && is_early {
+            findings.violated(
+                &CAUSE,
+                format!("{} was withdrawn after {lasted} in stage {}", stand.latest, stand.stage + 1),
+            );
+        }
+    }
+
+    /// In the calm, the next check finds an instance that is not well, and a stage whose instances are well ends on time.
+    pub(super) fn look_for_verdict(&self, calm: Time, world: &World<Msg>, findings: &mut Findings) {
+        let (config, now) = (&self.config, world.now());
+        let Some(stand) = self.account.stand(now).filter(|stand| stand.stage < config.last_stage()) else { return };
+        let is_over = |from: Time, span: Span| now > from + span + span / 10 + world.slowest().times(8);
+        // A restart begins the stage again.
+        let began = self.copies[0].since.max(calm);
+        let mut all_well = Some(began);
+        for member in config.members(stand.stage).filter(|_| config.check) {
+            let seen = self.seen[(member.0 - config.servers) as usize];
+            let has_it = world.is_up(member) && seen.newest == stand.latest;
+            all_well = all_well.filter(|_| has_it && seen.well).map(|since| since.max(seen.changed));
+            if has_it && !seen.well && is_over(began.max(seen.changed), config.check_every) {
+                let (name, since) = (name(world, member), seen.changed);
+                findings.violated(
+                    &MOVING,
+                    format!("{name} is not well since {since}, and {} is not withdrawn", stand.latest),
+                );
+            }
+        }
+        let Some(well) = all_well.filter(|_| is_over(began, config.stage_time)) else { return };
+        let in_time = self
+            .account
+            .began((stand.latest, stand.stage))
+            .is_some_and(|began| well < began + config.stage_time / 10 * 9);
+        if in_time || is_over(well, config.check_every) {
+            let (stage, version) = (stand.stage + 1, stand.latest);
+            findings.violated(
+                &MOVING,
+                format!("stage {stage} of {version} is overdue, and its instances are well since {well}"),
+            );
+        }
+    }
+
     /// A revision reaches another stage.
     pub(super) fn end_of_stage(&self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
         let Write::Stage(version, stage) = write else { return };
+        if self.account.stand(world.now()).is_some_and(|stand| (stand.latest, stand.stage) == (*version, *stage))
+            && world.stats().writes_lost == 0
+        {
+            findings.violated(&MOVING, format!("stage {} of {version} ended well, and begins again", stage + 1));
+        }
         let Some(ended) = stage.checked_sub(1).filter(|_| self.config.check) else { return };
         let Some(began) = self.account.began((*version, ended)) else { return };
         // The clock of the centre may run fast.

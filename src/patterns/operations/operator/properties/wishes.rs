@@ -1,20 +1,20 @@
 //! In the end the clusters are as their users wish.
 
 use super::super::catalog::{Catalog, Event};
-use super::super::message::{Change, Msg, STORE};
+use super::super::message::Msg;
 use super::super::object::{Key, Object};
 use super::super::{Config, Load};
-use crate::check::{Claim, Findings, Monitor};
+use crate::check::{Claim, Findings};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{Span, Time};
 use crate::sim::World;
 
-const WISHED: Claim = Claim::always(
+pub(super) const WISHED: Claim = Claim::always(
     "clusters-become-as-wished",
     "Each cluster becomes as it was last wished for, within a bound in which nothing goes wrong",
     "This is the purpose of an operator. It must not depend on which events it has seen.",
 );
-const READY: Claim =
+pub(super) const READY: Claim =
     Claim::sometimes("a-cluster-is-complete", "A cluster is as wished for", "Otherwise the operator does nothing.");
 
 /// The first cluster that is not as wished for, and what is wrong with it.
@@ -28,7 +28,7 @@ pub fn unfinished(catalog: &Catalog) -> Option<(u32, String)> {
 }
 
 /// What is wrong with a cluster.
-fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
+pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
     let (members, volumes) = (catalog.members(cluster), catalog.volumes(cluster));
     let Some((object, (spec, _))) =
         catalog.get(Key::Cluster(cluster)).and_then(|object| Some((object, object.cluster()?)))
@@ -57,8 +57,7 @@ fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
 }
 
 /// Waits until clusters are as wished for.
-pub struct Wishes {
-    catalog: Catalog,
+pub(super) struct Wishes {
     /// When a user last changed each cluster that is not as wished for.
     since: OrderedMap<u32, Time>,
     within: Span,
@@ -69,7 +68,7 @@ pub struct Wishes {
 
 impl Wishes {
     /// How long it may take follows from the settings.
-    pub fn new(config: &Config, load: &Load) -> Self {
+    pub(super) fn new(config: &Config, load: &Load) -> Self {
         // A member is replaced, or deleted, after the other. Each of these steps takes the operator some writes.
         let steps = u64::from(load.members * load.clusters) * 2 + 2;
         let each = config.start.max + config.stop.max + config.work.times(4);
@@ -77,41 +76,31 @@ impl Wishes {
         let once =
             config.lease.times(2) + config.silence.times(2) + config.longest_backoff.times(2) + config.timeout.times(4);
         let within = once + each.times(steps);
-        Self {
-            catalog: Catalog::default(),
-            since: OrderedMap::new(),
-            within,
-            steps: 20 * steps,
-            look_at: Time::ZERO,
-            done: false,
-        }
+        Self { since: OrderedMap::new(), within, steps: 20 * steps, look_at: Time::ZERO, done: false }
     }
 
-    fn follow(&mut self, event: &Event, now: Time, findings: &mut Findings) {
-        self.catalog.apply(event, 0);
-        let Some(cluster) = event.object.key.cluster() else { return };
-        if event.by.op > 0 || !self.since.contains_key(&cluster) {
-            self.since.insert(cluster, now);
-        }
-        if missing(&self.catalog, cluster).is_none() {
+    /// The store has changed a cluster. Returns whether that is as wished for now.
+    pub(super) fn follow(
+        &mut self,
+        cluster: u32,
+        event: &Event,
+        store: &Catalog,
+        now: Time,
+        findings: &mut Findings,
+    ) -> bool {
+        let is_finished = missing(store, cluster).is_none();
+        if is_finished {
             self.since.remove(&cluster);
             findings.reached(&READY);
+        } else if event.by.op > 0 || !self.since.contains_key(&cluster) {
+            self.since.insert(cluster, now);
         }
-    }
-}
-
-impl Monitor<Msg> for Wishes {
-    fn claims(&self) -> Vec<Claim> {
-        vec![WISHED, READY]
+        is_finished
     }
 
-    fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
+    /// Looks now and then for a cluster that has had enough time.
+    pub(super) fn look(&mut self, store: &Catalog, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
-        for change in world.became_durable(STORE) {
-            if let Change::Commit(event, _) = change {
-                self.follow(event, now, findings);
-            }
-        }
         if self.done || now < self.look_at {
             return;
         }
@@ -122,7 +111,7 @@ impl Monitor<Msg> for Wishes {
         let late = self.since.iter().find(|(_, since)| now.since(calm.max(**since)) > bound);
         if let Some((cluster, _)) = late {
             self.done = true;
-            let missing = missing(&self.catalog, *cluster).unwrap_or_default();
+            let missing = missing(store, *cluster).unwrap_or_default();
             findings.violated(&WISHED, format!("nothing has gone wrong for {bound}, and cluster {cluster} {missing}"));
         }
     }

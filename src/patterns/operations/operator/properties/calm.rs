@@ -1,0 +1,202 @@
+//! What the control plane does while nothing goes wrong: one operator leads, clusters get further, and no node repeats anything.
+//!
+//! Timeouts and new lists mend nearly every mistake in the end, so the bounds here leave no room for them. They apply once every broken
+//! watch has been noticed, and only while the network is fast enough for the timeouts of the scenario.
+
+use super::super::catalog::{Catalog, Event};
+use super::super::controller::Operator;
+use super::super::message::{Change, Msg, STORE};
+use super::super::{Config, Load, Trigger};
+use super::copies::{self, Copies};
+use super::rules;
+use super::traffic::{KINDS, Traffic};
+use super::wishes::{READY, WISHED, Wishes, unfinished};
+use super::work::{self, Work};
+use crate::check::{Claim, Findings, Monitor};
+use crate::engine::{LocalTime, NodeId, Span, Time};
+use crate::sim::World;
+
+const LED: Claim = Claim::always(
+    "an-operator-leads",
+    "While nothing goes wrong, an operator gets the lease within a bound, and keeps it",
+    "Without a leader no cluster changes.",
+);
+pub(super) const FRUGAL: Claim = Claim::always(
+    "no-needless-work",
+    "While nothing goes wrong, nodes keep their API server, and send only what changes and intervals call for",
+    "Retries and lists hide a broken watch, and overload the store.",
+);
+
+/// How long this time may take on a slow clock.
+pub(super) fn slowly(span: Span) -> Span {
+    span + span / 4
+}
+
+/// Follows the copies and the operators, and judges the calm.
+pub(in super::super) struct Calm {
+    pub(super) config: Config,
+    nodes: [Vec<NodeId>; 3],
+    pub(super) store: Catalog,
+    pub(super) copies: Copies,
+    pub(super) work: Work,
+    pub(super) traffic: Traffic,
+    wishes: Wishes,
+    /// The last change of anything but the lease, and when the lease last changed hands or lapsed.
+    pub(super) changed: Time,
+    elected: Time,
+    /// The last look, what the clocks showed then, and when one last was too wrong.
+    looked: Time,
+    clocks: Vec<LocalTime>,
+    drifted: Time,
+    look_at: Time,
+    /// Whether the store has lost changes that other nodes may have seen. Only the wishes are judged then.
+    void: bool,
+}
+
+impl Calm {
+    pub(in super::super) fn new(config: &Config, load: &Load) -> Self {
+        let zero = Time::ZERO;
+        Self {
+            config: config.clone(),
+            nodes: config.nodes(),
+            store: Catalog::default(),
+            copies: Copies::new(config),
+            work: Work::new(config),
+            traffic: Traffic::default(),
+            wishes: Wishes::new(config, load),
+            changed: zero,
+            elected: zero,
+            looked: zero,
+            clocks: Vec::new(),
+            drifted: zero,
+            look_at: zero,
+            void: false,
+        }
+    }
+
+    fn note(&mut self, event: &Event, now: Time, findings: &mut Findings) {
+        self.copies.note(event, &self.store, now);
+        self.store.apply(event, 0);
+        self.traffic.note(event, now);
+        if let Some(cluster) = event.object.key.cluster() {
+            self.changed = now;
+            let is_finished = self.wishes.follow(cluster, event, &self.store, now, findings);
+            self.work.note(cluster, is_finished, &self.store);
+        } else if event.object.lease().is_some_and(|lease| lease.renewals == 0) {
+            self.elected = now;
+        }
+    }
+
+    /// Since when nothing has gone wrong, and no clock was wrong by more than a sixth.
+    fn since(&mut self, world: &World<Msg>) -> Option<Time> {
+        let (calm, now) = (world.calm_since()?, world.now());
+        let span = now.since(std::mem::replace(&mut self.looked, now));
+        self.clocks.resize(world.len(), LocalTime::default());
+        for (node, clock) in world.ids().zip(&mut self.clocks) {
+            let shown = world.steady_clock(node);
+            if !(span - span / 6..=span + span / 6).contains(&shown.since(std::mem::replace(clock, shown))) {
+                self.drifted = now;
+            }
+        }
+        Some(calm.max(self.drifted))
+    }
+
+    fn look(&mut self, world: &World<Msg>, findings: &mut Findings) -> Option<()> {
+        let calm = self.since(world)?;
+        let (config, now, delays) = (&self.config, world.now(), world.slowest().times(12));
+        let down = self.nodes.each_ref().map(|nodes| nodes.iter().filter(|node| !world.is_up(**node)).count() as u64);
+        let patience = config.timeout.min(config.renew_every()).min(config.silence - slowly(slowly(config.bookmarks)));
+        let can_work = world.is_up(STORE) && down[0] < config.api_servers.into() && delays < patience;
+        if !can_work || now < calm + delays || world.ids().any(|node| world.waiting(node) > 0) {
+            return None;
+        }
+        let has_lists = self.copies.have_lists(calm, delays, world, findings);
+        // A node may try each server that is down, and a late message may end the watch that it has just opened.
+        let attempt = slowly(config.silence.max(config.timeout).max(config.renew_every())) + delays;
+        let settled = if calm == Time::ZERO {
+            self.copies.listed + delays
+        } else {
+            calm.max(self.copies.listed) + attempt.times(2 + 2 * down[0])
+        };
+        if !has_lists || now < settled {
+            return None;
+        }
+        // The copy of an old message may come at any time, and end a watch.
+        let kinds = world.stats().kinds();
+        let repeated = kinds.get("watch").is_some_and(|counts| counts.duplicated > 0);
+        let broken = if repeated { attempt.times(1 + down[0]) } else { Span::ZERO };
+        self.copies.look(settled, delays + broken, config, world, findings);
+        let leads = |node: &NodeId| {
+            world.is_up(*node) && world.actor::<Operator>(*node).is_some_and(|it| it.leads(world.steady_clock(*node)))
+        };
+        let elected = settled + slowly(config.lease + config.renew_every().times(2)) + delays;
+        let is_led = self.nodes[1].iter().any(leads);
+        // The store refuses the copy of a renewal. If that answer comes first several times in a row, the leader stops for a moment.
+        let may_lapse = kinds.get("write").is_some_and(|counts| counts.duplicated > 0);
+        if may_lapse && !is_led {
+            self.elected = now;
+        }
+        let is_due = now > elected && !may_lapse;
+        if down[1] < config.operators.into() && is_due && (!is_led || self.elected > elected) {
+            findings.violated(&LED, format!("nothing has gone wrong since {calm}, and no operator has kept the lease"));
+        }
+        let pretends = |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(node);
+        if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| is_due) {
+            findings.violated(
+                &LED,
+                format!("{} still has the role of the leader, and its lease has ended", world.info(*node).name),
+            );
+        }
+        let working = (is_led && down[2] == 0 && config.trigger == Trigger::Level).then_some(settled.max(self.elected));
+        // The copies of the operator and of a host may each wait for two bookmarks.
+        let step = config.start.max.max(config.stop.max) + config.work.times(2) + config.bookmarks.times(4);
+        let since = working.unwrap_or(now).max(self.changed).max(self.work.rests_until);
+        if now > since + slowly(step) + delays.times(4) + broken
+            && let Some((_, text)) = unfinished(&self.store)
+        {
+            findings.violated(&WISHED, format!("nothing has gone wrong or changed since {since}, and {text}"));
+        }
+        let is_exact = kinds.values().all(|counts| counts.duplicated == 0);
+        let sent = is_exact.then(|| KINDS.map(|kind| kinds.get(kind).map_or(0, |counts| counts.sent)))?;
+        self.count(sent, settled, working, down, world, findings);
+        Some(())
+    }
+}
+
+impl Monitor<Msg> for Calm {
+    fn claims(&self) -> Vec<Claim> {
+        vec![WISHED, READY, copies::TRUE, copies::FRESH, LED, FRUGAL, work::RULES, rules::LAWFUL]
+    }
+
+    fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if world.changed().contains(&STORE) {
+            for change in world.became_durable(STORE) {
+                if let Change::Commit(event, _) = change {
+                    self.void |= event.revision != self.store.revision + 1;
+                    if !self.void {
+                        rules::judge(event, &self.store, &self.config, findings);
+                    }
+                    self.note(event, world.now(), findings);
+                }
+            }
+            self.void |= !world.is_up(STORE)
+                && world.synced(STORE).catalog.revision < self.store.revision.max(self.copies.newest);
+        }
+        self.wishes.look(&self.store, world, findings);
+        if self.void {
+            return;
+        }
+        for node in world.acted().iter().filter(|node| **node != STORE) {
+            self.copies.follow(*node, self.store.revision, &self.config, world, findings);
+            if self.nodes[1].contains(node) && self.config.trigger == Trigger::Level {
+                self.work.follow(*node, &self.store, &self.config, world, findings);
+            }
+        }
+        if world.now() >= self.look_at {
+            self.look_at = world.now() + self.config.bookmarks / 2;
+            if self.look(world, findings).is_none() {
+                self.traffic.forget();
+            }
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! What must hold of the work of an operator that acts upon the state, whatever the network does.
+//!
+//! The next event or the next leader hides that an operator forgot a cluster. So the leader is judged whenever it is idle and its copy
+//! is up to date: no cluster may then wait for it, unless that cluster rests after a failure.
+
+use super::super::catalog::Catalog;
+use super::super::controller::Operator;
+use super::super::message::{Msg, Timer, Write};
+use super::super::object::{Body, Key, Object, Revision};
+use super::super::{Config, FAILURES};
+use super::wishes::{WISHED, missing};
+use crate::check::{Claim, Findings};
+use crate::engine::ordered::{OrderedMap, OrderedSet};
+use crate::engine::{NodeId, Span, Time};
+use crate::sim::World;
+
+pub(super) const RULES: Claim = Claim::always(
+    "operators-work-as-configured",
+    "Only the leader plans writes. It spreads members over the hosts, and backs off after failures",
+    "Each of these limits the harm of a fault, so runs without that fault do not show that it is missing.",
+);
+
+/// An operator, as it was after its last event.
+#[derive(Clone, Default)]
+struct Seen {
+    incarnation: Option<u32>,
+    /// Whether its machine takes time for each event. Its timers are then set later, and are not judged.
+    defers: bool,
+    /// Its write, and whether that was sent.
+    job: Option<(Write, bool)>,
+    /// For each cluster whose last write has failed: the revision of the copy then, and the bounds of the pause.
+    pauses: OrderedMap<u32, (Revision, Span, Span)>,
+}
+
+/// Follows the operators.
+pub(super) struct Work {
+    seen: Vec<Seen>,
+    hosts: Vec<NodeId>,
+    /// The clusters that are not finished, and wait for no host.
+    waiting: OrderedSet<u32>,
+    /// All clusters so far.
+    known: OrderedSet<u32>,
+    failures: u64,
+    /// When the last pause after a failure ends.
+    pub(super) rests_until: Time,
+}
+
+impl Work {
+    pub(super) fn new(config: &Config) -> Self {
+        let [.., hosts] = config.nodes();
+        Self {
+            seen: vec![Seen::default(); hosts[0].index()],
+            hosts,
+            waiting: OrderedSet::new(),
+            known: OrderedSet::new(),
+            failures: 0,
+            rests_until: Time::ZERO,
+        }
+    }
+
+    /// A cluster has changed in the store.
+    pub(super) fn note(&mut self, cluster: u32, is_finished: bool, store: &Catalog) {
+        self.known.insert(cluster);
+        let works = |object: &Object| !object.deleting && object.member().is_some_and(|member| member.ready);
+        let unreported = |object: &Object| {
+            object.cluster().is_some_and(|(spec, status)| status.ready != (spec.members, spec.release))
+        };
+        let waits = store.members(cluster).all(works)
+            && store.get(Key::Cluster(cluster)).is_some_and(|object| unreported(object) || !is_finished);
+        if waits {
+            self.waiting.insert(cluster)
+        } else {
+            self.waiting.remove(&cluster)
+        };
+    }
+
+    /// An operator has handled an event.
+    pub(super) fn follow(
+        &mut self,
+        node: NodeId,
+        store: &Catalog,
+        config: &Config,
+        world: &World<Msg>,
+        findings: &mut Findings,
+    ) {
+        let Some(operator) = world.actor::<Operator>(node).filter(|_| world.is_up(node)) else { return };
+        let (seen, name, copy) = (&mut self.seen[node.index()], &world.info(node).name, &operator.informer().catalog);
+        if seen.incarnation != Some(world.incarnation(node)) {
+            *seen = Seen {
+                incarnation: Some(world.incarnation(node)),
+                defers: world.alarms(node).next().is_none(),
+                ..Seen::default()
+            };
+        }
+        let (job, leads) = (operator.job(), operator.leads(world.steady_clock(node)));
+        let before = std::mem::replace(&mut seen.job, job);
+        let alarm = |cluster| world.alarms(node).find(|(timer, _)| *timer == Timer::Again(cluster));
+        if let Some((write, false)) = job.filter(|_| job != before) {
+            let wrong = if leads { flaw(write, copy, &self.hosts) } else { Some("does not lead") };
+            if let Some(wrong) = wrong {
+                findings.violated(&RULES, format!("{name} plans {write:?}, and {wrong}"));
+            }
+        }
+        let (queued, known) = (operator.waiting() + usize::from(job.is_some()), self.known.len());
+        if queued > known && copy.revision <= store.revision {
+            findings.violated(&RULES, format!("{name} has {queued} entries in its work queue for {known} clusters"));
+        }
+        if seen.defers {
+            self.rests_until = Time::MAX;
+            return;
+        }
+        if let Some((Write::Create(key, ..) | Write::Update(key, ..) | Write::Delete(key, _), true)) =
+            before.filter(|_| job != before)
+            && let Some(cluster) = key.cluster()
+        {
+            let (last, failures) = (seen.pauses.remove(&cluster), world.stats().note(FAILURES.name));
+            if failures > std::mem::replace(&mut self.failures, failures)
+                && let Some((_, Some(due))) = alarm(cluster)
+            {
+                // A look that finds nothing to do ends a series of failures. That needs a change of the copy.
+                let next = |pause: Option<Span>| {
+                    pause.map_or(config.backoff, |pause| pause.times(2)).min(config.longest_backoff)
+                };
+                let least = next(last.filter(|last| last.0 == copy.revision).map(|last| last.1));
+                let (most, pause) = (next(last.map(|last| last.2)), due.since(world.now()));
+                seen.pauses.insert(cluster, (copy.revision, least, most));
+                // After 100 failures the rate limit may add to a pause.
+                if (pause < least / 3 || pause > most.times(3) && failures < 100)
+                    && world.steady_clock(node).as_nanos() == world.now().as_nanos()
+                {
+                    findings.violated(
+                        &RULES,
+                        format!("{name} lets cluster {cluster} rest for {pause}, and not for {least} to {most}"),
+                    );
+                }
+                self.rests_until = self.rests_until.max(due);
+            }
+        }
+        if leads
+            && job.is_none()
+            && copy.revision == store.revision
+            && let Some(cluster) = self.waiting.iter().find(|cluster| alarm(**cluster).is_none())
+        {
+            let missing = missing(store, *cluster).unwrap_or_else(|| "is not reported as ready".to_owned());
+            findings.violated(
+                &WISHED,
+                format!("{name} leads and plans nothing, and sees that cluster {cluster} {missing}"),
+            );
+        }
+    }
+}
+
+/// What is wrong with a write that an operator plans with this copy.
+fn flaw(write: Write, copy: &Catalog, hosts: &[NodeId]) -> Option<&'static str> {
+    let load =
+        |host: NodeId| copy.objects.values().filter_map(Object::member).filter(|member| member.host == host).count();
+    match write {
+        Write::Create(key, ..) if copy.get(key).is_some() => Some("sees that the object exists"),
+        Write::Delete(key, _) if copy.get(key).is_none_or(|object| object.deleting) => {
+            Some("sees that the object is deleted")
+        }
+        Write::Delete(key @ Key::Member(cluster, slot, _), _) => {
+            let object = copy.get(key)?;
+            let (spec, status) = copy
+                .get(Key::Cluster(cluster))
+                .filter(|owner| owner.uid == object.owner && !owner.deleting)?
+                .cluster()?;
+            let is_needed =
+                slot < status.size && object.uid != status.replacing && object.member()?.release == spec.release;
+            is_needed.then_some("the member is as wished for")
+        }
+        Write::Create(_, _, Body::Member(member)) => {
+            let own = load(member.host);
+            hosts.iter().any(|host| load(*host) < own).then_some("another host has fewer members")
+        }
+        _ => None,
+    }
+}
