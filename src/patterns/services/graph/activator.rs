@@ -125,7 +125,7 @@ impl Actor<Msg> for Activator {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(Some((from, &message)), None);
         match message {
             Msg::Request { attempt, asked, left, .. } => {
                 let came = ctx.steady();
@@ -148,7 +148,7 @@ impl Actor<Msg> for Activator {
     }
 
     fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(None, Some(alarm));
         self.calls.ring(alarm, ctx);
         self.pass_on(ctx);
     }

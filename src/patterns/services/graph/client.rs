@@ -36,7 +36,7 @@ impl Actor<Msg> for Client {
     }
 
     fn on_op(&mut self, id: OpId, visit: Visit, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(None, None);
         let Some((route, endpoint)) = self.targets.get(visit.ask as usize).copied() else {
             return ctx.reply(id, Status::Refused);
         };
@@ -46,8 +46,8 @@ impl Actor<Msg> for Client {
         self.answer(ctx);
     }
 
-    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.calls.record(Some((from, &message)), None);
         match message {
             Msg::Reply { attempt, status, .. } => self.calls.answered(attempt, status, ctx),
             Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
@@ -60,7 +60,7 @@ impl Actor<Msg> for Client {
     }
 
     fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(None, Some(alarm));
         self.calls.ring(alarm, ctx);
         self.answer(ctx);
     }

@@ -4,8 +4,45 @@
 
 use super::context::{Aside, SpanContext};
 use super::healing::settings::Action;
-use super::message::{Attempt, Status};
+use super::message::{Alarm, Asked, Attempt, Msg, Status};
+use super::places::Ticket;
+use crate::actor::Context;
 use crate::engine::{LocalTime, NodeId, Span};
+
+/// What caused the last event of a node, and what the node sent. Requests and replies are left out: they are many, and [`Deed`]s describe them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Transcript {
+    pub(super) heard: Option<(NodeId, Msg)>,
+    pub(super) rang: Option<Alarm>,
+    pub(super) sent: Vec<(NodeId, Msg)>,
+}
+
+impl Transcript {
+    /// Sends a message and records it.
+    pub(super) fn send(&mut self, to: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.sent.push((to, message.clone()));
+        ctx.send(to, message);
+    }
+
+    /// Whether the node sent such a message to `to`.
+    pub(super) fn has_sent(&self, to: NodeId, is: &dyn Fn(&Msg) -> bool) -> bool {
+        self.sent.iter().any(|(node, message)| *node == to && is(message))
+    }
+}
+
+impl<T> super::calls::Calls<T> {
+    /// Begins the record of an event.
+    #[inline]
+    pub(super) fn record(&mut self, message: Option<(NodeId, &Msg)>, alarm: Option<Alarm>) {
+        self.deeds.clear();
+        self.transcript.sent.clear();
+        self.transcript.rang = alarm;
+        match message {
+            None | Some((_, Msg::Request { .. } | Msg::Reply { .. })) => self.transcript.heard = None,
+            Some((from, message)) => self.transcript.heard = Some((from, message.clone())),
+        }
+    }
+}
 
 /// One thing that a node did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -14,9 +51,64 @@ pub enum Deed {
     Called {
         /// On which route.
         route: u32,
+        /// The call; none if a limit refused it.
+        call: Option<Ticket>,
+    },
+    /// It decided on another attempt.
+    Repeats {
+        /// On which route.
+        route: u32,
+        /// For which call.
+        call: Ticket,
+        /// Whether it is a hedge, and not a retry.
+        hedge: bool,
+    },
+    /// It did not make an attempt that was due.
+    Withheld {
+        /// For which call.
+        call: Ticket,
+        /// Why.
+        status: Status,
+    },
+    /// A call ended.
+    Closed {
+        /// Which.
+        call: Ticket,
+        /// How; none if it was abandoned.
+        status: Option<Status>,
+    },
+    /// It finished the work on a request, or began to refresh a cached answer.
+    Worked {
+        /// The request.
+        job: Ticket,
+        /// What it asks for.
+        asked: Asked,
+    },
+    /// It needs the call that it begins next.
+    Needs {
+        /// For which request.
+        job: Ticket,
+        /// Whether the request goes on if the call fails.
+        optional: bool,
+    },
+    /// A request ended that a worker had taken.
+    Left {
+        /// Which.
+        job: Ticket,
+        /// How.
+        status: Status,
+    },
+    /// It did not let a request in.
+    Rejected {
+        /// Whose.
+        from: NodeId,
     },
     /// It asked an instance.
     Asked {
+        /// For which call.
+        call: Ticket,
+        /// About which key.
+        key: u32,
         /// On which route.
         route: u32,
         /// Which instance.

@@ -255,6 +255,22 @@ impl Protocol for Msg {
         }
     }
 
+    fn kinds() -> Vec<&'static str> {
+        vec![
+            "request",
+            "reply",
+            "cancel",
+            "endpoints",
+            "data",
+            "disconnect",
+            "lifecycle",
+            "metrics",
+            "probe",
+            "healing",
+            "mesh",
+        ]
+    }
+
     fn is_work(timer: &Alarm) -> bool {
         matches!(timer, Alarm::Work(_))
     }

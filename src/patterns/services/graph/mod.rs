@@ -39,18 +39,18 @@ mod visits;
 
 use crate::check::Monitor;
 use crate::engine::random::Stream;
-use crate::engine::{Share, Span, SpanRange};
+use crate::engine::{Rate, Share, Span, SpanRange};
 use crate::scenario::{self, Class, Counter, Gauge, Latency, Mistake, Pattern, SettingProblem, Tolerance, read_debug};
 use crate::sim::{Cluster, workload};
 use config::{Config, Load};
 use message::{Msg, Visit};
-use properties::{Allowed, Automation, Callers, OnCall, Operations, Requests, Traces};
+use properties::{Nodes, OnCall, Traces};
 use topology::Topology;
 
 crate::counters! {
     /// Calls that clients and services made, retries not counted
     CALLS = "calls";
-    /// Attempts after a failed one
+    /// Requests that were sent after a failed attempt
     RETRIES = "retries";
     /// Second attempts beside a slow first one
     HEDGES = "hedges";
@@ -149,6 +149,11 @@ impl Pattern for Services {
 
     fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
         load.vary(class, chance);
+        if class >= Class::Swarm {
+            // With few keys, requests meet in caches.
+            load.keys = chance.one_of(&[3, 20, 1_000]);
+            load.pace.rate = Some(Rate::per_second(chance.one_of(&[20, 40, 100])));
+        }
     }
 
     fn tolerance(config: &Config) -> Tolerance {
@@ -159,14 +164,7 @@ impl Pattern for Services {
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let graph = mesh::expanded(config);
         let topology = Topology::new(&graph, load);
-        let limits = topology.limits(|limit| Allowed { rate: limit.rate, burst: limit.burst });
-        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![
-            Box::new(Requests::new(limits)),
-            Box::<Callers>::default(),
-            Box::<Operations>::default(),
-            Box::<healing::properties::Healing>::default(),
-            Box::<Automation>::default(),
-        ];
+        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![Box::new(Nodes::new(&topology.tables()))];
         if let Some(tracing) = &config.tracing {
             monitors.push(Box::new(Traces::new(tracing)));
         }

@@ -10,7 +10,7 @@ use super::activator::{self, Activator};
 use super::bugs::Bug;
 use super::calls::Calls;
 use super::client::{Client, Targets};
-use super::config::calls::{Balancing, Call, CallSettings, Limit};
+use super::config::calls::{Balancing, Call, CallSettings};
 use super::config::operations::Scale;
 use super::config::{Config, Load, Order, ScaleProfile, Service};
 use super::context::Propagation;
@@ -22,7 +22,6 @@ use super::instance::{self, Admission, Answers, Flaw, Instance, Step};
 use super::mesh;
 use super::mesh::control::ControlPlane;
 use super::message::Msg;
-use crate::engine::ordered::OrderedMap;
 use crate::engine::{NodeId, Share, Span};
 use crate::policy::scaling::Kpa;
 use crate::policy::serving::{self, Queue};
@@ -130,13 +129,10 @@ impl<'c> Topology<'c> {
         free.map(|(service, _)| (Place { service: service as u32, endpoint: 0 }, 1)).collect()
     }
 
-    /// What instances accept, where a service has a limit.
-    pub fn limits<T>(&self, of: impl Fn(&Limit) -> T) -> OrderedMap<NodeId, T> {
-        let limited = |service: u32| {
-            let limit = self.table(service).limit.as_ref()?;
-            Some(self.instances(service).into_iter().map(|node| (node, of(&limit.0))).collect::<Vec<_>>())
-        };
-        (0..self.names.len() as u32).filter_map(limited).flatten().collect()
+    /// The settings of the service of each instance.
+    pub(super) fn tables(&self) -> Vec<(NodeId, &'c Service)> {
+        let of = |service| self.instances(service).into_iter().map(move |node| (node, self.table(service)));
+        (0..self.names.len() as u32).flat_map(of).collect()
     }
 
     /// The cluster.

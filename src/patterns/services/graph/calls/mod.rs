@@ -9,11 +9,11 @@ mod split;
 
 use super::bugs::Bug;
 use super::context::{Aside, Nth, Served, SpanContext};
-use super::deeds::Deed;
+use super::deeds::{Deed, Transcript};
 use super::message::{Alarm, Asked, Attempt, Msg, Status};
 use super::places::{Places, Ticket};
 use super::{CALLS, HEDGES, HELD_BACK, RETRIES};
-use crate::actor::Context;
+use crate::actor::{Context, Counter};
 use crate::engine::LocalTime;
 use std::collections::VecDeque;
 
@@ -63,18 +63,27 @@ pub struct Calls<T> {
     pub routes: Vec<Route>,
     calls: Places<Call<T>>,
     attempts: Places<Open>,
-    ended: VecDeque<(T, Status)>,
+    pub(super) ended: VecDeque<(T, Status)>,
     /// The request that needs the calls that begin now, for the spans of a trace.
     pub(super) serving: Aside<Option<Served>>,
     /// What the node did during the last event, for properties.
     pub deeds: Vec<Deed>,
+    pub(super) transcript: Transcript,
 }
 
 impl<T: Copy> Calls<T> {
     /// No calls yet, on these routes.
     pub fn new(routes: Vec<Route>) -> Self {
         let (calls, attempts) = (Places::default(), Places::default());
-        Self { routes, calls, attempts, ended: VecDeque::new(), serving: Aside(None), deeds: Vec::new() }
+        Self {
+            routes,
+            calls,
+            attempts,
+            ended: VecDeque::new(),
+            serving: Aside(None),
+            deeds: Vec::new(),
+            transcript: Transcript::default(),
+        }
     }
 
     /// The node starts, perhaps again: its attempts get other numbers than those of its former self, whose answers may still come.
@@ -110,7 +119,6 @@ impl<T: Copy> Calls<T> {
     /// Begins a call. It may end at once, if the service must not be asked.
     pub fn begin(&mut self, need: Need, what_for: T, ctx: &mut Context<Msg>) {
         let now = ctx.steady();
-        self.deeds.push(Deed::Called { route: need.route });
         let route = &mut self.routes[need.route as usize];
         route.refresh(now);
         if let Some(budget) = &mut route.budget {
@@ -118,6 +126,7 @@ impl<T: Copy> Calls<T> {
         }
         if route.open >= route.plan.at_once || route.limit.as_mut().is_some_and(|limit| !limit.take(now)) {
             ctx.count(HELD_BACK, 1);
+            self.deeds.push(Deed::Called { route: need.route, call: None });
             return self.ended.push_back((what_for, Status::Refused));
         }
         route.open += 1;
@@ -136,11 +145,12 @@ impl<T: Copy> Calls<T> {
             ctx.arm(Alarm::Hedge(need.route), after);
         }
         ctx.count(CALLS, 1);
-        self.attempt(call, ctx);
+        self.deeds.push(Deed::Called { route: need.route, call: Some(call) });
+        self.attempt(call, None, ctx);
     }
 
-    /// Asks an instance, or ends the call if nothing can be asked and nothing is awaited.
-    fn attempt(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
+    /// Asks an instance, or ends the call if nothing can be asked and nothing is awaited. `counter` counts the request if it is sent.
+    fn attempt(&mut self, id: Ticket, counter: Option<Counter>, ctx: &mut Context<Msg>) {
         let now = ctx.steady();
         let call = self.calls.get_mut(id).expect("a call that goes on has not ended");
         let route = &mut self.routes[call.need.route as usize];
@@ -157,10 +167,14 @@ impl<T: Copy> Calls<T> {
             None
         };
         if let Some(status) = refused {
+            self.deeds.push(Deed::Withheld { call: id, status });
             if call.open == 0 {
                 self.finish(id, status, ctx);
             }
             return;
+        }
+        if let Some(counter) = counter {
+            ctx.count(counter, 1);
         }
         // A second request beside the first goes to another instance.
         let instance = route.pick(now, call.need.asked.key, (call.open > 0).then_some(call.asked), ctx);
@@ -175,6 +189,8 @@ impl<T: Copy> Calls<T> {
         let target = route.plan.targets[need.asked.endpoint as usize];
         let context = SpanContext { target, part_of: call.part_of.0, call: id.number, attempt: nth };
         self.deeds.push(Deed::Asked {
+            call: id,
+            key: need.asked.key,
             route: need.route,
             instance,
             attempt,
@@ -212,7 +228,7 @@ impl<T: Copy> Calls<T> {
         }
         self.deeds.push(Deed::Ended { route: at, instance, attempt, status });
         if status == Status::TimedOut && route.plan.cancel {
-            ctx.send(route.plan.to[instance as usize], Msg::Cancel { attempt });
+            self.transcript.send(route.plan.to[instance as usize], Msg::Cancel { attempt }, ctx);
         }
         // A faster attempt may have ended the call already.
         let Some(call) = self.calls.get_mut(id) else { return };
@@ -234,13 +250,13 @@ impl<T: Copy> Calls<T> {
 
     fn retry(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
         let Call { need, made, .. } = *self.calls.get(id).expect("a call that goes on has not ended");
-        ctx.count(RETRIES, 1);
+        self.deeds.push(Deed::Repeats { route: need.route, call: id, hedge: false });
         let route = &mut self.routes[need.route as usize];
         if let Some(budget) = route.budget.as_mut().filter(|_| route.plan.has(Bug::RetriesPayIn)) {
             budget.deposit(ctx.steady());
         }
         let Some(wait) = route.plan.backoff.as_ref().map(|backoff| backoff.after(made, ctx)) else {
-            return self.attempt(id, ctx);
+            return self.attempt(id, Some(RETRIES), ctx);
         };
         if let Some(after) = route.retries.begin(ctx.steady(), wait, id) {
             ctx.arm(Alarm::Again(need.route), after);
@@ -248,13 +264,14 @@ impl<T: Copy> Calls<T> {
     }
 
     fn finish(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
-        let what_for = self.close(id, ctx);
+        let what_for = self.close(id, Some(status), ctx);
         self.ended.push_back((what_for, status));
     }
 
     /// Takes a call off the list. Returns what it was for.
-    fn close(&mut self, id: Ticket, ctx: &mut Context<Msg>) -> T {
+    fn close(&mut self, id: Ticket, status: Option<Status>, ctx: &mut Context<Msg>) -> T {
         let call = self.calls.take(id).expect("a call ends once");
+        self.deeds.push(Deed::Closed { call: id, status });
         let route = &mut self.routes[call.need.route as usize];
         route.open -= 1;
         if call.retried {
@@ -262,7 +279,7 @@ impl<T: Copy> Calls<T> {
         }
         if call.open > 0 && route.plan.cancel {
             for (attempt, open) in self.attempts.iter().filter(|(_, open)| open.call == id) {
-                ctx.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt });
+                self.transcript.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt }, ctx);
             }
         }
         call.what_for
@@ -296,8 +313,8 @@ impl<T: Copy> Calls<T> {
             self.routes[at].hedges.late(now, |call| self.calls.get(call).is_some_and(|call| call.open > 0))
         {
             if self.routes[at].budget.as_mut().is_none_or(|budget| budget.withdraw(now)) {
-                ctx.count(HEDGES, 1);
-                self.attempt(call, ctx);
+                self.deeds.push(Deed::Repeats { route, call, hedge: true });
+                self.attempt(call, Some(HEDGES), ctx);
             }
         }
         if let Some(after) = self.routes[at].hedges.again(now) {
@@ -309,7 +326,7 @@ impl<T: Copy> Calls<T> {
     fn again(&mut self, route: u32, ctx: &mut Context<Msg>) {
         let (now, at) = (ctx.steady(), route as usize);
         while let Some(call) = self.routes[at].retries.late(now, |call| self.calls.get(call).is_some()) {
-            self.attempt(call, ctx);
+            self.attempt(call, Some(RETRIES), ctx);
         }
         if let Some(after) = self.routes[at].retries.again(now) {
             ctx.arm(Alarm::Again(route), after);
@@ -320,7 +337,7 @@ impl<T: Copy> Calls<T> {
     pub fn abandon(&mut self, is: impl Fn(T) -> bool, ctx: &mut Context<Msg>) {
         let gone: Vec<Ticket> = self.calls.iter().filter(|(_, call)| is(call.what_for)).map(|(id, _)| id).collect();
         for id in gone {
-            self.close(id, ctx);
+            self.close(id, None, ctx);
         }
     }
 }

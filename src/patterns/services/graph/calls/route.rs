@@ -42,6 +42,8 @@ pub struct Plan {
     pub budget: Option<config::calls::Budget>,
     /// When it stops asking.
     pub breaker: Option<config::calls::Breaker>,
+    /// What the scenario says, for properties.
+    pub(in super::super) settings: config::calls::CallSettings,
     /// The planted bug.
     pub bug: Option<Bug>,
 }

@@ -46,7 +46,10 @@ impl Controller {
             Action::FailOver => self.guard.active = places.first().copied(),
             Action::ScaleUp => self.wanted += 1,
             Action::ScaleDown => self.wanted -= 1,
-            Action::RollBack => self.roll_back(ctx),
+            Action::RollBack => {
+                self.roll_back(ctx);
+                self.tell_shares(ctx);
+            }
         }
         self.wait_for_the_next(ctx);
         self.reconcile(ctx);

@@ -87,7 +87,7 @@ impl Controller {
                 let need = Need { route: place as u32, asked, until: LocalTime::from_nanos(u64::MAX) };
                 self.calls.begin(need, place as u32, ctx);
             } else {
-                ctx.send(self.plan.to[place], Msg::Probe { number });
+                self.calls.transcript.send(self.plan.to[place], Msg::Probe { number }, ctx);
             }
         }
     }

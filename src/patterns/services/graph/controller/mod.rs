@@ -223,24 +223,28 @@ impl Controller {
             self.usable = usable.into();
             ctx.count(ENDPOINT_CHANGES, 1);
             if self.plan.known_after.is_zero() {
-                self.tell(ctx);
+                self.announce(ctx);
             } else if !std::mem::replace(&mut self.telling, true) {
                 ctx.arm(Alarm::Tell, self.plan.known_after);
             }
         }
     }
 
-    fn tell(&self, ctx: &mut Context<Msg>) {
+    fn announce(&mut self, ctx: &mut Context<Msg>) {
         if self.usable.is_empty() && !self.has(Bug::EmptiesTheList) {
             // It has just started, and does not know yet who holds the requests.
             return;
         }
         for worker in &self.plan.workers {
             let plan = healing::Plan { number: ctx.steady().as_nanos(), usable: Arc::clone(&self.usable) };
-            ctx.send(*worker, Msg::Heal(Talk::Plan(plan)));
+            self.calls.transcript.send(*worker, Msg::Heal(Talk::Plan(plan)), ctx);
         }
         for caller in &self.plan.callers {
-            ctx.send(*caller, Msg::Endpoints { service: self.plan.service, usable: Arc::clone(&self.usable) });
+            self.calls.transcript.send(
+                *caller,
+                Msg::Endpoints { service: self.plan.service, usable: Arc::clone(&self.usable) },
+                ctx,
+            );
         }
         self.tell_shares(ctx);
     }
@@ -272,7 +276,7 @@ impl Controller {
             Stage::Canary { over, .. } => {
                 *over = true;
                 match self.known.iter().position(|known| *known == Known::Ready(self.version)) {
-                    Some(place) => ctx.send(self.plan.to[place], Msg::Measure),
+                    Some(place) => self.calls.transcript.send(self.plan.to[place], Msg::Measure, ctx),
                     None => ctx.arm(Alarm::Release, REPEAT),
                 }
             }
@@ -357,7 +361,7 @@ impl Actor<Msg> for Controller {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(Some((from, &message)), None);
         if let Msg::Heal(Talk::Order(order)) = message {
             return self.heal(order, ctx);
         }
@@ -379,7 +383,7 @@ impl Actor<Msg> for Controller {
     }
 
     fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(None, Some(alarm));
         match alarm {
             Alarm::Look => self.look_at_load(ctx),
             Alarm::Release => self.release(ctx),
@@ -389,7 +393,7 @@ impl Actor<Msg> for Controller {
             Alarm::Heal => self.come_back(ctx),
             Alarm::Tell => {
                 self.telling = false;
-                self.tell(ctx);
+                self.announce(ctx);
             }
             calls => self.calls.ring(calls, ctx),
         }

@@ -30,12 +30,12 @@ impl Controller {
             Known::Absent | Known::Stopping | Known::Unknown => Instance::Gone,
         };
         let instances: Vec<Instance> = self.known.iter().map(see).collect();
+        let is_new =
+            |instance: &&Instance| matches!(instance, Instance::Ready { new: true } | Instance::Starting { new: true });
+        let new = instances.iter().filter(is_new).count();
         if let Stage::Canary { .. } = self.stage {
-            let is_new = |instance: &Instance| {
-                matches!(instance, Instance::Ready { new: true } | Instance::Starting { new: true })
-            };
             let there = instances.iter().filter(|instance| **instance != Instance::Gone).count();
-            return match instances.iter().any(is_new) {
+            return match new > 0 {
                 true => Step::Wait,
                 false if there < self.rollout().most() => Step::Start,
                 // The autoscaler has just asked for fewer: they go first.
@@ -43,8 +43,8 @@ impl Controller {
             };
         }
         if self.stage == Stage::Shift {
-            // The old instances stay until the new ones have passed.
-            return if self.rollout().next(&instances) == Step::Start { Step::Start } else { Step::Wait };
+            // The old instances stay until the new ones have passed. Only those go that the autoscaler no longer wants and that leave no room.
+            return if new < self.wanted as usize { self.rollout().next(&instances) } else { Step::Wait };
         }
         match self.plan.bug {
             Some(Bug::StopsTooMany) => self.rollout().with_bounds(Share::NEVER, Share::ALWAYS).next(&instances),
@@ -78,26 +78,30 @@ impl Controller {
     }
 
     /// Tells an instance what it should do, or asks it what it does.
-    pub(super) fn command(&self, place: usize, ctx: &mut Context<Msg>) {
+    pub(super) fn command(&mut self, place: usize, ctx: &mut Context<Msg>) {
         let message = match self.known[place] {
             Known::Starting(version) => Msg::Start(self.installed(version)),
             Known::Stopping => Msg::Stop { drain: self.plan.release.map_or(DRAIN, |release| release.drain) },
             Known::Unknown => Msg::Report,
             Known::Ready(_) | Known::Absent => return,
         };
-        ctx.send(self.plan.to[place], message);
+        self.calls.transcript.send(self.plan.to[place], message, ctx);
     }
 
     /// Repeats what was not confirmed, and the list of instances.
     pub(super) fn repeat(&mut self, ctx: &mut Context<Msg>) {
         ctx.arm(Alarm::Repeat, REPEAT);
         (0..self.known.len()).for_each(|place| self.command(place, ctx));
+        if let Stage::Canary { over: true, .. } = self.stage {
+            // The question to the canary or its answer may be lost.
+            self.release(ctx);
+        }
         if std::mem::take(&mut self.recovering) {
             // Instances that have not reported by now are left out.
             self.publish(ctx);
         }
         if !self.telling {
-            self.tell(ctx);
+            self.announce(ctx);
         }
     }
 
@@ -105,7 +109,7 @@ impl Controller {
     pub(super) fn restart(&mut self, place: usize, ctx: &mut Context<Msg>) {
         if let Known::Ready(version) = self.known[place] {
             self.known[place] = Known::Starting(version);
-            ctx.send(self.plan.to[place], Msg::Restart(self.installed(version)));
+            self.calls.transcript.send(self.plan.to[place], Msg::Restart(self.installed(version)), ctx);
         }
     }
 }

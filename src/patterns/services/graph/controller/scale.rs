@@ -59,11 +59,11 @@ impl Controller {
         let question = if matches!(self.scaler, Some(Scaler::Kpa(_))) { Msg::Count } else { Msg::Measure };
         for (place, known) in self.known.iter().enumerate() {
             if matches!(known, Known::Ready(_)) {
-                ctx.send(self.plan.to[place], question.clone());
+                self.calls.transcript.send(self.plan.to[place], question.clone(), ctx);
             }
         }
         if let Some(activator) = self.plan.activator {
-            ctx.send(activator, question);
+            self.calls.transcript.send(activator, question, ctx);
         }
     }
 

@@ -72,7 +72,7 @@ impl Controller {
     }
 
     /// Tells callers which instances are new, and which share of the requests they get.
-    pub(super) fn tell_shares(&self, ctx: &mut Context<Msg>) {
+    pub(super) fn tell_shares(&mut self, ctx: &mut Context<Msg>) {
         let Some(release) = self.plan.release.filter(|release| release.step.is_some()) else { return };
         if self.stage == Stage::Before {
             return;
@@ -84,7 +84,11 @@ impl Controller {
         let new: Arc<[u32]> = (0..self.known.len() as u32).filter(is_new).collect::<Vec<_>>().into();
         for caller in &self.plan.callers {
             let (service, new) = (self.plan.service, Arc::clone(&new));
-            ctx.send(*caller, Msg::Split { service, new, share: self.shift.share, sticky: release.sticky });
+            self.calls.transcript.send(
+                *caller,
+                Msg::Split { service, new, share: self.shift.share, sticky: release.sticky },
+                ctx,
+            );
         }
     }
 
@@ -96,7 +100,7 @@ impl Controller {
         for (place, known) in self.known.iter().enumerate() {
             if *known == Known::Ready(self.version) {
                 self.shift.awaited += 1;
-                ctx.send(self.plan.to[place], Msg::Measure);
+                self.calls.transcript.send(self.plan.to[place], Msg::Measure, ctx);
             }
         }
     }

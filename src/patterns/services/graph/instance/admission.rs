@@ -134,6 +134,13 @@ impl Admission {
         drops
     }
 
+    /// A request that was let in has left without a worker. go-zero's shedder counts requests itself, and would count this one for ever.
+    pub(super) fn dismissed(&mut self, now: LocalTime) {
+        if let Some(Shedder::Adaptive(shedder, ..)) = &mut self.shedder {
+            shedder.ended(now, Span::ZERO, false);
+        }
+    }
+
     /// A request that was let in has left after some time. `here` is how many there were with it.
     pub(super) fn ended(&mut self, took: Span, ok: bool, here: usize, ctx: &mut Context<Msg>) {
         match &mut self.shedder {

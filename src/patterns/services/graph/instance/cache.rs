@@ -1,6 +1,7 @@
 //! Answers that an instance keeps, and requests that wait for one that another request fetches.
 
 use super::super::config::Cache as Table;
+use super::super::deeds::Deed;
 use super::super::message::{Attempt, Msg, Status};
 use super::super::places::Ticket;
 use super::super::{CACHE_HITS, CACHE_MISSES};
@@ -65,6 +66,7 @@ impl Instance {
         self.books.came(now);
         let own = Job { from: ctx.id(), attempt, came: now, fetches: true, has_worker: false, ..job };
         let id = self.jobs.add(own);
+        self.calls.deeds.push(Deed::Worked { job: id, asked: job.asked });
         self.go_on(id, ctx);
     }
 

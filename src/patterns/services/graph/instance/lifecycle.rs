@@ -67,7 +67,7 @@ impl Instance {
         self.recover(ctx);
         self.connected = false;
         if let Some(sidecar) = self.plan.sidecar {
-            ctx.send(sidecar, Msg::Restart(Version { errors: None, ..version }));
+            self.calls.transcript.send(sidecar, Msg::Restart(Version { errors: None, ..version }), ctx);
         }
     }
 
@@ -89,14 +89,14 @@ impl Instance {
     }
 
     /// Whether it has the proxy or the control plane that it needs. If not, it asks, and looks again soon.
-    fn is_connected(&self, ctx: &mut Context<Msg>) -> bool {
+    fn is_connected(&mut self, ctx: &mut Context<Msg>) -> bool {
         let question = match (self.plan.sidecar, self.plan.control_plane) {
             (Some(sidecar), _) => (sidecar, Msg::Start(Version { number: self.version, errors: None })),
             (None, Some(control_plane)) => (control_plane, Msg::Join),
             (None, None) => return true,
         };
         if !self.connected {
-            ctx.send(question.0, question.1);
+            self.calls.transcript.send(question.0, question.1, ctx);
             ctx.arm(Alarm::Phase, ASK_AGAIN);
         }
         self.connected
@@ -104,12 +104,14 @@ impl Instance {
 
     /// It has started, or has served long enough after it was told to stop.
     pub(super) fn change_phase(&mut self, ctx: &mut Context<Msg>) {
+        if self.phase == Phase::Starting && !self.is_connected(ctx) {
+            return;
+        }
         match self.phase {
-            Phase::Starting if !self.is_connected(ctx) => {}
             Phase::Starting => {
                 (self.phase, self.since) = (Phase::Ready, ctx.steady());
                 self.wear_out(ctx);
-                self.tell(Msg::Ready { version: self.version }, ctx);
+                self.announce(Msg::Ready { version: self.version }, ctx);
             }
             Phase::Draining => self.finish(ctx),
             Phase::Finishing => self.exit(ctx),
@@ -117,9 +119,9 @@ impl Instance {
         }
     }
 
-    fn tell(&self, message: Msg, ctx: &mut Context<Msg>) {
+    fn announce(&mut self, message: Msg, ctx: &mut Context<Msg>) {
         if let Some(controller) = self.plan.controller {
-            ctx.send(controller, message);
+            self.calls.transcript.send(controller, message, ctx);
         }
     }
 
@@ -132,10 +134,10 @@ impl Instance {
             self.leave(id, Status::Failed, ctx);
         }
         while let Some(job) = self.queue.remove(|_| true) {
-            self.reply(&job, Status::Failed, ctx);
+            self.dismiss(&job, Status::Failed, ctx);
         }
         self.answers = self.answers.take().map(super::Answers::emptied);
-        self.plan.connected.iter().for_each(|node| ctx.send(*node, Msg::Disconnect));
+        self.plan.connected.iter().for_each(|node| self.calls.transcript.send(*node, Msg::Disconnect, ctx));
     }
 
     /// It takes no more requests, and stops when it has answered those that it has.
@@ -159,7 +161,7 @@ impl Instance {
         self.phase = Phase::Absent;
         ctx.disarm(Alarm::Phase);
         ctx.write(Installed::Nothing);
-        self.tell(Msg::Gone, ctx);
+        self.announce(Msg::Gone, ctx);
     }
 
     /// A message from its controller.
@@ -171,7 +173,7 @@ impl Instance {
                 ctx.write(Installed::Version(version));
                 self.begin(version, ctx);
             }
-            Msg::Stop { .. } if self.phase == Phase::Absent => self.tell(Msg::Gone, ctx),
+            Msg::Stop { .. } if self.phase == Phase::Absent => self.announce(Msg::Gone, ctx),
             Msg::Stop { .. } if matches!(self.phase, Phase::Draining | Phase::Finishing) => {}
             Msg::Stop { drain } if drain.is_zero() || !self.phase.serves() => self.finish(ctx),
             Msg::Stop { drain } => {
@@ -183,21 +185,23 @@ impl Instance {
             Msg::Measure => {
                 let busy = self.usage.take(ctx.steady(), self.plan.workers as usize);
                 let (ok, failed) = self.books.news();
-                ctx.send(from, Msg::Measured { busy, ok, failed });
+                self.calls.transcript.send(from, Msg::Measured { busy, ok, failed }, ctx);
             }
             Msg::Count => {
                 let requests = (self.jobs.len() + self.queue.len()) as u64;
-                ctx.send(from, Msg::Counted { requests });
+                self.calls.transcript.send(from, Msg::Counted { requests }, ctx);
             }
-            Msg::Probe { number } if self.phase.serves() => ctx.send(from, Msg::Alive { number }),
+            Msg::Probe { number } if self.phase.serves() => {
+                self.calls.transcript.send(from, Msg::Alive { number }, ctx)
+            }
             _ => {}
         }
     }
 
-    fn report(&self, ctx: &mut Context<Msg>) {
+    fn report(&mut self, ctx: &mut Context<Msg>) {
         match self.phase {
-            Phase::Absent => self.tell(Msg::Gone, ctx),
-            Phase::Ready => self.tell(Msg::Ready { version: self.version }, ctx),
+            Phase::Absent => self.announce(Msg::Gone, ctx),
+            Phase::Ready => self.announce(Msg::Ready { version: self.version }, ctx),
             Phase::Starting | Phase::Draining | Phase::Finishing => {}
         }
     }

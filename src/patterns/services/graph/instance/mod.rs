@@ -128,14 +128,14 @@ pub struct Purpose {
 /// An instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
-    plan: Fixed<Plan>,
+    pub(super) plan: Fixed<Plan>,
     phase: Phase,
     /// The version that runs, since when, and the share of requests that it fails if that differs.
     version: u32,
     since: LocalTime,
     errors: Option<Share>,
     /// Whether it fails all requests until it is restarted.
-    broken: bool,
+    pub(super) broken: bool,
     /// Whether its sidecar has started, or the control plane has answered.
     connected: bool,
     /// The keys whose data the new version has changed.
@@ -207,6 +207,12 @@ impl Instance {
         self.jobs.len()
     }
 
+    /// Whether this request of a caller is here.
+    pub(super) fn holds(&self, from: NodeId, attempt: Attempt) -> bool {
+        let mut jobs = self.queue.iter().chain(self.jobs.iter().map(|(_, job)| job));
+        jobs.any(|job| (job.from, job.attempt) == (from, attempt))
+    }
+
     /// The version that runs, or ran last.
     pub fn version(&self) -> u32 {
         self.version
@@ -256,10 +262,12 @@ impl Instance {
         }
         if !self.phase.serves() {
             ctx.count(OUT_OF_SERVICE, 1);
+            self.calls.deeds.push(Deed::Rejected { from });
             return self.reply(&job, Status::Refused, ctx);
         }
         let here = self.jobs.len() + self.queue.len();
         if !self.admission.admits(from, (self.busy, self.plan.workers), here, ctx) {
+            self.calls.deeds.push(Deed::Rejected { from });
             return self.reply(&job, Status::Refused, ctx);
         }
         self.calls.deeds.push(Deed::Accepted { from });
@@ -267,7 +275,7 @@ impl Instance {
             self.work(job, ctx);
         } else if self.queue.push(now, left, job).is_err() {
             ctx.count(REFUSED, 1);
-            self.reply(&job, Status::Refused, ctx);
+            self.dismiss(&job, Status::Refused, ctx);
         }
     }
 
@@ -285,6 +293,7 @@ impl Instance {
         let job = self.jobs.get_mut(id).expect("its ticket is valid");
         job.done = Some(ctx.steady());
         let asked = job.asked;
+        self.calls.deeds.push(Deed::Worked { job: id, asked });
         if !self.reads(asked.key, ctx) {
             return self.answer(id, Status::Failed, ctx);
         }
@@ -297,7 +306,7 @@ impl Instance {
 
     /// Makes the calls of the next stage that has any. Without one the request is done.
     fn go_on(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
-        let plan = self.plan.clone();
+        let plan = &*self.plan;
         loop {
             let Some(job) = self.jobs.get_mut(id) else { return };
             let Some(stage) = plan.endpoints[job.asked.endpoint as usize].stages.get(job.stage as usize) else {
@@ -313,6 +322,7 @@ impl Instance {
                     }
                     open += 1;
                     let need = Need { route: step.route, asked: Asked { endpoint: step.endpoint, ..asked }, until };
+                    self.calls.deeds.push(Deed::Needs { job: id, optional: step.optional });
                     self.calls.begin(need, Purpose { job: id, optional: step.optional }, ctx);
                 }
             }
@@ -351,6 +361,7 @@ impl Instance {
     /// The same without the next request.
     fn leave(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
         let Some(job) = self.jobs.take(id) else { return };
+        self.calls.deeds.push(Deed::Left { job: id, status });
         if job.has_worker {
             self.set_busy(self.busy - 1, ctx);
         }
@@ -358,7 +369,10 @@ impl Instance {
             self.calls.abandon(|purpose| purpose.job == id, ctx);
         }
         let (took, here) = (ctx.steady().since(job.came), self.jobs.len() + self.queue.len() + 1);
-        self.admission.ended(took, status == Status::Ok, here, ctx);
+        // A refresh of the cache was never admitted.
+        if job.from != ctx.id() {
+            self.admission.ended(took, status == Status::Ok, here, ctx);
+        }
         self.reply(&job, status, ctx);
         if job.fetches {
             self.fetched(&job, status, ctx);
@@ -383,18 +397,24 @@ impl Instance {
         while self.busy < self.plan.workers {
             match self.queue.pop(ctx.steady()) {
                 Some(Next::Serve(job, waited)) if self.admission.drops(waited, self.queue.len(), ctx) => {
-                    self.reply(&job, Status::Refused, ctx);
+                    self.dismiss(&job, Status::Refused, ctx);
                 }
                 Some(Next::Serve(job, _)) => self.work(job, ctx),
                 Some(Next::TooLate(job)) => {
                     ctx.count(DROPPED_LATE, 1);
                     if !self.has(Bug::LateOnesVanish) {
-                        self.reply(&job, Status::Refused, ctx);
+                        self.dismiss(&job, Status::Refused, ctx);
                     }
                 }
                 None => break,
             }
         }
+    }
+
+    /// Ends a request that was admitted and never got a worker.
+    fn dismiss(&mut self, job: &Job, status: Status, ctx: &mut Context<Msg>) {
+        self.admission.dismissed(ctx.steady());
+        self.reply(job, status, ctx);
     }
 
     /// Tells the caller how its request ended.
@@ -413,7 +433,7 @@ impl Instance {
         let is = |job: &Job| job.from == from && job.attempt == attempt;
         if let Some(job) = self.queue.remove(is) {
             ctx.count(CANCELLED, 1);
-            return self.reply(&job, Status::Refused, ctx);
+            return self.dismiss(&job, Status::Refused, ctx);
         }
         let found = self.jobs.iter().find(|(_, job)| is(job)).map(|(id, _)| id);
         if let Some(id) = found {
@@ -431,7 +451,7 @@ impl Actor<Msg> for Instance {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(Some((from, &message)), None);
         match message {
             Msg::Request { attempt, asked, left, .. } => self.request(from, attempt, asked, left, ctx),
             Msg::Reply { attempt, status, .. } => self.calls.answered(attempt, status, ctx),
@@ -452,7 +472,7 @@ impl Actor<Msg> for Instance {
     }
 
     fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.deeds.clear();
+        self.calls.record(None, Some(alarm));
         match alarm {
             Alarm::Work(place) => self.worked(place, ctx),
             Alarm::Phase => self.change_phase(ctx),

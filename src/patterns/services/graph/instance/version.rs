@@ -37,7 +37,7 @@ impl Instance {
         }
         if !self.plan.flaw.converts_for.is_empty() && self.converted.insert(key) {
             for other in &self.plan.flaw.converts_for {
-                ctx.send(*other, Msg::Converted { key });
+                self.calls.transcript.send(*other, Msg::Converted { key }, ctx);
             }
         }
         true

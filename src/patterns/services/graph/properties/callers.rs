@@ -1,26 +1,13 @@
-//! Callers: answers are real, retries and breakers keep their bounds, and what counts as open is open.
+//! The policies of a caller: budgets and breakers keep their bounds, and requests go to the right instances.
 
-use super::super::activator::Activator;
-use super::super::calls::{Calls, Route};
-use super::super::client::Client;
-use super::super::deeds::Deed;
-use super::super::instance::Instance;
-use super::super::message::{Attempt, Msg, Status};
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId};
-use crate::sim::World;
+use super::super::calls::Route;
+use super::super::config::calls::Balancing;
+use super::super::message::Msg;
+use super::{Event, demand};
+use crate::check::Claim;
+use crate::engine::LocalTime;
+use crate::engine::ordered::OrderedMap;
 
-const REAL: Claim = Claim::always(
-    "an-answer-belongs-to-its-request",
-    "A call succeeds only if an instance has answered this very request well",
-    "An answer that is taken for another tells a client that something was done which was not.",
-);
-const ATTEMPTS: Claim = Claim::always(
-    "attempts-are-bounded",
-    "A call makes no more attempts than its settings allow",
-    "In a graph attempts multiply from layer to layer.",
-);
 const BUDGET: Claim = Claim::always(
     "retries-stay-within-the-budget",
     "Retries never exceed their share of the requests, plus what was saved up",
@@ -36,117 +23,48 @@ const OPEN: Claim = Claim::always(
     "A balancer counts a request as open exactly until it has ended",
     "An instance that was slow once would be avoided for ever, or one that hangs would look idle.",
 );
-const DEADLINE: Claim = Claim::always(
-    "a-deadline-is-kept",
-    "Where deadlines are passed on, no request is given more time than the one that needs it has left",
-    "Otherwise services behind go on working for callers that have given up.",
-);
 const ASKS: Claim = Claim::always(
     "some-instance-is-asked",
     "A caller whose service has instances asks one of them",
     "A list that has become empty by mistake is an outage of its own.",
 );
+const ROUTED: Claim = Claim::always(
+    "requests-follow-the-list",
+    "A caller asks the instances that it was told to use: by version and key, and another one for a hedge",
+    "Otherwise requests go to instances that have stopped, or to a version that is not meant to get them.",
+);
+pub(super) const CLAIMS: &[Claim] = &[BUDGET, BREAKER, OPEN, ASKS, ROUTED];
+
+/// One retry, in the units of a budget.
+const RETRY: u64 = 1_000_000;
 
 /// What a caller has done on a route.
-#[derive(Clone, Debug, Default)]
-struct Seen {
+#[derive(Default)]
+pub(super) struct Policies {
     /// Open attempts by instance.
-    open: OrderedMap<u32, u32>,
+    open: Vec<u32>,
     /// Failures in a row; since when the breaker is open; whether a request tries.
     failures: u32,
     tripped: Option<LocalTime>,
     trying: bool,
-    /// Retries that are covered, in millionths, and when the floor of the budget was paid last.
+    /// Whether any attempt has failed.
+    troubled: bool,
+    /// Retries that are covered, and when the floor of the budget was paid last.
     covered: u64,
     paid: LocalTime,
+    /// Which instance got each key, while these instances were usable.
+    owners: OrderedMap<u32, u32>,
+    ring: Vec<u32>,
 }
 
-/// Watches clients and instances as callers.
-#[derive(Default)]
-pub struct Callers {
-    nodes: Vec<(u32, Vec<Seen>)>,
-    /// Good answers that have not reached their caller.
-    answers: OrderedSet<(NodeId, Attempt)>,
-}
-
-impl Callers {
-    fn look<T: Copy>(&mut self, node: NodeId, calls: &Calls<T>, world: &World<Msg>, findings: &mut Findings) {
-        let name = || &world.info(node).name;
-        let (now, incarnation) = (world.steady_clock(node), world.incarnation(node));
-        let (known, seen) = &mut self.nodes[node.index()];
-        if *known != incarnation || seen.len() != calls.routes.len() || !world.is_up(node) {
-            *known = incarnation;
-            let covered = |route: &Route| route.plan.budget.map_or(0, |budget| u64::from(budget.burst) * 1_000_000);
-            let begin = |route: &Route| Seen { covered: covered(route), paid: now, ..Seen::default() };
-            *seen = calls.routes.iter().map(begin).collect();
-        }
-        for deed in &calls.deeds {
-            match deed {
-                Deed::Replied { to, attempt, status: Status::Ok } => {
-                    self.answers.insert((*to, *attempt));
-                }
-                Deed::Called { route } => seen[*route as usize].pay(now, &calls.routes[*route as usize], true),
-                Deed::Asked { route, instance, number, left, until, .. } => {
-                    let (seen, route) = (&mut seen[*route as usize], &calls.routes[*route as usize]);
-                    *seen.open.entry(*instance).or_default() += 1;
-                    let plan = &route.plan;
-                    let most = plan.attempts.saturating_add(plan.hedge.is_some().into());
-                    if *number > most {
-                        findings.violated(
-                            &ATTEMPTS,
-                            format!("{} makes attempt {number} of at most {most} for one call", name()),
-                        );
-                    }
-                    if plan.deadline && now + *left > *until {
-                        findings.violated(
-                            &DEADLINE,
-                            format!("{} waits {left} for an answer that is needed within {}", name(), until.since(now)),
-                        );
-                    }
-                    seen.ask(*number, now, route, name(), findings);
-                }
-                Deed::Ended { route, instance, attempt, status } => {
-                    let (seen, route) = (&mut seen[*route as usize], &calls.routes[*route as usize]);
-                    let open = seen.open.entry(*instance).or_default();
-                    *open = open.saturating_sub(1);
-                    if *status == Status::Ok && !self.answers.contains(&(node, *attempt)) {
-                        findings.violated(
-                            &REAL,
-                            format!("{} takes an answer for that to {attempt:?}, which has none", name()),
-                        );
-                    }
-                    seen.hear(*status == Status::Ok, now, route);
-                }
-                _ => {}
-            }
-        }
-        // Several attempts may begin and end in one event: what counts is where the node stands after it.
-        for deed in &calls.deeds {
-            match deed {
-                Deed::Answered { attempt } => drop(self.answers.remove(&(node, *attempt))),
-                Deed::Ended { route, instance, .. } => {
-                    let (seen, route) = (&seen[*route as usize], &calls.routes[*route as usize]);
-                    let (open, counted) = (seen.open[instance], route.balancer.open(*instance as usize));
-                    if open != counted {
-                        let service = &world.info(route.plan.to[*instance as usize]).name;
-                        let text = format!("{} counts {counted} open requests at {service}, and {open} are", name());
-                        findings.violated(&OPEN, text);
-                    }
-                }
-                _ => {}
-            }
-        }
-        for route in &calls.routes {
-            if route.usable().is_empty() {
-                findings.violated(&ASKS, format!("{} knows no instance of a service that has some", name()));
-            }
-        }
+impl Policies {
+    pub(super) fn new(route: &Route, now: LocalTime) -> Self {
+        let covered = route.plan.budget.map_or(0, |budget| u64::from(budget.burst) * RETRY);
+        Self { open: vec![0; route.plan.to.len()], covered, paid: now, ..Self::default() }
     }
-}
 
-impl Seen {
     /// A request pays into the budget, and so does time.
-    fn pay(&mut self, now: LocalTime, route: &Route, request: bool) {
+    pub(super) fn pay(&mut self, now: LocalTime, route: &Route, request: bool) {
         let Some(budget) = route.plan.budget else { return };
         let interval = u128::from(budget.least.interval().as_nanos()).max(1);
         // Rounded up, so that this never finds less than the caller had.
@@ -156,34 +74,124 @@ impl Seen {
         (self.covered, self.paid) = (self.covered.saturating_add(floor).saturating_add(share).min(brim), now);
     }
 
-    fn ask(&mut self, number: u32, now: LocalTime, route: &Route, name: &str, findings: &mut Findings) {
-        if route.plan.budget.is_some() && number > 1 {
-            self.pay(now, route, false);
-            if self.covered < 1_000_000 {
-                findings.violated(&BUDGET, format!("{name} retries, although its requests cover no further retry"));
-            }
-            self.covered = self.covered.saturating_sub(1_000_000);
-        }
-        let Some(rest) = route.plan.breaker.map(|breaker| breaker.rest) else { return };
-        match self.tripped {
-            Some(since) if now.since(since) < rest => {
-                findings.violated(
-                    &BREAKER,
-                    format!("{name} asks {} after its breaker has opened, and it rests for {rest}", now.since(since)),
-                );
-            }
-            Some(_) if self.trying => {
-                findings.violated(
-                    &BREAKER,
-                    format!("{name} makes a second request before the first has shown whether the service works"),
-                );
-            }
-            Some(_) => self.trying = true,
-            None => {}
+    /// Whether the budget surely covers another attempt.
+    pub(super) fn covers(&self, route: &Route) -> bool {
+        route.plan.budget.is_none() || self.covered >= 2 * RETRY
+    }
+
+    /// A retry is paid for when the caller decides on it: after their backoffs, several may be sent at once.
+    pub(super) fn repeat(&mut self, route: &Route, event: &mut Event) {
+        if route.plan.budget.is_some() {
+            self.pay(event.now, route, false);
+            demand!(event, BUDGET, self.covered >= RETRY, "retries, although its requests cover no further retry");
+            self.covered = self.covered.saturating_sub(RETRY);
         }
     }
 
-    fn hear(&mut self, ok: bool, now: LocalTime, route: &Route) {
+    /// The caller holds back an attempt.
+    pub(super) fn withhold(&self, route: &Route, event: &mut Event) {
+        let open = self
+            .tripped
+            .zip(route.plan.breaker)
+            .is_some_and(|(since, breaker)| self.trying || event.now.since(since) < breaker.rest);
+        demand!(event, ASKS, open || route.throttle.is_some(), "holds back a request, although no breaker is open");
+    }
+
+    /// The caller asks an instance about a key, perhaps `beside` another one.
+    pub(super) fn ask(&mut self, instance: u32, key: u32, beside: Option<u32>, route: &Route, event: &mut Event) {
+        self.open[instance as usize] += 1;
+        if let Some((since, breaker)) = self.tripped.zip(route.plan.breaker) {
+            let (rested, rest) = (event.now.since(since), breaker.rest);
+            demand!(
+                event,
+                BREAKER,
+                rested >= rest,
+                "asks {rested} after its breaker has opened, and it rests for {rest}"
+            );
+            demand!(
+                event,
+                BREAKER,
+                !self.trying,
+                "makes a second request before the first has shown whether the service works"
+            );
+            self.trying = true;
+        }
+        let (split, usable, settings, world) = (&route.split, route.usable(), &route.plan.settings, event.world);
+        let name = |place: u32| &world.info(route.plan.to[place as usize]).name;
+        let new = match split.share.as_ppm() {
+            _ if split.new.is_empty() => false,
+            _ if split.sticky => route.has_user(key),
+            0 => false,
+            1_000_000 => true,
+            _ => split.new.contains(&instance),
+        };
+        if new {
+            return demand!(
+                event,
+                ROUTED,
+                split.new.contains(&instance),
+                "asks {} in place of the new version",
+                name(instance)
+            );
+        }
+        // Ejection may have changed the list later in this event.
+        if settings.eject.is_some() && self.troubled {
+            return;
+        }
+        let listed = usable.len() == self.open.len() || usable.contains(&instance);
+        demand!(event, ROUTED, listed, "asks {}, which is not in its list", name(instance));
+        if let Some(other) = beside {
+            let alone = usable.len() == 1 || settings.own_zone == Some(true);
+            demand!(event, ROUTED, alone || other != instance, "asks {} twice at once for one call", name(instance));
+        } else if settings.balancer == Some(Balancing::RingHash) {
+            if self.ring != usable {
+                (self.ring, self.owners) = (usable.to_vec(), OrderedMap::new());
+            }
+            let owner = *self.owners.entry(key).or_insert(instance);
+            demand!(event, ROUTED, owner == instance, "sends key {key} to {} and to {}", name(owner), name(instance));
+        }
+    }
+
+    /// A controller has sent a message.
+    pub(super) fn told(&self, message: &Msg, route: &Route, event: &mut Event) {
+        match message {
+            Msg::Endpoints { service, usable } if *service == route.plan.service => {
+                let (used, ejects) = (route.usable(), route.plan.settings.eject.is_some() && self.troubled);
+                let follows = used.iter().all(|place| usable.contains(place)) && (ejects || used.len() == usable.len());
+                demand!(event, ROUTED, follows, "is told to use the instances {usable:?}, and uses {used:?}");
+            }
+            Msg::Split { service, new, share, .. } if *service == route.plan.service => {
+                demand!(
+                    event,
+                    ROUTED,
+                    route.split.share == *share && route.split.new == **new,
+                    "ignores that the instances {new:?} get {share} of the requests"
+                );
+            }
+            _ => {}
+        }
+    }
+
+    /// Compares the balancer's count for an instance with the true one.
+    pub(super) fn count(&self, instance: usize, route: &Route, event: &mut Event) {
+        let (open, counted) = (self.open[instance], route.balancer.open(instance));
+        demand!(
+            event,
+            OPEN,
+            open == counted,
+            "counts {counted} open requests at {}, and {open} are",
+            event.name(route.plan.to[instance])
+        );
+    }
+
+    pub(super) fn knows_some(route: &Route, event: &mut Event) {
+        demand!(event, ASKS, !route.usable().is_empty(), "knows no instance of a service that has some");
+    }
+
+    /// An attempt has ended.
+    pub(super) fn hear(&mut self, instance: u32, ok: bool, now: LocalTime, route: &Route) {
+        self.open[instance as usize] -= 1;
+        self.troubled |= !ok;
         let Some(failures) = route.plan.breaker.map(|breaker| breaker.failures) else { return };
         match (self.tripped, ok) {
             // News of requests from before it opened change nothing.
@@ -194,34 +202,6 @@ impl Seen {
             (None, false) => {
                 self.failures += 1;
                 self.tripped = (self.failures >= failures).then_some(now);
-            }
-        }
-    }
-}
-
-impl Monitor<Msg> for Callers {
-    fn claims(&self) -> Vec<Claim> {
-        vec![REAL, ATTEMPTS, BUDGET, BREAKER, OPEN, DEADLINE, ASKS]
-    }
-
-    fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        if self.nodes.is_empty() {
-            self.nodes = vec![(u32::MAX, Vec::new()); world.len()];
-        }
-        for node in world.acted() {
-            if let Some(instance) = world.actor::<Instance>(*node) {
-                self.look(*node, &instance.calls, world, findings);
-            } else if let Some(client) = world.actor::<Client>(*node) {
-                self.look(*node, &client.calls, world, findings);
-            } else if let Some(activator) = world.actor::<Activator>(*node) {
-                // It hands on answers, so its own are as real as those that it got.
-                for deed in &activator.calls.deeds {
-                    match deed {
-                        Deed::Replied { to, attempt, status: Status::Ok } => drop(self.answers.insert((*to, *attempt))),
-                        Deed::Answered { attempt } => drop(self.answers.remove(&(*node, *attempt))),
-                        _ => {}
-                    }
-                }
             }
         }
     }

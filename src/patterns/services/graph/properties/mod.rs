@@ -1,20 +1,108 @@
 //! What must hold in every graph, whatever its settings and faults.
 //!
-//! [`Requests`] looks at instances, [`Callers`] at those who ask them, [`Operations`] and [`Automation`] at controllers. [`Traces`] and [`OnCall`]
-//! tell what can be known about the services from outside, and are there only if a scenario asks for it. They apply the rules of the policies
-//! themselves to what the nodes [did](super::deeds); none asks a policy whether it has kept its own rule.
+//! One monitor hands each event to the judges of the node that handled it. They apply the rules of the settings themselves to what the node
+//! [did](super::deeds); none asks a policy whether it has kept its own rule. They are rules of single steps, so they hold under any fault
+//! and any load. [`Traces`] and [`OnCall`] tell what can be known about the services from outside, and are there only if a scenario asks.
+//!
+//! | node | judges |
+//! |---|---|
+//! | a caller | `attempts`, `callers` |
+//! | an instance | `requests`, `answers`, `phases` |
+//! | a controller | `operations`, `automation`, `control`, `listing`, `verdicts` |
 
+mod answers;
+mod attempts;
 mod automation;
 mod callers;
+mod control;
+mod listing;
+mod nodes;
 mod on_call;
 mod operations;
+mod phases;
 mod recovery;
 mod requests;
 mod traces;
+mod verdicts;
 
-pub use automation::Automation;
-pub use callers::Callers;
+use super::message::{Alarm, Msg};
+use super::places::Ticket;
+use crate::check::{Claim, Findings};
+use crate::engine::{LocalTime, NodeId};
+use crate::sim::World;
+use std::fmt;
+
+pub(super) use nodes::Nodes;
 pub use on_call::OnCall;
-pub use operations::Operations;
-pub use requests::{Allowed, Requests};
 pub use traces::Traces;
+
+/// The event that a node has just handled.
+struct Event<'a> {
+    world: &'a World<Msg>,
+    findings: &'a mut Findings,
+    node: NodeId,
+    /// By the node's steady clock.
+    now: LocalTime,
+}
+
+impl<'a> Event<'a> {
+    fn name(&self, node: NodeId) -> &'a str {
+        &self.world.info(node).name
+    }
+
+    fn timers(&self) -> impl Iterator<Item = Alarm> {
+        self.world.alarms(self.node).map(|(timer, _)| timer)
+    }
+
+    fn is_armed(&self, timer: Alarm) -> bool {
+        self.timers().any(|armed| armed == timer)
+    }
+
+    #[cold]
+    fn violates(&mut self, claim: &Claim, seen: fmt::Arguments) {
+        self.findings.violated(claim, format!("{} {seen}", self.name(self.node)));
+    }
+}
+
+/// Reports a claim as broken unless a condition holds. The text follows the name of the node.
+macro_rules! demand {
+    ($event:ident, $claim:ident, $holds:expr, $($seen:tt)+) => {
+        match $holds {
+            true => {}
+            false => $event.violates(&$claim, format_args!($($seen)+)),
+        }
+    };
+}
+use demand;
+
+/// What a judge knows of the things that a node has tickets for.
+struct Ledger<T>(Vec<Option<(u32, T)>>);
+
+impl<T> Default for Ledger<T> {
+    fn default() -> Self {
+        Self(Vec::new())
+    }
+}
+
+impl<T> Ledger<T> {
+    fn put(&mut self, ticket: Ticket, entry: T) {
+        let place = ticket.place as usize;
+        if place >= self.0.len() {
+            self.0.resize_with(place + 1, || None);
+        }
+        self.0[place] = Some((ticket.number, entry));
+    }
+
+    fn get(&mut self, ticket: Ticket) -> Option<&mut T> {
+        let (number, entry) = self.0.get_mut(ticket.place as usize)?.as_mut()?;
+        (*number == ticket.number).then_some(entry)
+    }
+
+    fn take(&mut self, ticket: Ticket) -> Option<T> {
+        Some(self.0.get_mut(ticket.place as usize)?.take_if(|(number, _)| *number == ticket.number)?.1)
+    }
+
+    fn values(&self) -> impl Iterator<Item = &T> {
+        self.0.iter().flatten().map(|(_, entry)| entry)
+    }
+}

@@ -16,6 +16,12 @@ pub(super) const RECOVERS: Claim = Claim {
     kind: Kind::Settles,
 };
 
+pub(super) const ANSWERED: Claim = Claim::sometimes(
+    "an-operation-succeeds",
+    "An operation is answered well",
+    "A run in which nothing succeeds proves nothing.",
+);
+
 /// An operation that has waited for so long and for a tenth of the run is stuck.
 const STUCK: Span = Span::from_secs(10);
 
