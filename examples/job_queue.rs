@@ -312,6 +312,15 @@ fn every_job_is_paid_in_the_end_although_workers_crash() {
     crashes(RIGHT).seeds(200).check();
 }
 
+/// The memory of the bank would hide a queue that gives a job to all workers.
+#[test]
+fn without_faults_every_job_is_accepted_and_goes_to_one_worker() {
+    let answered = |world: &mut World<Msg>| {
+        assert!(!world.run_until(|world| world.stats().unknown > 0), "the client got no answer");
+    };
+    Test::system(JobQueue { remembers: false, ..RIGHT }).drive(answered).seeds(10).check();
+}
+
 #[test]
 fn a_job_that_is_deleted_when_it_is_handed_out_can_be_lost() {
     crashes(JobQueue { keeps: false, ..RIGHT }).must_break("core-settles");

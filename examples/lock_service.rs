@@ -248,17 +248,30 @@ fn main() {
     println!("{}", trusting(PAUSES).must_break(NOTHING_LOST));
 }
 
+/// Leases end by themselves, which would hide a release that does not work.
+#[test]
+fn the_lock_passes_on_when_its_holder_is_done() {
+    let in_turn = |world: &mut World<Msg>| {
+        world.run_for(LEASE.times(30));
+        let (grants, writes) = (world.node(LOCK).disk().granted, world.node(STORAGE).disk().writes);
+        assert!(writes > 35, "the workers wrote only {writes} times in the time of 30 leases");
+        assert!(grants <= writes + 1, "only {writes} of {grants} holders could write");
+    };
+    let copies = "network = { latency = '1ms..15ms', duplicate = '50%' }";
+    Test::of(&LockService::<true>).scenario(copies).drive(in_turn).seeds(20).check();
+}
+
 #[test]
 fn a_fence_protects_whatever_happens() {
     Test::of(&LockService::<true>).scenario(PAUSES).check();
 }
 
 #[test]
-fn a_lease_protects_while_nobody_sleeps() {
-    trusting("duration = '5s'").check();
+fn a_lease_protects_while_no_worker_pauses() {
+    trusting("duration = '5s'").seeds(200).check();
 }
 
 #[test]
-fn a_lease_does_not_protect_from_who_sleeps() {
+fn a_lease_does_not_protect_from_a_paused_worker() {
     trusting(PAUSES).must_break(NOTHING_LOST);
 }

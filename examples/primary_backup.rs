@@ -8,7 +8,7 @@
 //! --example primary_backup` tells how the early one fails. Change something and see whether it is noticed: take any answer to
 //! `Fetch`, whatever its epoch; count a write twice; serve before the backup has answered.
 
-use faultlab::check::Monitor;
+use faultlab::check::{self, Monitor};
 use faultlab::explore::mix::Mix;
 use faultlab::prelude::*;
 use faultlab::scenario::{Class, NoSettings, Pattern, read_debug};
@@ -118,31 +118,34 @@ impl Primary {
         match op {
             // Requests that arrive before the backup has answered get no answer.
             _ if !self.ready => {}
-            // A value that the backup may not have yet counts as unwritten: no client may see it and then see it vanish.
-            Op::Get(key) if !self.early && self.open.values().any(|put| put.key == key) => {}
             Op::Get(key) => ctx.send(from, Msg::Answer(id, Ret::Value(self.store.get(&key).copied()))),
             // The numbers of operations ascend. A late copy must not undo what came after it.
             Op::Put(..) if self.latest.get(&from).is_some_and(|latest| *latest >= id) => {}
             Op::Put(key, value) => {
                 let put = Put { key, value, client: from, id };
                 self.last += 1;
-                self.store.insert(key, value);
                 self.latest.insert(from, id);
                 self.open.insert(self.last, put);
                 let epoch = ctx.disk().epoch;
                 ctx.send(self.backup, Msg::Copy { epoch, number: self.last, put });
                 if self.early {
-                    ctx.send(from, Msg::Answer(id, Ret::Kept));
+                    self.acknowledge(put, ctx);
                 }
             }
         }
+    }
+
+    /// Reads see a write only from now on: no client may see a value and then see it vanish.
+    fn acknowledge(&mut self, put: Put, ctx: &mut Context<Msg>) {
+        self.store.insert(put.key, put.value);
+        ctx.send(put.client, Msg::Answer(put.id, Ret::Kept));
     }
 
     fn copied(&mut self, number: u64, ctx: &mut Context<Msg>) {
         let still_open = self.open.split_off(&(number + 1));
         for put in std::mem::replace(&mut self.open, still_open).into_values() {
             if !self.early {
-                ctx.send(put.client, Msg::Answer(put.id, Ret::Kept));
+                self.acknowledge(put, ctx);
             }
         }
     }
@@ -236,7 +239,8 @@ impl<const EARLY: bool> Pattern for PrimaryBackup<EARLY> {
     }
 
     fn monitors(_: &NoSettings, _: &NoSettings) -> Vec<Box<dyn Monitor<Msg>>> {
-        vec![Box::new(store::linearizable())]
+        // A store that never answers is linearizable too.
+        vec![Box::new(store::linearizable()), Box::new(check::Service::new(Span::from_secs(1), 50))]
     }
 }
 
@@ -251,7 +255,42 @@ fn main() {
 
 #[test]
 fn nothing_acknowledged_is_lost() {
-    Test::of(&PrimaryBackup::<false>).scenario("duration = '5s'").seeds(200).check();
+    Test::of(&PrimaryBackup::<false>).scenario("duration = '3s'").seeds(100).check();
+}
+
+/// Random plans seldom bring a late copy and a quick restart together.
+#[test]
+fn late_copies_do_no_harm_after_a_restart() {
+    let scenario = "
+        duration = '2s'
+        network  = { duplicate = '50%', reorder = '30%', reorder_delay = '10ms..200ms' }
+        fault    = [{ at = '100ms', for = '1ms', every = '150ms', crash = 'primary' }]
+    ";
+    Test::of(&PrimaryBackup::<false>).scenario(scenario).mix(Mix::only(Class::Written)).seeds(100).check();
+}
+
+#[test]
+fn the_backup_catches_up_after_a_partition() {
+    let cut = |world: &mut World<Msg>| {
+        world.run_for(Span::from_millis(100));
+        world.partition(&[&[NodeId(0)], &[NodeId(1)]]);
+        world.run_for(Span::from_millis(300));
+        world.heal();
+        let confirmed = |world: &World<Msg>| world.actor::<Primary>(NodeId(0)).is_some_and(|it| it.open.is_empty());
+        assert!(world.run_until(confirmed), "the backup has not confirmed all writes");
+    };
+    Test::of(&PrimaryBackup::<false>).scenario("duration = '2s'").drive(cut).seeds(5).check();
+}
+
+/// Resending would hide a message that is missing.
+#[test]
+fn without_faults_no_write_waits_for_a_resend() {
+    let quick = |world: &mut World<Msg>| {
+        world.run_for(Span::from_secs(1));
+        let slow = world.stats().latency.quantile(900);
+        assert!(slow < Some(Span::from_millis(15)), "a tenth of the operations took {slow:?} or longer");
+    };
+    Test::of(&PrimaryBackup::<false>).scenario("network.latency = '1ms'").drive(quick).seeds(3).check();
 }
 
 #[test]

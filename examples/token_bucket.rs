@@ -184,6 +184,20 @@ fn main() {
     println!("{}", by_the_second().must_break(NEVER_TOO_MANY));
 }
 
+/// A limiter that refuses every request never admits too many.
+#[test]
+fn both_admit_their_rate_under_overload() {
+    let rate = |world: &mut World<Msg>| {
+        world.run_for(Span::from_secs(4));
+        let (admitted, answered) = (world.stats().note("admitted"), world.stats().ok);
+        assert!(admitted.abs_diff(4 * RATE) <= 3, "{admitted} requests were admitted in 4 s");
+        assert!(answered > admitted, "only {answered} requests were answered");
+    };
+    for test in [Test::of(&Limit::<false>), by_the_second()] {
+        test.drive(rate).only(&["test-assertions"]).seeds(10).check();
+    }
+}
+
 #[test]
 fn a_bucket_never_lets_too_many_in() {
     Test::of(&Limit::<false>).scenario("duration = '5s'").check();

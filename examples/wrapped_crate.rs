@@ -267,6 +267,24 @@ fn all_members_see_each_other_in_the_end() {
 }
 
 #[test]
-fn who_announces_itself_only_once_may_stay_alone() {
+fn a_crashed_member_is_dropped_and_joins_again() {
+    const SECOND: NodeId = NodeId(1);
+    fn seen(world: &World<Datagram>) -> bool {
+        world.actor::<Program>(FIRST).is_some_and(|first| first.sees.contains(&SECOND))
+    }
+    let crash = |world: &mut World<Datagram>| {
+        world.run_for(Span::from_millis(100));
+        assert!(seen(world), "m2 has not joined at once");
+        world.crash(SECOND);
+        assert!(world.run_until(|world| !seen(world)), "m1 still sees m2 after its crash");
+        world.restart(SECOND);
+        world.run_for(Span::from_secs(1));
+        assert!(seen(world), "m1 does not see m2 a second after its restart");
+    };
+    Test::system(Membership { announces_again: true }).scenario("duration = '30s'").drive(crash).seeds(10).check();
+}
+
+#[test]
+fn a_member_that_announces_itself_only_once_may_stay_alone() {
     members(false).must_break("core-settles");
 }

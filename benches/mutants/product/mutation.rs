@@ -2,8 +2,12 @@
 //!
 //! Each place where the protocol code may be changed has a number and calls one of these functions. At most one mutant is active, for the
 //! thread that asks. With [`ALL`] no mutant is active, and the thread notes the places at which one would have made a difference.
+//!
+//! In a test program the variable `MUTANT` chooses for all threads: a number, or `all`, which prints the places.
 
 use std::cell::{Cell, RefCell};
+use std::io::{self, Write};
+use std::sync::LazyLock;
 
 /// No mutant has this number.
 pub const NONE: u32 = 0;
@@ -26,6 +30,12 @@ thread_local! {
         State { active: Cell::new(NONE), passed: Cell::new(0), most: Cell::new(u64::MAX), noted: RefCell::new(Vec::new()) }
     };
 }
+
+static CHOSEN: LazyLock<u32> = LazyLock::new(|| match std::env::var("MUTANT").as_deref() {
+    Ok("all") => ALL,
+    Ok(number) => number.parse().expect("MUTANT is a number or `all`"),
+    Err(_) => NONE,
+});
 
 /// From now on this mutant is active on this thread. After `most` places the run panics.
 pub fn activate(number: u32, most: u64) {
@@ -57,7 +67,7 @@ pub fn on(number: u32) -> bool {
             state.most.set(u64::MAX);
             panic!("{ENDLESS}");
         }
-        let active = state.active.get();
+        let active = if cfg!(test) { *CHOSEN } else { state.active.get() };
         if active == ALL {
             note(&state.noted, number);
         }
@@ -70,6 +80,10 @@ fn note(noted: &RefCell<Vec<u64>>, number: u32) {
     let mut noted = noted.borrow_mut();
     if noted.len() <= word {
         noted.resize(word + 1, 0);
+    }
+    if cfg!(test) && noted[word] >> bit & 1 == 0 {
+        // The test runner would capture `eprintln!`.
+        io::stderr().write_all(format!("\nreached {number}\n").as_bytes()).expect("the place is printed");
     }
     noted[word] |= 1 << bit;
 }

@@ -257,7 +257,8 @@ impl Results {
             let mutant = mutant.get_mut().unwrap();
             let change = change(&mutant.name);
             let Some(line) = known.get(&(change.clone(), count(&mut counts, change))) else { continue };
-            if same {
+            // A result without a run was taken over from an earlier version.
+            if same && !(self.again && line.ends_with("\t0\t0\t0")) {
                 mutant.read(line);
             } else if line.starts_with("found") {
                 let mut before = Mutant {
@@ -379,7 +380,10 @@ fn main() {
     for mutant in &mutants {
         let mut mutant = mutant.lock().unwrap();
         match left[..] {
-            [only] if only == mutant.number => mutant.found = Found::By("stack overflow".into(), mutant.tried),
+            [only] if only == mutant.number => {
+                mutant.reached += 1;
+                mutant.found = Found::By("stack overflow".into(), mutant.tried);
+            }
             // Several were tried at once: each by itself.
             [_, _, ..] if left.contains(&mutant.number) => {
                 suspects.during(mutant.number, || study.attempt(&mut mutant, STAGES[0]));
@@ -405,10 +409,4 @@ fn main() {
     }
     results.write(&lines.lock().unwrap());
     fs::remove_file(&suspects.path).ok();
-    let count = |result| mutants.iter().filter(|mutant| mutant.lock().unwrap().result() == result).count();
-    let [found, survivors, harmless] = ["found", "survives", "harmless"].map(count);
-    let aside = mutants.len() - found - survivors - harmless;
-    let score = 100.0 * found as f64 / (found + survivors).max(1) as f64;
-    let raw = 100.0 * found as f64 / (found + survivors + harmless).max(1) as f64;
-    println!("{pattern}\t{}\t{aside}\t{harmless}\t{found}\t{survivors}\t{score:.1} %\t{raw:.1} %", mutants.len());
 }

@@ -2,6 +2,7 @@
 
 use crate::places::{self, Mutated};
 use crate::protocol::{PROTOCOLS, Protocol, files};
+use crate::suite::Suite;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -10,20 +11,26 @@ use std::{env, fs};
 /// Sections of the manifest that the copy keeps.
 const KEPT: &[&str] = &["[package]", "[features]", "[dependencies]", "[target.'cfg(unix)'.dependencies]"];
 
-/// What its manifest has besides.
+/// The development dependencies that examples use.
+const OF_EXAMPLES: &[&str] = &["[dev-dependencies]", "bytes =", "foca ="];
+
+/// The program that runs the mutants of patterns.
+pub const RUNS: &str = "mutant-runs";
+
+/// What its manifest has besides. The profile is that of the product's tests. Dependencies and features are the same for all subjects,
+/// so that the compiler can reuse its work on the core.
 const ADDED: &str = r#"
 [workspace]
 
-[[bin]]
+[[example]]
 name = "mutant-runs"
 path = "runs.rs"
-required-features = ["patterns"]
 
 [profile.release]
-opt-level = 1
-
-[profile.release.package."*"]
-opt-level = 0
+opt-level = "s"
+lto = "off"
+overflow-checks = true
+incremental = true
 
 [profile.release.package.rand_chacha]
 opt-level = 3
@@ -37,40 +44,78 @@ pub struct Copy {
     /// The files with mutants by their paths in the product, and the number of the first mutant.
     mutated: BTreeMap<String, (usize, Mutated)>,
     refused: BTreeSet<String>,
-    /// The patterns that are compiled.
-    patterns: BTreeSet<String>,
+    /// The patterns and suites that get mutants.
+    subjects: BTreeSet<String>,
+    /// The compiled programs, by name.
+    programs: BTreeMap<String, PathBuf>,
 }
 
 impl Copy {
-    /// Copies the product with these patterns into a folder, and changes the copy.
-    pub fn new(product: &Path, folder: &Path, patterns: &[String]) -> Self {
-        let needed = PROTOCOLS.iter().filter(|protocol| patterns.iter().any(|pattern| pattern == protocol.pattern));
-        let needed = needed.filter_map(|protocol| protocol.needs).map(str::to_owned);
-        let patterns = patterns.iter().cloned().chain(needed).collect();
+    /// Copies the product with these patterns and suites into a folder, and changes the copy.
+    pub fn new(product: &Path, folder: &Path, subjects: &[String]) -> Self {
         let refused = fs::read_to_string(folder.join("refused.tsv")).unwrap_or_default();
-        let refused = refused.lines().map(str::to_owned).collect();
-        let mut copy =
-            Self { product: product.into(), folder: folder.into(), mutated: BTreeMap::new(), refused, patterns };
+        let mut copy = Self {
+            product: product.into(),
+            folder: folder.into(),
+            mutated: BTreeMap::new(),
+            refused: refused.lines().map(str::to_owned).collect(),
+            subjects: subjects.iter().cloned().collect(),
+            programs: BTreeMap::new(),
+        };
         copy.write_mutants();
         copy.write_others();
         copy
     }
 
-    /// Writes the files of the protocols that are compiled, with their mutants.
+    fn protocols(&self) -> Vec<&'static Protocol> {
+        PROTOCOLS.iter().filter(|protocol| self.subjects.contains(protocol.pattern)).collect()
+    }
+
+    fn suites(&self) -> Vec<Suite> {
+        self.subjects.iter().filter_map(|subject| Suite::named(subject)).collect()
+    }
+
+    /// The files of a pattern or a suite that get mutants.
+    pub fn files(&self, subject: &str) -> Vec<String> {
+        let paths = match PROTOCOLS.iter().find(|protocol| protocol.pattern == subject) {
+            Some(protocol) => protocol.files(&self.product),
+            None => Suite::named(subject).expect("a pattern or a suite").files(&self.product),
+        };
+        paths.iter().map(|path| self.name(path)).collect()
+    }
+
     fn write_mutants(&mut self) {
-        let compiled = PROTOCOLS.iter().filter(|protocol| self.patterns.contains(protocol.pattern));
-        let paths: BTreeSet<PathBuf> = compiled.flat_map(|protocol| protocol.files(&self.product)).collect();
-        let parsed: Vec<_> = paths.iter().map(|path| parse(path)).collect();
-        let units = places::units(parsed.iter().map(|(_, file)| file));
+        self.mutated.clear();
         let mut next = 1;
-        for (path, (source, file)) in paths.iter().zip(&parsed) {
-            let path = self.name(path);
-            let mutated = places::mutate((&path, source, file), &units, next, &self.refused);
-            write(&self.folder.join("copy").join(&path), mutated.text.as_bytes());
-            let first = next;
-            next += mutated.mutants.len();
-            self.mutated.insert(path, (first, mutated));
+        for protocol in self.protocols() {
+            next = self.mutate(&self.files(protocol.pattern), next);
         }
+        for suite in self.suites() {
+            for file in self.files(suite.name()) {
+                self.mutate(&[file], 1);
+            }
+        }
+    }
+
+    /// Writes the files of one protocol with mutants, which are numbered from `next` on. Returns the first free number.
+    fn mutate(&mut self, names: &[String], mut next: usize) -> usize {
+        let read = |name: &String| match text(&self.product.join(name)) {
+            // To shrink a failure takes far longer than to find it.
+            source if name.starts_with("examples/") => source.replace(".check();", ".shrink_by(0).check();"),
+            source => source,
+        };
+        let parsed: Vec<_> = names.iter().map(|name| parse(name, read(name))).collect();
+        let units = places::units(parsed.iter().map(|(_, file)| file));
+        for (name, (source, file)) in names.iter().zip(&parsed) {
+            // Two patterns may share a file.
+            self.mutated.entry(name.clone()).or_insert_with(|| {
+                let (first, mutated) = (next, places::mutate((name, source, file), &units, next, &self.refused));
+                write(&self.folder.join("copy").join(name), mutated.text.as_bytes());
+                next += mutated.mutants.len();
+                (first, mutated)
+            });
+        }
+        next
     }
 
     /// A file's path in the product.
@@ -81,7 +126,7 @@ impl Copy {
     /// Writes everything else: the other sources, the switch, the program that runs mutants, and the manifest.
     fn write_others(&self) {
         let copy = self.folder.join("copy");
-        for path in files(&self.product.join("src")) {
+        for path in ["src", "tether"].iter().flat_map(|folder| files(&self.product.join(folder))) {
             let name = self.name(&path);
             let changed = name == "src/lib.rs"
                 || name == "src/patterns/mod.rs"
@@ -97,6 +142,9 @@ impl Copy {
             }
         }
         self.leave_out_patterns();
+        for suite in self.suites() {
+            suite.write_programs(&self.product, &copy, &self.files(suite.name()));
+        }
         let library = read(&self.product.join("src/lib.rs"));
         write(&copy.join("src/lib.rs"), &[&library[..], b"\npub mod mutation;\n"].concat());
         let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("product");
@@ -109,14 +157,16 @@ impl Copy {
             if line.starts_with('[') {
                 kept = KEPT.contains(line);
             }
-            kept && !line.starts_with("default-run")
+            kept && !line.starts_with("default-run") || OF_EXAMPLES.iter().any(|begin| line.starts_with(begin))
         });
         let manifest = lines.collect::<Vec<_>>().join("\n") + "\n" + ADDED;
         write(&copy.join("Cargo.toml"), manifest.replace("[package]", "[package]\nautobins = false").as_bytes());
     }
 
     fn left_out(&self) -> impl Iterator<Item = &'static Protocol> {
-        PROTOCOLS.iter().filter(|protocol| !self.patterns.contains(protocol.pattern))
+        let of_patterns = self.protocols().into_iter().flat_map(|protocol| [Some(protocol.pattern), protocol.needs]);
+        let used: Vec<_> = of_patterns.chain(self.suites().into_iter().map(Suite::needs)).flatten().collect();
+        PROTOCOLS.iter().filter(move |protocol| !used.contains(&protocol.pattern))
     }
 
     /// Compiling them would take longer than to run the mutants of a small one. Their modules become empty.
@@ -138,40 +188,57 @@ impl Copy {
         write(&copy.join(self.name(&list)), patterns.as_bytes());
     }
 
-    /// Compiles the copy, and leaves out the mutants that the compiler refuses. Returns the program that runs mutants.
-    pub fn build(&mut self) -> Result<PathBuf, String> {
-        let target = self.folder.join("target");
+    fn cargo(&self, jobs: usize) -> Command {
+        let mut cargo = Command::new("cargo");
+        cargo.args(["build", "--release", "--no-default-features", "--features", "patterns,page,proptest"]);
+        cargo.args(["--keep-going", "--message-format", "json", "--jobs", &jobs.to_string(), "--example", RUNS]);
+        for suite in self.suites() {
+            cargo.args(self.files(suite.name()).iter().flat_map(|file| ["--test", suite.program(file)]));
+        }
+        cargo.current_dir(self.folder.join("copy")).env("CARGO_TARGET_DIR", self.folder.join("target"));
+        // Only mutants leave code unused.
+        cargo.env("RUSTFLAGS", "--cap-lints=allow").stderr(Stdio::inherit());
+        cargo
+    }
+
+    /// Compiles the copy, and leaves out the mutants that the compiler refuses.
+    pub fn build(&mut self, jobs: usize) -> Result<(), String> {
         loop {
-            let mut cargo = Command::new("cargo");
-            cargo.args(["build", "--release", "--no-default-features", "--features", "patterns"]);
-            cargo.args(["--message-format", "json"]).current_dir(self.folder.join("copy"));
-            // Only mutants leave code unused.
-            cargo.env("CARGO_TARGET_DIR", &target).env("RUSTFLAGS", "--cap-lints=allow").stderr(Stdio::inherit());
-            let output = cargo.output().map_err(|error| format!("cargo does not start: {error}"))?;
-            if output.status.success() {
-                return Ok(target.join("release").join("mutant-runs").with_extension(env::consts::EXE_EXTENSION));
-            }
-            let before = self.refused.len();
+            let output = self.cargo(jobs).output().map_err(|error| format!("cargo does not start: {error}"))?;
+            let (before, mut errors) = (self.refused.len(), String::new());
             for line in String::from_utf8_lossy(&output.stdout).lines() {
                 let message: serde_json::Value = serde_json::from_str(line).map_err(|error| error.to_string())?;
-                if message["message"]["level"] == "error" {
+                if let (Some(name), Some(path)) = (message["target"]["name"].as_str(), message["executable"].as_str()) {
+                    self.programs.insert(name.into(), path.into());
+                } else if message["message"]["level"] == "error" {
+                    errors += message["message"]["rendered"].as_str().unwrap_or_default();
                     self.refuse(&message["message"]);
                 }
             }
+            if output.status.success() {
+                // Only now is it certain that the errors were not those of the product.
+                let refused: String = self.refused.iter().map(|name| format!("{name}\n")).collect();
+                write(&self.folder.join("refused.tsv"), refused.as_bytes());
+                return Ok(());
+            }
             if self.refused.len() == before {
-                return Err("the copy does not compile, and not because of a mutant".into());
+                return Err(errors + "the copy does not compile, and not because of a mutant");
             }
             eprintln!("{} mutants do not compile; the others are tried again", self.refused.len());
-            let refused: String = self.refused.iter().map(|name| format!("{name}\n")).collect();
-            write(&self.folder.join("refused.tsv"), refused.as_bytes());
             self.write_mutants();
         }
+    }
+
+    /// A program that was built.
+    pub fn program(&self, name: &str) -> &Path {
+        &self.programs[name]
     }
 
     /// Leaves out the smallest mutant around an error.
     fn refuse(&mut self, error: &serde_json::Value) {
         for span in error["spans"].as_array().into_iter().flatten().filter(|span| span["is_primary"] == true) {
-            let Some((_, file)) = span["file_name"].as_str().and_then(|name| self.mutated.get(name)) else { continue };
+            let name = span["file_name"].as_str().unwrap_or_default().trim_start_matches("tests/../");
+            let Some((_, file)) = self.mutated.get(name) else { continue };
             let at = file.original(span["byte_start"].as_u64().unwrap_or_default() as usize);
             let around = |bytes: &std::ops::Range<usize>| bytes.start <= at && at <= bytes.end;
             let mutants = file.mutants.iter().filter(|mutant| mutant.compiles && around(&mutant.bytes));
@@ -181,16 +248,13 @@ impl Copy {
         }
     }
 
-    /// The mutants of a pattern, a line each: number, file, line, column, change.
-    pub fn list(&self, pattern: &str) -> Option<String> {
-        let protocol = PROTOCOLS.iter().find(|protocol| protocol.pattern == pattern)?;
-        let files = protocol.files(&self.product);
-        let mutants = files.iter().flat_map(|path| {
-            let (first, file) = &self.mutated[&self.name(path)];
-            (*first..).zip(&file.mutants)
-        });
-        let mutants = mutants.filter(|(_, mutant)| mutant.compiles);
-        Some(mutants.map(|(number, mutant)| format!("{number}\t{}\n", mutant.name)).collect())
+    /// The numbers and names of the mutants of a file.
+    pub fn mutants(&self, file: &str) -> impl Iterator<Item = (usize, &str)> {
+        let (first, file) = &self.mutated[file];
+        (*first..)
+            .zip(&file.mutants)
+            .filter(|(_, mutant)| mutant.compiles)
+            .map(|(number, mutant)| (number, &*mutant.name))
     }
 
     /// A number that changes with every source of the product and of this program (FNV-1a).
@@ -205,9 +269,8 @@ impl Copy {
     }
 }
 
-fn parse(path: &Path) -> (String, syn::File) {
-    let source = text(path);
-    let file = syn::parse_file(&source).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+fn parse(name: &str, source: String) -> (String, syn::File) {
+    let file = syn::parse_file(&source).unwrap_or_else(|error| panic!("{name}: {error}"));
     (source, file)
 }
 
@@ -215,12 +278,12 @@ fn read(path: &Path) -> Vec<u8> {
     fs::read(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn text(path: &Path) -> String {
+pub fn text(path: &Path) -> String {
     String::from_utf8(read(path)).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
 /// Writes a file if it changes, so that cargo compiles no more than it must.
-fn write(path: &Path, text: &[u8]) {
+pub fn write(path: &Path, text: &[u8]) {
     if fs::read(path).is_ok_and(|old| old == text) {
         return;
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// `harmless.tsv`: file below `src/patterns`, change, reason. A change that a file contains several times is meant everywhere in it.
+/// `harmless.tsv`: file (without `src/patterns/`), change, reason. A change that a file contains several times is meant everywhere in it.
 pub struct Harmless(BTreeMap<(String, String), String>);
 
 impl Harmless {
@@ -13,7 +13,7 @@ impl Harmless {
         Self::parse(&text).map_err(|line| format!("{}: `{line}` is no file, change and reason", path.display()))
     }
 
-    fn parse(text: &str) -> Result<Self, String> {
+    pub fn parse(text: &str) -> Result<Self, String> {
         let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
         let entries = lines.map(|line| match line.split('\t').collect::<Vec<_>>()[..] {
             [file, change, reason] => Ok(((file.to_owned(), change.to_owned()), reason.to_owned())),
@@ -22,21 +22,9 @@ impl Harmless {
         entries.collect::<Result<_, _>>().map(Self)
     }
 
-    /// A list of mutants (number, file, line, column, change) with the reason behind those that do no harm.
-    pub fn mark(&self, mutants: &str) -> String {
-        let marked = mutants.lines().map(|mutant| {
-            let fields: Vec<&str> = mutant.split('\t').collect();
-            let key =
-                |file: &str, change: &str| (file.trim_start_matches("src/patterns/").to_owned(), change.to_owned());
-            match fields[..] {
-                [_, file, _, _, change] => match self.0.get(&key(file, change)) {
-                    Some(reason) => format!("{mutant}\t{reason}\n"),
-                    None => format!("{mutant}\n"),
-                },
-                _ => format!("{mutant}\n"),
-            }
-        });
-        marked.collect()
+    /// Why this change of a file of the product does no harm.
+    pub fn reason(&self, file: &str, change: &str) -> Option<&String> {
+        self.0.get(&(file.trim_start_matches("src/patterns/").to_owned(), change.to_owned()))
     }
 }
 
@@ -45,12 +33,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_reason_stands_behind_each_such_change_of_the_file() {
+    fn a_reason_holds_for_a_change_in_one_file() {
         let harmless = Harmless::parse("# why\na/b.rs\tleft out: x()\tonly a hint\n").ok().unwrap();
-        let list = "1\tsrc/patterns/a/b.rs\t5\t9\tleft out: x()\n2\tsrc/patterns/a/c.rs\t5\t9\tleft out: x()\n";
-        let marked =
-            "1\tsrc/patterns/a/b.rs\t5\t9\tleft out: x()\tonly a hint\n2\tsrc/patterns/a/c.rs\t5\t9\tleft out: x()\n";
-        assert_eq!(harmless.mark(list), marked);
+        assert_eq!(harmless.reason("src/patterns/a/b.rs", "left out: x()").unwrap(), "only a hint");
+        assert_eq!(harmless.reason("src/patterns/a/c.rs", "left out: x()"), None);
         assert!(Harmless::parse("a/b.rs\tleft out: x()").is_err(), "the reason is missing");
     }
 }

@@ -1,103 +1,97 @@
-//! Changes the protocol code of the patterns in one place at a time, sweeps each change, and tells which ones no property notices:
+//! Changes the protocol code of the patterns, examples and lessons in one place at a time, and tells which changes no property notices:
 //! see README.md.
 
+mod arguments;
 mod copy;
 mod harmless;
 mod places;
 mod protocol;
+mod report;
+mod suite;
+mod trial;
 
+use arguments::Arguments;
 use copy::Copy;
 use harmless::Harmless;
-use protocol::PROTOCOLS;
+use report::Results;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
-use std::{env, fs};
+use std::{env, fs, io};
+use suite::Suite;
+use trial::Tests;
 
-const USAGE: &str = "usage: cargo run --release --example mutants -- [PATTERN]... [--seeds N] [--jobs J] [--out DIR] [--again] [--guided]";
-
-struct Arguments {
-    patterns: Vec<String>,
-    seeds: u64,
-    jobs: usize,
-    out: PathBuf,
-    /// Whether those that were found before are tried again too, under the seed that found them.
-    again: bool,
-    /// Whether half of the runs repeat plans that reached a rare place.
-    guided: bool,
+/// Names the file in an error.
+fn at(path: &Path) -> impl Fn(io::Error) -> String {
+    move |error| format!("{}: {error}", path.display())
 }
 
-fn arguments(product: &Path) -> Result<Arguments, String> {
-    let jobs = std::thread::available_parallelism().map_or(1, usize::from);
-    let mut given = Arguments {
-        patterns: Vec::new(),
-        seeds: 3_000,
-        jobs,
-        out: product.join("out/mutants"),
-        again: false,
-        guided: false,
+/// The wanted mutants of a file, a line each: number, file, line, column, change, and perhaps why it does no harm.
+fn list(copy: &Copy, file: &str, arguments: &Arguments, harmless: &Harmless) -> Vec<String> {
+    let line = |(number, name): (usize, &str)| {
+        let (_, change) = name.rsplit_once('\t')?;
+        let reason = harmless.reason(file, change).map(|reason| format!("\t{reason}")).unwrap_or_default();
+        arguments.wants(file, change).then(|| format!("{number}\t{name}{reason}"))
     };
-    let mut words = env::args().skip(1);
-    while let Some(word) = words.next() {
-        if !word.starts_with('-') {
-            if !PROTOCOLS.iter().any(|protocol| protocol.pattern == word) {
-                let known: Vec<_> = PROTOCOLS.iter().map(|protocol| protocol.pattern).collect();
-                return Err(format!("there is no pattern `{word}`: the patterns are {}", known.join(", ")));
-            }
-            given.patterns.push(word);
-            continue;
+    copy.mutants(file).filter_map(line).collect()
+}
+
+/// Runs mutants of a pattern under the plans of `faultlab bugs`.
+fn sweep(copy: &Copy, pattern: &str, mutants: &[String], arguments: &Arguments) -> Result<(), String> {
+    let (program, results) = (copy.program(copy::RUNS), arguments.results(pattern));
+    let list = results.with_extension("list");
+    fs::write(&list, mutants.join("\n")).map_err(at(&list))?;
+    let mut command = Command::new(program);
+    command.arg(pattern).arg(&list).arg(&results);
+    let numbers = [copy.version(), arguments.seeds, arguments.jobs as u64, u64::from(arguments.again)];
+    command.args(numbers.map(|number| number.to_string())).args(arguments.guided.then_some("guided"));
+    loop {
+        let status = command.status().map_err(at(program))?;
+        if status.success() {
+            return Ok(());
         }
-        if word == "--again" {
-            given.again = true;
-            continue;
-        }
-        if word == "--guided" {
-            given.guided = true;
-            continue;
-        }
-        let value = words.next().ok_or_else(|| format!("{word} needs a value\n{USAGE}"))?;
-        let wrong = || format!("{word} needs a number above 0, not `{value}`");
-        match &*word {
-            "--seeds" => given.seeds = value.parse().ok().filter(|seeds| *seeds > 0).ok_or_else(wrong)?,
-            "--jobs" => given.jobs = value.parse().ok().filter(|jobs| *jobs > 0).ok_or_else(wrong)?,
-            "--out" => given.out = env::current_dir().map_err(|error| error.to_string())?.join(value),
-            _ => return Err(format!("there is no option {word}\n{USAGE}")),
+        // A mutant that overflows the stack is noted, and the others go on.
+        if status.code().is_some() || !list.with_extension("now").exists() {
+            return Err(format!("the mutants of {pattern} were not all run: {status}"));
         }
     }
-    if given.patterns.is_empty() {
-        given.patterns = PROTOCOLS.iter().map(|protocol| protocol.pattern.to_owned()).collect();
-    }
-    Ok(given)
 }
 
 fn run() -> Result<(), String> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let product = package.join("../..").canonicalize().map_err(|error| error.to_string())?;
-    let arguments = arguments(&product)?;
-    let target = env::var_os("CARGO_TARGET_DIR").map_or_else(|| package.join("target"), PathBuf::from);
-    let mut copy = Copy::new(&product, &target.join("mutants"), &arguments.patterns);
+    let product = package.join("../..").canonicalize().map_err(at(package))?;
+    let arguments = Arguments::parse(&product, env::args().skip(1))?;
     let harmless = Harmless::read(&package.join("harmless.tsv"))?;
-    let program = copy.build()?;
-    fs::create_dir_all(&arguments.out).map_err(|error| format!("{}: {error}", arguments.out.display()))?;
-    println!("pattern\tmutants\tset aside\tharmless\tfound\tsurvivors\tscore\traw score");
-    for pattern in &arguments.patterns {
-        let suffix = if arguments.guided { "-guided" } else { "" };
-        let list = arguments.out.join(format!("{pattern}{suffix}.list"));
-        let mutants = copy.list(pattern).expect("the patterns were checked");
-        fs::write(&list, harmless.mark(&mutants)).map_err(|error| format!("{}: {error}", list.display()))?;
-        let mut command = Command::new(&program);
-        command.arg(pattern).arg(&list).arg(list.with_extension("tsv"));
-        let numbers = [copy.version(), arguments.seeds, arguments.jobs as u64, u64::from(arguments.again)];
-        command.args(numbers.map(|number| number.to_string())).args(arguments.guided.then_some("guided"));
-        loop {
-            let status = command.status().map_err(|error| format!("{}: {error}", program.display()))?;
-            if status.success() {
-                break;
-            }
-            // A mutant that overflows the stack is noted, and the others go on.
-            if status.code().is_some() || !list.with_extension("now").exists() {
-                return Err(format!("the mutants of {pattern} were not all run: {status}"));
-            }
+    if arguments.report {
+        return report::publish(&product, &arguments, &harmless);
+    }
+    let target = env::var_os("CARGO_TARGET_DIR").map_or_else(|| package.join("target"), PathBuf::from);
+    let folder = std::path::absolute(target.join("mutants")).map_err(at(&target))?;
+    let mut copy = Copy::new(&product, &folder, &arguments.subjects);
+    let mut files = arguments.subjects.iter().flat_map(|subject| copy.files(subject));
+    if files.all(|file| list(&copy, &file, &arguments, &harmless).is_empty()) {
+        return Err("no file and no change contains the text of --only".into());
+    }
+    copy.build(arguments.jobs)?;
+    fs::create_dir_all(&arguments.out).map_err(at(&arguments.out))?;
+    println!("{}", report::HEAD);
+    for subject in &arguments.subjects {
+        let (files, results) = (copy.files(subject), arguments.results(subject));
+        let lists: Vec<_> = files.iter().map(|file| list(&copy, file, &arguments, &harmless)).collect();
+        if lists.iter().all(Vec::is_empty) {
+            continue;
         }
+        if let Some(suite) = Suite::named(subject) {
+            let mut text = trial::HEAD.to_owned();
+            for (file, mutants) in files.iter().zip(&lists).filter(|(_, mutants)| !mutants.is_empty()) {
+                eprintln!("{file}: {} mutants", mutants.len());
+                let (program, names) = (copy.program(suite.program(file)), suite.tests(&product, file));
+                text += &Tests::new(program, &names, &folder.join("scratch"))?.judge(mutants)?;
+            }
+            fs::write(&results, text).map_err(at(&results))?;
+        } else {
+            sweep(&copy, subject, &lists.concat(), &arguments)?;
+        }
+        println!("{}", Results::read(&results, &harmless)?.row(subject));
     }
     Ok(())
 }

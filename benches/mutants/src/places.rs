@@ -69,6 +69,8 @@ const EFFECTS: &[&str] = &["write", "write_lazily", "send", "arm", "disarm", "re
 const NOT_PROTOCOL: &[&str] = &["count", "note", "work", "reserve", "shrink_to_fit"];
 /// Functions that only tell people and properties about a node.
 const ONLY_TELL: &[&str] = &["show", "role", "kind", "kinds", "fmt"];
+/// Traits that set up and judge a protocol. An example implements them in the same file.
+const JUDGING: &[&str] = &["Monitor", "Pattern", "System"];
 /// Methods that take a condition.
 const CONDITIONED: &[&str] = &[
     "all",
@@ -541,7 +543,9 @@ impl<'ast> Visit<'ast> for Places<'_> {
         let derived =
             ["Debug", "Deserialize", "Display", "FromStr", "Hash", "Ord", "PartialEq", "PartialOrd", "Serialize"];
         let name = item.trait_.as_ref().and_then(|(_, path, _)| path.segments.last());
-        if !is_test(&item.attrs) && !name.is_some_and(|name| derived.contains(&&*name.ident.to_string())) {
+        if !is_test(&item.attrs)
+            && !name.is_some_and(|name| derived.iter().chain(JUDGING).any(|other| name.ident == other))
+        {
             visit::visit_item_impl(self, item);
         }
     }
@@ -611,6 +615,7 @@ mod tests {
     fn planted_bugs_counters_and_tests_have_none() {
         assert_eq!(changes("fn f() { if self.has(Bug::Late) { ctx.send(a, b); } ctx.count(N, 1); }"), [""; 0]);
         assert_eq!(changes("fn f() { if a < b { ctx.count(N, 1); } }"), [""; 0]);
+        assert_eq!(changes("impl Monitor<Msg> for Sum { fn step() { x = 1; } }"), [""; 0]);
         assert_eq!(changes("#[cfg(test)] mod tests { fn f() { x = 1; } }"), [""; 0]);
         assert_eq!(changes("fn f() { if !self.has(Bug::Late) { x = 1; } }"), ["left out: x = 1"]);
     }
