@@ -1,7 +1,7 @@
 //! Scenarios that once made a right system look wrong, or the tool hang or fall over.
 #![cfg(feature = "patterns")]
 
-use faultlab::check::Verdict;
+use faultlab::check::{Standing, Verdict};
 use faultlab::patterns;
 use faultlab::scenario::{self, RunOptions, RunReport};
 
@@ -62,4 +62,63 @@ fn a_node_that_two_faults_keep_down_starts_when_both_have_let_go() {
         ignores = ['every-request-is-answered']\n\
         [[fault]]\nat = '500ms'\nfor = '1s'\ncrash = 'server'\n[[fault]]\nat = '1s'\ncrash = 'server'\n");
     assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.expectations);
+}
+
+/// Runs a scenario, and demands that this property does not break.
+fn holds(property: &str, text: &str) {
+    let report = run(text);
+    let found = report.properties.iter().find(|it| it.judged.claim.name == property).expect("a property");
+    assert!(!matches!(found.judged.standing, Standing::Broken(_)), "{:?}", found.judged.standing);
+}
+
+#[test]
+fn changes_from_a_former_server_do_not_keep_an_instance_at_a_dead_one() {
+    let mut text = String::from(
+        "title = 'A watch that outlives a partition'\npattern = 'configuration'\nseed = 10014\nduration = '8s'\n\
+        config = { ping_every = '300ms' }\n\
+        [[fault]]\nat = '2s'\nfor = '1s'\npartition = ['s1', ['s2', 's3', 'app']]\n\
+        [[fault]]\nat = '3s'\ncrash = 's2'\n",
+    );
+    for millis in [2_000; 9].into_iter().chain([3_000, 3_700, 4_000, 4_400, 4_700, 5_000, 5_500, 6_000]) {
+        text += &format!("[[operation]]\nat = '{millis}ms'\nclient = 'c1'\nask = 'Publish(Good)'\n");
+    }
+    holds("changes-arrive", &text);
+}
+
+#[test]
+fn an_instance_that_has_fetched_its_settings_opens_one_watch() {
+    holds(
+        "changes-arrive",
+        "title = 'A fetch just before a ping'\npattern = 'configuration'\nseed = 2298\nduration = '5s'\n\
+        operation = [{ at = '4s', client = 'c1', ask = 'Publish(Harmful)' }, { at = '4.56s', client = 'c1', ask = 'Rollback' }, \
+        { at = '4.7s', client = 'c1', ask = 'Restore' }]\n\
+        [config]\nservers = 2\ncopy_every = '20ms'\nretention = 2\nping_every = '300ms'\nrequest_timeout = '100ms'\nstages = ['50%']\n",
+    );
+}
+
+#[test]
+fn a_control_plane_promises_no_progress_if_the_network_is_slower_than_its_timeouts() {
+    let scenario = |latency| {
+        format!(
+            "title = 'A slow network'\npattern = 'operator'\nduration = '20s'\nnetwork = {{ latency = '{latency}' }}\n\
+            workload = {{ clusters = 1, members = 1 }}\n\
+            [config]\nlease = '750ms'\nwork = '1ms'\nstart = '30ms'\nstop = '10ms'\ntimeout = '100ms'\nsilence = '300ms'\n\
+            bookmarks = '100ms'\nlongest_backoff = '200ms'\n"
+        )
+    };
+    holds("clusters-become-as-wished", &scenario("20ms"));
+    holds("served-in-the-calm", &scenario("30ms"));
+}
+
+#[test]
+fn a_report_that_waits_for_a_slow_disk_is_not_late() {
+    holds(
+        "suspicions-are-reported",
+        "title = 'A suspicion during a sync'\npattern = 'shards'\nseed = 863\nduration = '500ms'\n\
+        config = { node_timeout = '200ms' }\ndisk = { sync = '20ms' }\nworkload = { clients = 1 }\n\
+        network = { loss = '28.3206%', duplicate = '33.997%' }\noperation = [{ at = '100ms', client = 'c1', ask = 'get k1' }]\n\
+        [[fault]]\nat = '200ms'\nfor = '180ms'\npartition = [['n1', 'n2', 'n3'], ['n4', 'n5', 'n6']]\n\
+        [[fault]]\nat = '242ms'\nfor = '3ms'\ncrash = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']\n\
+        [[fault]]\nat = '317ms'\nfor = '3ms'\ncrash = ['n1', 'n2', 'n3']\n",
+    );
 }

@@ -75,6 +75,8 @@ impl Instance {
     }
 
     fn ask(&mut self, ctx: &mut Context<Msg>) {
+        // A second question could overtake this one, and the server would keep the older one.
+        ctx.disarm(Timer::Ask);
         self.question += 1;
         ctx.count(QUESTIONS, 1);
         let (by, server) = (self.config.follow, self.servers[self.server]);
@@ -195,8 +197,8 @@ impl Actor<Msg> for Instance {
             Msg::Changes(question, after, version, changes) => {
                 match self.held.clone().filter(|held| held.version == after) {
                     Some(held) => self.receive(Arc::new(held.with(version, &changes)), ctx),
-                    // An earlier message was lost.
-                    None if version > self.newest() => return self.fetch(ctx),
+                    // An earlier message was lost. To begin a fetch again would put off its timeout, and so the change to another server.
+                    None if version > self.newest() && !self.fetches => return self.fetch(ctx),
                     None => {}
                 }
                 if question == self.question {

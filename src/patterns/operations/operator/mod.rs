@@ -174,7 +174,13 @@ impl Config {
 
     /// How often the leader renews its lease, and others look at it.
     fn renew_every(&self) -> Span {
-        Span::from_nanos(self.lease.as_nanos() * 2 / 15)
+        self.lease.times(2) / 15
+    }
+
+    /// Whether the timeouts leave room for messages and syncs that take so long. A request takes four messages and a sync. An operator must
+    /// read and write the lease between two renewals.
+    fn allows(&self, delay: Span) -> bool {
+        delay.times(5) < self.timeout && delay.times(9) < self.renew_every()
     }
 
     /// How long a leader acts after it has asked for its last renewal.
@@ -199,11 +205,13 @@ const MAX_MEMBERS: u32 = 100;
 /// cluster meanwhile, so that it must be read again several times.
 const STEPS: u64 = 100;
 
-/// Users need the store and an API server. The bound for an answer has room to try two others that are down.
+/// Users need the store, an API server, and answers that come before the timeout. The bound for an answer has room to try two API servers
+/// that are down.
 fn can_serve(world: &World<Msg>) -> Option<u64> {
     let apis = || world.ids().skip(1).take_while(|node| world.actor::<api::ApiServer>(*node).is_some());
     let down = apis().filter(|node| !world.is_up(*node)).count();
-    (world.is_up(message::STORE) && down < apis().count().min(3)).then_some(0)
+    let store = world.actor::<store::Store>(message::STORE).filter(|_| world.is_up(message::STORE))?;
+    (store.config.allows(world.slowest()) && down < apis().count().min(3)).then_some(0)
 }
 
 /// The pattern.

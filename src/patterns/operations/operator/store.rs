@@ -14,7 +14,7 @@ use crate::engine::NodeId;
 /// The store's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
-    config: Config,
+    pub(super) config: Config,
     feed: Feed,
 }
 

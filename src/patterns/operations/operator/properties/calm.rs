@@ -182,7 +182,7 @@ impl Monitor<Msg> for Calm {
             self.void |= !world.is_up(STORE)
                 && world.synced(STORE).catalog.revision < self.store.revision.max(self.copies.newest);
         }
-        self.wishes.look(&self.store, world, findings);
+        self.wishes.look(&self.store, &self.config, world, findings);
         if self.void {
             return;
         }

@@ -99,14 +99,14 @@ impl Wishes {
     }
 
     /// Looks now and then for a cluster that has had enough time.
-    pub(super) fn look(&mut self, store: &Catalog, world: &World<Msg>, findings: &mut Findings) {
+    pub(super) fn look(&mut self, store: &Catalog, config: &Config, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
         if self.done || now < self.look_at {
             return;
         }
         self.look_at = now + self.within / 8;
         let all_up = world.ids().all(|id| world.info(id).client || world.is_up(id));
-        let Some(calm) = world.calm_since().filter(|_| all_up) else { return };
+        let Some(calm) = world.calm_since().filter(|_| all_up && config.allows(world.slowest())) else { return };
         let bound = self.within + world.slowest().times(self.steps);
         let late = self.since.iter().find(|(_, since)| now.since(calm.max(**since)) > bound);
         if let Some((cluster, _)) = late {

@@ -8,7 +8,7 @@ use super::callers::Policies;
 use super::requests::Meter;
 use super::{Event, Ledger, demand};
 use crate::check::Claim;
-use crate::engine::LocalTime;
+use crate::engine::{LocalTime, NodeId};
 
 const REAL: Claim = Claim::always(
     "an-answer-belongs-to-its-request",
@@ -53,6 +53,7 @@ struct Call {
 struct Open {
     call: Ticket,
     route: u32,
+    to: NodeId,
     until: LocalTime,
     /// Whether an instance has answered it well.
     served: bool,
@@ -82,6 +83,11 @@ impl Attempts {
         if let Some(open) = self.open.get(attempt) {
             open.served = true;
         }
+    }
+
+    /// An instance has stopped. If its own write stopped it, it may have answered in the same event, and no record of that is left.
+    pub(super) fn may_have_served(&mut self, instance: NodeId) {
+        self.open.0.iter_mut().flatten().for_each(|(_, open)| open.served |= open.to == instance);
     }
 
     pub(super) fn look(&mut self, routes: &[Route], deeds: &[Deed], transcript: &Transcript, event: &mut Event) {
@@ -176,7 +182,8 @@ impl Attempts {
                     "makes attempt {} of at most {most} for one call",
                     call.made
                 );
-                self.open.put(attempt, Open { call: id, route: at, until: now + left, served: false });
+                let to = route.plan.to[instance as usize];
+                self.open.put(attempt, Open { call: id, route: at, to, until: now + left, served: false });
             }
             Deed::Ended { route, instance, attempt, status } => {
                 let (open, ok) = (self.open.take(attempt)?, status == Status::Ok);

@@ -44,6 +44,8 @@ const USERS: u32 = 256;
 struct Scaled {
     incarnation: u32,
     wanted: u32,
+    /// What the autoscaler asked for at its last look. A runbook may have changed the number since.
+    decided: u32,
     /// How many instances each look within the window needed.
     needed: Vec<(LocalTime, u32)>,
     failed_checks: u32,
@@ -51,7 +53,7 @@ struct Scaled {
 
 /// Watches what goes on without people.
 #[derive(Default)]
-pub struct Automation {
+pub(super) struct Automation {
     controllers: OrderedMap<NodeId, Scaled>,
     /// For each client and route the share of a new version, and which users have it.
     users: OrderedMap<(NodeId, usize), (Share, Vec<u32>)>,
@@ -78,15 +80,16 @@ impl Automation {
         for deed in &controller.calls.deeds {
             match deed {
                 Deed::Looked { ready, busy } => {
-                    let Some(Scaling { target: Some((target, window)), tolerance, bounds: (_, bound), .. }) =
+                    let Some(Scaling { target: Some((target, window)), tolerance, bounds: (least, bound), .. }) =
                         controller.plan.scaling
                     else {
                         continue;
                     };
                     let now = world.steady_clock(node);
                     seen.needed.retain(|(at, _)| now.since(*at) < window);
-                    // How busy an instance will be is unknown while it starts.
-                    if *ready == seen.wanted {
+                    // How busy an instance will be is unknown while it starts. Outside its bounds the autoscaler does not look at the load.
+                    let decided = std::mem::replace(&mut seen.decided, controller.wanted);
+                    if *ready == seen.wanted && (least.max(decided)..=bound).contains(ready) {
                         seen.needed.push((now, needed(*ready, *busy, target, tolerance)));
                     }
                     let most = seen.needed.iter().map(|(_, needed)| *needed).max().unwrap_or(0).min(seen.wanted);

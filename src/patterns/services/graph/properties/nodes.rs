@@ -135,7 +135,10 @@ impl Monitor<Msg> for Nodes {
         for &node in world.acted() {
             match world.is_up(node) {
                 true => self.look(&mut Event { world, findings, node, now: world.steady_clock(node) }),
-                false => self.left[node.index()] = *world.synced(node),
+                false => {
+                    self.left[node.index()] = *world.synced(node);
+                    self.judges.iter_mut().for_each(|judges| judges.attempts.may_have_served(node));
+                }
             }
         }
         for event in world.history() {

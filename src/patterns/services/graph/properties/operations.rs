@@ -32,7 +32,7 @@ const TRAFFIC: Claim = Claim::always(
 
 /// Watches the controllers.
 #[derive(Default)]
-pub struct Operations {
+pub(super) struct Operations {
     before: OrderedMap<NodeId, (u32, Vec<Known>)>,
 }
 
