@@ -122,3 +122,13 @@ fn a_report_that_waits_for_a_slow_disk_is_not_late() {
         [[fault]]\nat = '317ms'\nfor = '3ms'\ncrash = ['n1', 'n2', 'n3']\n",
     );
 }
+
+#[test]
+fn a_look_may_have_the_number_of_a_transfer_that_was_never_sent() {
+    holds(
+        "money-is-conserved",
+        "title = 'A client that loses its start'\npattern = 'two_phase_commit'\nduration = '1s'\n\
+        config = { read_only = false }\ndisk = { sync = '10ms' }\nfault = [{ at = '5ms', for = '100ms', crash = 'c1' }]\n\
+        operation = [{ at = '1ms', client = 'c1', ask = 'transfer 3 a1 -> a2' }, { at = '200ms', client = 'c1', ask = 'look a1 a2' }]\n",
+    );
+}

@@ -79,7 +79,7 @@ pub const PROTOCOLS: &[Protocol] = &[
     Protocol {
         pattern: "services",
         folder: "services/graph",
-        parts: &["calls", "client.rs", "controller", "instance", "places.rs", "visits.rs"],
+        parts: &["calls", "client.rs", "controller", "instance", "places.rs"],
         needs: None,
     },
     Protocol {

@@ -3,6 +3,7 @@
 //! Reading order: [`message`], [`server`] (the lock service and the storage), [`client`], [`properties`].
 
 pub mod client;
+mod lookahead;
 pub mod message;
 pub mod properties;
 pub mod server;
@@ -205,6 +206,7 @@ impl Pattern for Lock {
             Box::new(Backlog::new(config.retry, properties::kept)),
             Box::new(config.good_path()),
             Box::new(Deadline::new(config.give_up)),
+            Box::new(lookahead::monitor(config)),
         ]
     }
 

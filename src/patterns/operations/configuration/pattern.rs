@@ -163,6 +163,7 @@ impl Pattern for Configuration {
                     .promptly(config.request_timeout, 10),
             ),
             Box::new(Deadline::new(config.request_timeout.times(10))),
+            Box::new(super::properties::lookahead(config)),
         ]
     }
 

@@ -74,6 +74,11 @@ impl Operator {
         self.current.map(|job| (job.write, job.number.is_some()))
     }
 
+    /// Whether its copy shows all of its own writes.
+    pub(super) fn has_seen_all(&self) -> bool {
+        self.unseen.is_empty()
+    }
+
     /// Its copy has changed.
     fn look(&mut self, changed: &[Changed], ctx: &mut Context<Msg>) {
         if self.config.trigger == Trigger::Edge {

@@ -314,6 +314,7 @@ impl Pattern for ControlPlane {
             Box::new(properties::Answers::new(config)),
             Box::new(properties::Nodes::new(config)),
             Box::new(properties::Calm::new(config, load)),
+            Box::new(properties::lookahead(config)),
             Box::new(Deadline::new(config.give_up)),
             Box::new(
                 Service::new(config.timeout.times(4), STEPS)

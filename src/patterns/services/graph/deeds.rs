@@ -7,7 +7,7 @@ use super::healing::settings::Action;
 use super::message::{Alarm, Asked, Attempt, Msg, Status};
 use super::places::Ticket;
 use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span};
+use crate::engine::{LocalTime, NodeId, Share, Span};
 
 /// What caused the last event of a node, and what the node sent. Requests and replies are left out: they are many, and [`Deed`]s describe them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -38,7 +38,11 @@ impl<T> super::calls::Calls<T> {
         self.transcript.sent.clear();
         self.transcript.rang = alarm;
         match message {
-            None | Some((_, Msg::Request { .. } | Msg::Reply { .. })) => self.transcript.heard = None,
+            None | Some((_, Msg::Request { .. })) => self.transcript.heard = None,
+            Some((_, Msg::Reply { attempt, .. })) => {
+                self.transcript.heard = None;
+                self.deeds.push(Deed::Answered { attempt: *attempt });
+            }
             Some((from, message)) => self.transcript.heard = Some((from, message.clone())),
         }
     }
@@ -84,6 +88,13 @@ pub enum Deed {
         /// What it asks for.
         asked: Asked,
     },
+    /// It drew whether a request makes a call that only a share of the requests makes.
+    Drew {
+        /// That share.
+        share: Share,
+        /// Whether this request makes it.
+        calls: bool,
+    },
     /// It needs the call that it begins next.
     Needs {
         /// For which request.
@@ -97,6 +108,8 @@ pub enum Deed {
         job: Ticket,
         /// How.
         status: Status,
+        /// How long it was here.
+        took: Span,
     },
     /// It did not let a request in.
     Rejected {
@@ -165,6 +178,13 @@ pub enum Deed {
         ready: u32,
         /// How busy they are on average, in parts per million.
         busy: u32,
+    },
+    /// It looked at the number of requests of its service.
+    Counted {
+        /// How many instances are ready.
+        ready: u32,
+        /// How many requests they and the activator have.
+        requests: u64,
     },
     /// It judged the answers of a new version.
     Checked {

@@ -151,6 +151,9 @@ impl Receipts {
         if let Some(deal) = self.wanted.remove(&op) {
             self.open.insert(op, number);
             self.deals.insert(number, Receipt { deal, told: None, done: false });
+        } else if self.looks.iter().any(|look| look.op == op) {
+            // A client that crashes before its start is durable has sent nothing, and uses its numbers again.
+            self.deals.remove(number);
         }
     }
 

@@ -4,7 +4,8 @@
 //! compare it with what producers were asked and have answered, and `group` with what consumers have processed. Each entry is judged
 //! when it is appended, so the cost of an event does not grow with the log. `elections` judges the controller.
 //!
-//! `calm` demands progress while nothing goes wrong. `waits` and `limits` demand timeouts, whatever goes wrong.
+//! `calm` demands progress while nothing goes wrong. `waits` and `limits` demand timeouts, whatever goes wrong. `lookahead` tries on copies
+//! of the nodes what a timeout would otherwise hide.
 
 mod calm;
 mod claims;
@@ -12,6 +13,7 @@ mod elections;
 mod group;
 mod ledger;
 mod limits;
+mod lookahead;
 mod records;
 mod transactions;
 mod waits;
@@ -45,6 +47,7 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         Box::new(limits::Limits::new(&config, load.clients)),
     ];
     monitors.extend(calm::monitors(&config, load));
+    monitors.push(Box::new(lookahead::monitor(&config)));
     monitors
 }
 

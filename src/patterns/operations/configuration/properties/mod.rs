@@ -3,12 +3,13 @@
 //! [`account`] writes down what the first server released and when. Everything else is judged against this account, and not against what
 //! servers or instances say of themselves: `instances` has what must hold of each instance after every event, `calm` what must have happened
 //! when nothing goes wrong for a while, `rollout` the end of each stage, `servers` their copies, `traffic` the number of messages, and
-//! `answers` what operators are told.
+//! `answers` what operators are told. `lookahead` tries late and missing answers on copies of the nodes.
 
 pub mod account;
 mod answers;
 mod calm;
 mod instances;
+mod lookahead;
 mod rollout;
 mod servers;
 mod traffic;
@@ -21,6 +22,7 @@ use crate::sim::World;
 use account::Account;
 use answers::Answers;
 use instances::Seen;
+pub(super) use lookahead::monitor as lookahead;
 use servers::Copied;
 use std::sync::Arc;
 use traffic::Traffic;

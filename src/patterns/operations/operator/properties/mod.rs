@@ -3,6 +3,7 @@
 mod answers;
 mod calm;
 mod copies;
+mod lookahead;
 mod nodes;
 mod records;
 mod rules;
@@ -12,6 +13,7 @@ mod work;
 
 pub use answers::Answers;
 pub(super) use calm::Calm;
+pub(super) use lookahead::monitor as lookahead;
 pub use nodes::{GAUGES, Nodes};
 pub use records::Records;
 pub use wishes::unfinished;

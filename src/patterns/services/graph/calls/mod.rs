@@ -209,7 +209,6 @@ impl<T: Copy> Calls<T> {
 
     /// An instance has answered.
     pub fn answered(&mut self, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
-        self.deeds.push(Deed::Answered { attempt });
         let attempt = match self.routes.first().is_some_and(|route| route.plan.has(Bug::LateReplyCounts)) {
             true => self.attempts.ticket(attempt.place).unwrap_or(attempt),
             false => attempt,

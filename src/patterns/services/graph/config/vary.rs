@@ -118,7 +118,8 @@ fn service(chance: &mut Stream) -> Service {
         probe: perhaps(probe, 2, chance),
         scale: if sleeps { Some(Brief(Scale { min: Some(0), ..scale })) } else { perhaps(scale, 3, chance) },
         release: perhaps(release(chance), 2, chance),
-        breaks: once_in(8, chance).then(|| Breaks { after: between(1_000, 5_000).into(), helps: Share::ALWAYS }),
+        breaks: once_in(8, chance)
+            .then(|| Breaks { after: between(1_000, 5_000).into(), helps: percent(&[100, 100, 50], chance) }),
         ..Service::default()
     };
     service.healing = once_in(4, chance).then(|| healing(&service, chance));

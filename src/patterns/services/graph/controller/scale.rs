@@ -83,6 +83,7 @@ impl Controller {
                 hpa.desired(now, ready, Share::from_ppm(busy))
             }
             Some(Scaler::Kpa(kpa)) => {
+                self.calls.deeds.push(Deed::Counted { ready, requests: sum });
                 kpa.record(now, sum);
                 kpa.desired(now, ready)
             }

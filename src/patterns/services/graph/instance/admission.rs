@@ -85,10 +85,6 @@ impl Admission {
             return false;
         }
         let admits = match &mut self.shedder {
-            None | Some(Shedder::Codel(_)) => true,
-            Some(Shedder::Aimd(aimd)) => here < aimd.limit(),
-            Some(Shedder::Vegas(vegas)) => here < vegas.limit(),
-            Some(Shedder::Gradient(gradient)) => here < gradient.limit(),
             Some(Shedder::Adaptive(shedder, processor, measured)) => {
                 let sample = (u64::from(busy) * 1_000_000 / u64::from(workers.max(1))) as u32;
                 while now.since(*measured) >= MEASURE && *measured < now {
@@ -99,11 +95,22 @@ impl Admission {
                 }
                 shedder.admits(now, Share::from_ppm(*processor))
             }
+            _ => self.most().is_none_or(|most| here < most),
         };
         if !admits {
             ctx.count(SHED, 1);
         }
         admits
+    }
+
+    /// How many requests an adaptive limit allows at once just now.
+    pub(in super::super) fn most(&self) -> Option<usize> {
+        match self.shedder.as_ref()? {
+            Shedder::Aimd(aimd) => Some(aimd.limit()),
+            Shedder::Vegas(vegas) => Some(vegas.limit()),
+            Shedder::Gradient(gradient) => Some(gradient.limit()),
+            Shedder::Codel(_) | Shedder::Adaptive(..) => None,
+        }
     }
 
     /// Whether a caller has connections, or gets them now.

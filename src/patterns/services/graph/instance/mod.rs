@@ -144,7 +144,7 @@ pub struct Instance {
     /// How many workers have a request.
     busy: u32,
     queue: Queue<Job>,
-    admission: Admission,
+    pub(super) admission: Admission,
     answers: Option<Answers>,
     usage: Usage,
     /// What it calls.
@@ -317,7 +317,11 @@ impl Instance {
             self.calls.serving = Aside(Some((job.from, job.attempt.number)));
             for step in stage {
                 for _ in 0..step.times {
-                    if step.share < Share::ALWAYS && ctx.choose(1_000_000) >= u64::from(step.share.as_ppm()) {
+                    let calls = step.share == Share::ALWAYS || ctx.choose(1_000_000) < u64::from(step.share.as_ppm());
+                    if step.share < Share::ALWAYS {
+                        self.calls.deeds.push(Deed::Drew { share: step.share, calls });
+                    }
+                    if !calls {
                         continue;
                     }
                     open += 1;
@@ -361,14 +365,15 @@ impl Instance {
     /// The same without the next request.
     fn leave(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
         let Some(job) = self.jobs.take(id) else { return };
-        self.calls.deeds.push(Deed::Left { job: id, status });
+        let took = ctx.steady().since(job.came);
+        self.calls.deeds.push(Deed::Left { job: id, status, took });
         if job.has_worker {
             self.set_busy(self.busy - 1, ctx);
         }
         if job.open > 0 {
             self.calls.abandon(|purpose| purpose.job == id, ctx);
         }
-        let (took, here) = (ctx.steady().since(job.came), self.jobs.len() + self.queue.len() + 1);
+        let here = self.jobs.len() + self.queue.len() + 1;
         // A refresh of the cache was never admitted.
         if job.from != ctx.id() {
             self.admission.ended(took, status == Status::Ok, here, ctx);
@@ -457,7 +462,10 @@ impl Actor<Msg> for Instance {
             Msg::Reply { attempt, status, .. } => self.calls.answered(attempt, status, ctx),
             Msg::Cancel { attempt } => self.cancel(from, attempt, ctx),
             Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
-            Msg::Heal(Talk::Ask) => ctx.send(from, Msg::Heal(Talk::Told(self.told(ctx.steady())))),
+            Msg::Heal(Talk::Ask) => {
+                let told = self.told(ctx.steady());
+                self.calls.transcript.send(from, Msg::Heal(Talk::Told(told)), ctx);
+            }
             Msg::Split { service, new, share, sticky } => {
                 self.calls.split(service, &Split { new: new.to_vec(), share, sticky });
             }

@@ -6,7 +6,7 @@ use super::super::instance::Instance;
 use super::super::message::{Alarm, Asked, Msg, Status};
 use super::super::places::Ticket;
 use super::attempts::CANCELS;
-use super::{Event, Ledger, demand};
+use super::{Event, Ledger, Streak, demand};
 use crate::check::Claim;
 use crate::engine::ordered::{OrderedMap, OrderedSet};
 use crate::engine::{LocalTime, Share};
@@ -50,6 +50,10 @@ pub(super) struct Answers {
     converted: OrderedSet<u32>,
     /// How many workers were busy before this event.
     busy: u32,
+    /// Work that has failed by chance, and calls that were made or left out by chance.
+    failures: Streak,
+    made: Streak,
+    skipped: Streak,
 }
 
 impl Answers {
@@ -61,10 +65,23 @@ impl Answers {
             match *deed {
                 Deed::Worked { job, asked } => {
                     let errors = self.errors(asked, instance, table, ready_since, event);
+                    if errors > Share::NEVER && errors < Share::ALWAYS && instance.version() == 1 {
+                        let fails = matches!(deeds.get(index + 1), Some(Deed::Left { status: Status::Failed, .. }));
+                        let chance = self.failures.follow(fails, errors);
+                        demand!(event, TRUE, chance, "fails all requests, and should fail {errors} of them");
+                    }
                     self.jobs
                         .put(job, Job { key: (asked.endpoint, asked.key), errors, made: 0, open: 0, failed: false });
                 }
-                Deed::Needs { job, optional } => self.needs(job, optional, deeds.get(index + 1), table, event),
+                Deed::Drew { share, calls } => {
+                    let rest = Share::from_ppm(1_000_000 - share.as_ppm());
+                    let chance = self.made.follow(calls, share) & self.skipped.follow(!calls, rest);
+                    demand!(event, TRUE, chance, "does not make a call for {share} of its requests");
+                }
+                Deed::Replied { to, .. } => demand!(event, TRUE, to != event.node, "sends an answer to itself"),
+                Deed::Needs { job, optional } => {
+                    self.needs(job, optional, deeds.get(index + 1), (instance, table), event)
+                }
                 Deed::Closed { call, status } => {
                     let Some((job, optional)) = self.calls.take(call) else { continue };
                     let Some(job) = self.jobs.get(job) else { continue };
@@ -72,7 +89,7 @@ impl Answers {
                     job.open -= 1;
                     job.failed |= status != Some(Status::Ok) && !optional;
                 }
-                Deed::Left { job, status } => match self.jobs.take(job) {
+                Deed::Left { job, status, .. } => match self.jobs.take(job) {
                     Some(job) if status == Status::Ok => self.succeeds(&job, instance, table, event),
                     Some(job) => {
                         let cause = cut || job.failed || job.made == 0 && job.errors > Share::NEVER;
@@ -143,9 +160,19 @@ impl Answers {
         if instance.broken { Share::ALWAYS } else { errors }
     }
 
-    fn needs(&mut self, id: Ticket, optional: bool, next: Option<&Deed>, table: &Service, event: &mut Event) {
+    fn needs(
+        &mut self,
+        id: Ticket,
+        optional: bool,
+        next: Option<&Deed>,
+        (instance, table): (&Instance, &Service),
+        event: &mut Event,
+    ) {
         let Some(job) = self.jobs.get(id) else { return };
         job.made += 1;
+        let most: u32 =
+            instance.plan.endpoints[job.key.0 as usize].stages.iter().flatten().map(|step| step.times).sum();
+        demand!(event, TRUE, job.made <= most, "makes {} calls for a request that needs at most {most}", job.made);
         if let Some(Deed::Called { call: Some(call), .. }) = next {
             job.open += 1;
             self.calls.put(*call, (id, optional));

@@ -4,6 +4,7 @@ use super::super::calls::Route;
 use super::super::deeds::{Deed, Transcript};
 use super::super::message::{Alarm, Attempt, Msg, Status};
 use super::super::places::Ticket;
+use super::avoidance::Avoidance;
 use super::callers::Policies;
 use super::requests::Meter;
 use super::{Event, Ledger, demand};
@@ -47,6 +48,7 @@ struct Call {
     due: u32,
     last: u32,
     retried: bool,
+    hedged: bool,
     succeeded: bool,
 }
 
@@ -62,6 +64,7 @@ struct Open {
 /// What is under way on a route.
 struct Traffic {
     policies: Policies,
+    avoidance: Avoidance,
     calls: u32,
     retries: u32,
     meter: Meter,
@@ -75,9 +78,17 @@ pub(super) struct Attempts {
     open: Ledger<Open>,
     /// How many attempts must be cancelled in this event.
     given_up: u32,
+    /// The number of the first attempt since the node started, and that of its former self.
+    first: Option<u32>,
+    former: Option<u32>,
 }
 
 impl Attempts {
+    /// The judge of the same node after a restart.
+    pub(super) fn restarted(&self) -> Self {
+        Self { former: self.first, ..Self::default() }
+    }
+
     /// An instance has answered an attempt of this caller well.
     pub(super) fn served(&mut self, attempt: Attempt) {
         if let Some(open) = self.open.get(attempt) {
@@ -94,6 +105,7 @@ impl Attempts {
         if self.routes.is_empty() {
             let new = |route| Traffic {
                 policies: Policies::new(route, event.now),
+                avoidance: Avoidance::new(route, event.now),
                 calls: 0,
                 retries: 0,
                 meter: Meter::default(),
@@ -119,11 +131,24 @@ impl Attempts {
         let cancelled = transcript.sent.iter().filter(|(_, message)| matches!(message, Msg::Cancel { .. })).count();
         let given_up = std::mem::take(&mut self.given_up) as usize;
         demand!(event, CANCELS, cancelled == given_up, "cancels {cancelled} attempts, and must cancel {given_up}");
-        for (route, traffic) in routes.iter().zip(&self.routes) {
+        for (route, traffic) in routes.iter().zip(&mut self.routes) {
             Policies::knows_some(route, event);
             if let Some((_, message)) = &transcript.heard {
                 traffic.policies.told(message, route, event);
+                traffic.avoidance.told(message, route);
             }
+        }
+        if let Some(Alarm::Hedge(at)) = transcript.rang {
+            self.hedges(at, &routes[at as usize], event);
+        }
+    }
+
+    /// Each first attempt that is slow has a second one now, unless a budget forbids that.
+    fn hedges(&self, at: u32, route: &Route, event: &mut Event) {
+        let Some(after) = route.plan.hedge.filter(|_| route.plan.budget.is_none()) else { return };
+        for call in self.calls.values().filter(|call| call.route == at && (call.made, call.open) == (1, 1)) {
+            let waited = event.now.since(call.began);
+            demand!(event, ENDS, call.hedged || waited < after, "does not hedge a call that has waited for {waited}");
         }
     }
 
@@ -152,7 +177,11 @@ impl Attempts {
                 let route = &routes[call.route as usize];
                 call.due = call.due.checked_sub(1)?;
                 if status != Status::TimedOut || !route.plan.deadline && !route.plan.timeout.is_zero() {
-                    self.routes[call.route as usize].policies.withhold(route, event);
+                    let traffic = &mut self.routes[call.route as usize];
+                    if !traffic.policies.is_open(route, event.now) {
+                        traffic.avoidance.drops(route, event);
+                    }
+                    traffic.avoidance.withheld();
                 }
             }
             Deed::Asked { call: id, route: at, instance, attempt, key, left, until, .. } => {
@@ -182,6 +211,14 @@ impl Attempts {
                     "makes attempt {} of at most {most} for one call",
                     call.made
                 );
+                self.routes[at as usize].avoidance.asks(route, event);
+                let is_new = self.former != Some(*self.first.get_or_insert(attempt.number));
+                demand!(
+                    event,
+                    REAL,
+                    is_new,
+                    "numbers its attempts as before its restart, and their answers may still come"
+                );
                 let to = route.plan.to[instance as usize];
                 self.open.put(attempt, Open { call: id, route: at, to, until: now + left, served: false });
             }
@@ -197,6 +234,7 @@ impl Attempts {
                     open.until.since(now)
                 );
                 traffic.policies.hear(instance, ok, now, route);
+                traffic.avoidance.hear(instance, ok, now, route);
                 self.given_up += u32::from(status == Status::TimedOut && route.plan.cancel);
                 if let Some(call) = self.calls.get(open.call) {
                     traffic.end(call, ok, next, route, event);
@@ -251,6 +289,7 @@ impl Traffic {
     fn begin(&mut self, begun: bool, route: &Route, event: &mut Event) {
         let (now, open, limit) = (event.now, self.calls, route.plan.settings.limit);
         self.policies.pay(now, route, true);
+        self.avoidance.begins(route, event);
         if begun {
             self.calls += 1;
             let allowed = open < route.plan.at_once && limit.is_none_or(|limit| self.meter.allows(limit.0, now));
@@ -265,6 +304,7 @@ impl Traffic {
         self.policies.repeat(route, event);
         call.due += 1;
         if hedge {
+            call.hedged = true;
             let waited = event.now.since(call.began);
             let slow = call.open > 0 && route.plan.hedge.is_some_and(|after| waited >= after);
             return demand!(event, ATTEMPTS, slow, "hedges a call after {waited}, with {} open attempts", call.open);

@@ -23,12 +23,12 @@ const OPEN: Claim = Claim::always(
     "A balancer counts a request as open exactly until it has ended",
     "An instance that was slow once would be avoided for ever, or one that hangs would look idle.",
 );
-const ASKS: Claim = Claim::always(
+pub(super) const ASKS: Claim = Claim::always(
     "some-instance-is-asked",
     "A caller whose service has instances asks one of them",
     "A list that has become empty by mistake is an outage of its own.",
 );
-const ROUTED: Claim = Claim::always(
+pub(super) const ROUTED: Claim = Claim::always(
     "requests-follow-the-list",
     "A caller asks the instances that it was told to use: by version and key, and another one for a hedge",
     "Otherwise requests go to instances that have stopped, or to a version that is not meant to get them.",
@@ -88,13 +88,11 @@ impl Policies {
         }
     }
 
-    /// The caller holds back an attempt.
-    pub(super) fn withhold(&self, route: &Route, event: &mut Event) {
-        let open = self
-            .tripped
+    /// Whether the breaker holds back attempts.
+    pub(super) fn is_open(&self, route: &Route, now: LocalTime) -> bool {
+        self.tripped
             .zip(route.plan.breaker)
-            .is_some_and(|(since, breaker)| self.trying || event.now.since(since) < breaker.rest);
-        demand!(event, ASKS, open || route.throttle.is_some(), "holds back a request, although no breaker is open");
+            .is_some_and(|(since, breaker)| self.trying || now.since(since) < breaker.rest)
     }
 
     /// The caller asks an instance about a key, perhaps `beside` another one.
@@ -143,6 +141,16 @@ impl Policies {
         if let Some(other) = beside {
             let alone = usable.len() == 1 || settings.own_zone == Some(true);
             demand!(event, ROUTED, alone || other != instance, "asks {} twice at once for one call", name(instance));
+        } else if settings.balancer == Some(Balancing::Least) && settings.own_zone != Some(true) {
+            let open = |place: u32| route.balancer.open(place as usize).max(self.open[place as usize]);
+            let idler = usable.iter().find(|other| open(**other) + 1 < self.open[instance as usize]);
+            demand!(
+                event,
+                ROUTED,
+                idler.is_none(),
+                "asks {}, although another instance has fewer requests",
+                name(instance)
+            );
         } else if settings.balancer == Some(Balancing::RingHash) {
             if self.ring != usable {
                 (self.ring, self.owners) = (usable.to_vec(), OrderedMap::new());

@@ -2,8 +2,8 @@
 
 use super::super::controller::{Controller, Known, Stage};
 use super::super::deeds::Deed;
-use super::super::healing::settings::Action;
 use super::super::message::{Alarm, Installed, Msg, Progress};
+use super::actions::Actions;
 use super::listing::{HEALTH, LISTED, Listing};
 use super::verdicts::{EVIDENCE, Verdicts};
 use super::{Event, demand};
@@ -27,13 +27,21 @@ const SCALES: Claim = Claim::always(
 );
 pub(super) const CLAIMS: &[Claim] = &[KEPT, CONVERGES, SCALES, LISTED, HEALTH, EVIDENCE];
 
+/// How busy instances said they were or how many requests they had, and how many the activator held.
+#[derive(Default)]
+struct Reports {
+    loads: Vec<u64>,
+    held: Option<u64>,
+}
+
 /// A controller as it was before an event.
 pub(super) struct Control {
     known: Vec<Known>,
     wanted: u32,
-    /// How busy instances said they were since the last look, and up to each earlier look that has not been used.
-    loads: Vec<u64>,
-    looks: Vec<(LocalTime, Vec<u64>)>,
+    /// The reports since the last look, and those up to each earlier look that has not been used.
+    reports: Reports,
+    looks: Vec<(LocalTime, Reports)>,
+    actions: Actions,
     listing: Listing,
     verdicts: Verdicts,
 }
@@ -54,7 +62,8 @@ impl Control {
         Self {
             known: controller.known.clone(),
             wanted: controller.wanted,
-            loads: Vec::new(),
+            reports: Reports::default(),
+            actions: Actions::new(controller),
             looks: Vec::new(),
             listing,
             verdicts,
@@ -82,7 +91,7 @@ impl Control {
         (0..self.known.len()).for_each(|place| self.place(place, controller, event));
         Self::rest(controller, event);
         self.scale(controller, event);
-        self.actions(controller, event);
+        self.actions.look(controller, &self.known, self.wanted, event);
         self.listing.look(controller, &self.known, event);
         self.verdicts.look(controller, &self.known, event);
         self.known.clone_from(&controller.known);
@@ -137,8 +146,11 @@ impl Control {
         let Some(scaling) = plan.scaling else { return };
         demand!(event, SCALES, event.is_armed(Alarm::Look), "will never look at the load again");
         match transcript.heard {
-            Some((_, Msg::Measured { busy, .. })) if scaling.target.is_some() => self.loads.push(busy.as_ppm().into()),
+            Some((_, Msg::Measured { busy, .. })) if scaling.target.is_some() => {
+                self.reports.loads.push(busy.as_ppm().into())
+            }
             Some((from, Msg::Counted { requests })) if Some(from) == plan.activator => {
+                self.reports.held = Some(requests);
                 let (before, now) = (self.wanted, controller.wanted);
                 let right = if before == 0 && requests > 0 { now >= scaling.bounds.1.min(1) } else { now == before };
                 demand!(
@@ -148,6 +160,7 @@ impl Control {
                     "goes from {before} to {now} instances when {requests} requests are held"
                 );
             }
+            Some((_, Msg::Counted { requests })) => self.reports.loads.push(requests),
             _ => {}
         }
         if transcript.rang != Some(Alarm::Look) {
@@ -160,55 +173,25 @@ impl Control {
                 (transcript.has_sent(node, &|sent| *sent == question), if due { "ignores" } else { "counts" });
             demand!(event, SCALES, asks == due, "{verb} the load of {}", event.name(node));
         }
-        self.looks.push((event.now, std::mem::take(&mut self.loads)));
+        self.looks.push((event.now, std::mem::take(&mut self.reports)));
         let old = self.looks.partition_point(|(at, _)| event.now.since(*at) >= scaling.lag);
-        let loads = self.looks.drain(..old).next_back().unwrap_or_default().1;
-        let mean = loads.iter().sum::<u64>().checked_div(loads.len() as u64);
-        let due = mean.map(|busy| Deed::Looked { ready: loads.len() as u32, busy: busy as u32 });
+        let Reports { loads, held } = self.looks.drain(..old).next_back().unwrap_or_default().1;
+        let (sum, reported) = (loads.iter().sum::<u64>(), loads.len() as u32);
+        let due = match (scaling.target, held) {
+            (_, None) if reported == 0 => None,
+            (Some(_), _) => Some(Deed::Looked { ready: reported, busy: (sum / u64::from(reported.max(1))) as u32 }),
+            (None, None) => Some(Deed::Counted { ready: reported, requests: sum }),
+            (None, Some(held)) => {
+                let ready = self.known.iter().filter(|known| matches!(known, Known::Ready(_))).count() as u32;
+                Some(Deed::Counted { ready, requests: sum + held })
+            }
+        };
         demand!(
             event,
             SCALES,
             controller.calls.deeds.first() == due.as_ref(),
             "does not decide by the {} reports that are due",
             loads.len()
-        );
-    }
-
-    /// An action of a runbook has its effect.
-    fn actions(&self, controller: &Controller, event: &mut Event) {
-        let (guard, wanted) = (&controller.guard, controller.wanted);
-        let Some(plan) = &*guard.plan else { return };
-        demand!(
-            event,
-            CONVERGES,
-            guard.next(event.now).is_none() || event.is_armed(Alarm::Heal),
-            "leaves an instance out for ever"
-        );
-        let (Some(Deed::Acted { action, instances }), Some(entry)) =
-            (controller.calls.deeds.first(), guard.record().last())
-        else {
-            return;
-        };
-        let about = entry.order.about;
-        let was_ready = |place: u32| matches!(self.known[place as usize], Known::Ready(_));
-        let done = match action {
-            Action::ScaleUp => wanted == self.wanted + 1 && wanted <= plan.table.max,
-            Action::ScaleDown => wanted + 1 == self.wanted && wanted >= controller.plan.instances,
-            Action::RollBack => controller.stage == Stage::RolledBack,
-            Action::Restart if plan.table.drain.is_zero() => was_ready(about) && controller.known != self.known,
-            Action::Restart => was_ready(about) && guard.is_away(about),
-            Action::FailOver => guard.active.is_some_and(|active| active != about && was_ready(active)),
-            Action::LeaveZone => {
-                let zone = (about..self.known.len() as u32).step_by(plan.zones as usize);
-                zone.filter(|place| guard.is_away(*place)).count() as u32 >= *instances
-            }
-        };
-        demand!(
-            event,
-            CONVERGES,
-            done,
-            "accepts the order to {}, and does not carry it out within its bounds",
-            action.words()
         );
     }
 }

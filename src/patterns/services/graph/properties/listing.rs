@@ -117,17 +117,18 @@ impl Listing {
                 probes.failed
             );
         }
-        if transcript.rang == Some(Alarm::Probe) && matches!(controller.known[place], Known::Ready(_)) {
+        if transcript.rang == Some(Alarm::Probe) {
             probes.awaited = match probing.deep {
                 true => deeds.iter().any(|deed| matches!(deed, Deed::Called { route, .. } if *route as usize == place)),
                 false => transcript.has_sent(node, &|sent| matches!(sent, Msg::Probe { .. })),
             };
-            demand!(
-                event,
-                HEALTH,
-                probes.awaited && event.is_armed(Alarm::Unanswered),
-                "does not probe {name} with a timeout"
-            );
+            match controller.known[place] {
+                Known::Ready(_) => {
+                    let probed = probes.awaited && event.is_armed(Alarm::Unanswered);
+                    demand!(event, HEALTH, probed, "does not probe {name} with a timeout");
+                }
+                _ => demand!(event, HEALTH, !probes.awaited, "probes {name}, which is not ready"),
+            }
         }
     }
 }

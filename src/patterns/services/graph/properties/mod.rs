@@ -6,13 +6,15 @@
 //!
 //! | node | judges |
 //! |---|---|
-//! | a caller | `attempts`, `callers` |
+//! | a caller | `attempts`, `callers`, `avoidance` |
 //! | an instance | `requests`, `answers`, `phases` |
-//! | a controller | `operations`, `automation`, `control`, `listing`, `verdicts` |
+//! | a controller | `operations`, `automation`, `control`, `listing`, `verdicts`, `actions` |
 
+mod actions;
 mod answers;
 mod attempts;
 mod automation;
+mod avoidance;
 mod callers;
 mod control;
 mod listing;
@@ -28,7 +30,7 @@ mod verdicts;
 use super::message::{Alarm, Msg};
 use super::places::Ticket;
 use crate::check::{Claim, Findings};
-use crate::engine::{LocalTime, NodeId};
+use crate::engine::{LocalTime, NodeId, Share};
 use crate::sim::World;
 use std::fmt;
 
@@ -74,6 +76,26 @@ macro_rules! demand {
     };
 }
 use demand;
+
+/// The chance of a series of random choices that all went the same way, in parts per 10^18.
+struct Streak(u64);
+
+impl Default for Streak {
+    fn default() -> Self {
+        Self(10_u64.pow(18))
+    }
+}
+
+impl Streak {
+    /// Another choice either `continues` the series, which has this `chance`, or ends it. Returns whether the series can still be chance.
+    fn follow(&mut self, continues: bool, chance: Share) -> bool {
+        match continues {
+            true => self.0 = (u128::from(self.0) * u128::from(chance.as_ppm())).div_ceil(1_000_000) as u64,
+            false => *self = Self::default(),
+        }
+        self.0 > 100
+    }
+}
 
 /// What a judge knows of the things that a node has tickets for.
 struct Ledger<T>(Vec<Option<(u32, T)>>);

@@ -12,6 +12,7 @@ use super::super::message::{Installed, Msg, Status};
 use super::answers::{self, Answers};
 use super::attempts::{self, Attempts, ENDS};
 use super::automation::Automation;
+use super::avoidance::AVOIDS;
 use super::control::{self, Control};
 use super::operations::Operations;
 use super::phases::{self, Phases};
@@ -83,7 +84,7 @@ impl Nodes {
         let (world, node) = (event.world, event.node);
         let (judges, incarnation) = (&mut self.judges[node.index()], world.incarnation(node));
         if judges.incarnation != incarnation {
-            *judges = Judges { incarnation, ..Judges::default() };
+            *judges = Judges { incarnation, attempts: judges.attempts.restarted(), ..Judges::default() };
         }
         if let Some(instance) = world.actor::<Instance>(node) {
             let table = &self.services[self.service_of[node.index()]];
@@ -124,7 +125,7 @@ impl Monitor<Msg> for Nodes {
     fn claims(&self) -> Vec<Claim> {
         let instances = [requests::CLAIMS, &[RECOVERS, ANSWERED], answers::CLAIMS, phases::CLAIMS].concat();
         let controllers = [self.operations.claims(), self.healing.claims(), self.automation.claims()].concat();
-        [&instances, attempts::CLAIMS, callers::CLAIMS, &controllers, control::CLAIMS].concat()
+        [&instances, attempts::CLAIMS, callers::CLAIMS, &[AVOIDS], &controllers, control::CLAIMS].concat()
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -1,19 +1,21 @@
 //! An instance starts, drains and stops as it is told, and tells its controller the truth.
 
 use super::super::deeds::Deed;
+use super::super::healing::Talk;
 use super::super::instance::Instance;
 use super::super::instance::Phase::{self, Absent, Draining, Finishing, Ready, Starting};
-use super::super::message::{Alarm, Installed, Msg, Status};
+use super::super::message::{Alarm, Installed, Msg, Status, Version};
 use super::{Event, demand};
-use crate::check::Claim;
-use crate::engine::LocalTime;
+use crate::actor::Actor;
+use crate::check::{Claim, Fork};
+use crate::engine::{LocalTime, Span};
 
 const OBEYS: Claim = Claim::always(
     "instances-follow-orders",
     "An instance starts, drains and stops when it is told to, also across a crash, and takes requests only while it serves",
     "An instance that skips its drain cuts off requests, and one that does not stop blocks a release.",
 );
-const REPORTS: Claim = Claim::always(
+pub(super) const REPORTS: Claim = Claim::always(
     "instances-report-truly",
     "An instance reports when it is ready or gone, and answers probes and questions with its true state",
     "Health checks, autoscalers and canaries know nothing else.",
@@ -28,6 +30,7 @@ pub(super) struct Phases {
     pub(super) ready_since: LocalTime,
     /// Whether its proxy or control plane has answered since it began to start.
     connected: bool,
+    broken: bool,
     /// The good and the other answers that it has reported.
     reported: (u64, u64),
 }
@@ -101,8 +104,14 @@ impl Phases {
         if let Some((_, helps)) = instance.plan.breaks {
             let wears = event.is_armed(Alarm::Break);
             demand!(event, OBEYS, phase != Ready || wears != instance.broken, "does not break as `breaks` says");
-            let mended = !wears && (!instance.broken || helps.as_ppm() < 1_000_000);
+            let was_broken = std::mem::replace(&mut self.broken, instance.broken);
+            let mended = !wears && (!instance.broken || was_broken && helps.as_ppm() < 1_000_000);
             demand!(event, OBEYS, phase != Starting || mended, "is not repaired by a restart");
+        }
+        demand!(event, OBEYS, instance.is_present() == (phase != Absent), "is {word}, and faults see it otherwise");
+        if matches!(phase, Draining | Finishing) && self.before.is_some_and(|(before, _)| before != phase) {
+            let again = Fork::new(event.world).send(event.node, event.node, Msg::Stop { drain: Span::from_secs(1) });
+            demand!(event, OBEYS, again.is_empty(), "would begin to stop anew if the order were repeated");
         }
         if phase == Ready && self.before.is_some_and(|(before, _)| before != Ready) {
             self.ready_since = event.now;
@@ -130,6 +139,9 @@ impl Phases {
         if changed && phase == Absent {
             plan.connected.iter().for_each(|node| owes(*node, Msg::Disconnect));
         }
+        if let (Some(sidecar), Some((_, Msg::Restart(version)))) = (plan.sidecar, &transcript.heard) {
+            owes(sidecar, Msg::Restart(Version { errors: None, ..*version }));
+        }
         let (here, books) = ((instance.requests() + instance.waiting()) as u64, &instance.books);
         match transcript.heard {
             Some((from, Msg::Count)) => owes(from, Msg::Counted { requests: here }),
@@ -138,6 +150,10 @@ impl Phases {
             }
             Some((_, Msg::Probe { .. })) => {
                 demand!(event, REPORTS, transcript.sent.is_empty(), "passes a probe while it is {}", phase.word())
+            }
+            Some((from, Msg::Heal(Talk::Ask))) => {
+                let tells = |sent: &Msg| matches!(sent, Msg::Heal(Talk::Told(told)) if told.failed == books.failed);
+                demand!(event, REPORTS, transcript.has_sent(from, &tells), "does not report its failures to a runbook");
             }
             Some((from, Msg::Measure)) => {
                 let news = (books.ok - self.reported.0, books.failed - self.reported.1);

@@ -1,14 +1,15 @@
 //! An instance loses no request and no worker, and admits what its limits allow.
 
-use super::super::config::Service;
 use super::super::config::calls::Limit;
+use super::super::config::{Service, Shedding};
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
-use super::super::message::Msg;
+use super::super::message::{Msg, Status};
+use super::phases::REPORTS;
 use super::{Event, demand};
 use crate::check::Claim;
 use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId};
+use crate::engine::{LocalTime, NodeId, Share, Span};
 
 const ADDS_UP: Claim = Claim::always(
     "requests-add-up",
@@ -61,6 +62,12 @@ pub(super) struct Requests {
     all: Meter,
     each: OrderedMap<NodeId, Meter>,
     connected: OrderedSet<NodeId>,
+    /// How many workers are busy, and for how long they have been together since the last report of that.
+    busy: u64,
+    worked: u128,
+    reported: Option<LocalTime>,
+    /// The adaptive limit before this event.
+    most: Option<usize>,
 }
 
 impl Requests {
@@ -73,6 +80,11 @@ impl Requests {
             Some(Deed::Rejected { from }) if instance.phase().serves() => self.admit(*from, false, table, event),
             _ => {}
         }
+        if table.shed.is_some() {
+            self.adapt(instance, table, event);
+        }
+        Self::dismiss(instance, table, event);
+        self.measure(instance, event);
         let (now, books) = (event.now, &instance.books);
         self.sum = self.sum.wrapping_add(self.here.wrapping_mul(now.since(self.since).as_nanos()));
         let (waiting, busy, taken) =
@@ -88,6 +100,52 @@ impl Requests {
             busy == workers || busy < workers && waiting == 0,
             "has {busy} of {workers} workers busy while {waiting} requests wait"
         );
+    }
+
+    /// An adaptive limit is kept. That of AIMD falls after a bad or slow answer, and rises after a good one if half of it is used.
+    fn adapt(&mut self, instance: &Instance, table: &Service, event: &mut Event) {
+        let (now, deeds, here) = (instance.admission.most(), &instance.calls.deeds, self.here as usize);
+        let Some((before, now)) = std::mem::replace(&mut self.most, now).zip(now) else { return };
+        let accepts = matches!(deeds.first(), Some(Deed::Accepted { .. }));
+        demand!(event, LIMITED, !accepts || here < before, "has {here} requests and accepts another, above its limit");
+        let mut left = deeds.iter().filter_map(|deed| match deed {
+            Deed::Left { status, took, .. } => Some(*status == Status::Ok && *took <= Span::from_secs(1)),
+            _ => None,
+        });
+        // The refresh of a cache is no request, and does not count.
+        if let (Some(good), None, Some(Shedding::Aimd), None) = (left.next(), left.next(), table.shed, table.cache) {
+            let room = before < table.workers.saturating_add(table.queue) as usize;
+            let right =
+                if good { now == before + usize::from(room && 2 * here >= before) } else { now < before.max(2) };
+            demand!(event, ADMITS, right, "changes its limit from {before} to {now} with {here} requests");
+        }
+    }
+
+    /// A request that waits is refused only if it is late, is cancelled, or the instance stops.
+    fn dismiss(instance: &Instance, table: &Service, event: &mut Event) {
+        let (deeds, heard) = (&instance.calls.deeds, &instance.calls.transcript.heard);
+        if deeds.iter().any(|deed| matches!(deed, Deed::Replied { status: Status::Refused, .. })) {
+            let arrives = matches!(deeds[0], Deed::Accepted { .. } | Deed::Rejected { .. });
+            let cause = arrives || heard.is_some() || table.drop_late || table.shed == Some(Shedding::Codel);
+            demand!(event, ADMITS, cause, "refuses a request that has waited for a worker");
+        }
+    }
+
+    /// The instance reports how busy its workers have been.
+    fn measure(&mut self, instance: &Instance, event: &mut Event) {
+        let busy = std::mem::replace(&mut self.busy, instance.busy().into());
+        self.worked += u128::from(busy) * u128::from(event.now.since(self.since).as_nanos());
+        let Some((from, Msg::Measure)) = instance.calls.transcript.heard else { return };
+        let (worked, since) = (std::mem::take(&mut self.worked), self.reported.replace(event.now));
+        let all =
+            since.map_or(0, |since| u128::from(event.now.since(since).as_nanos()) * u128::from(instance.workers()));
+        let Some(due) = (worked * 1_000_000).checked_div(all).filter(|due| *due <= 1_000_000) else { return };
+        let due = Share::from_ppm(due as u32);
+        let tells = instance
+            .calls
+            .transcript
+            .has_sent(from, &|sent| matches!(sent, Msg::Measured { busy, .. } if *busy == due));
+        demand!(event, REPORTS, tells, "does not report that its workers were busy for {due} of the time");
     }
 
     fn admit(&mut self, from: NodeId, accepted: bool, table: &Service, event: &mut Event) {

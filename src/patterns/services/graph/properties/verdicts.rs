@@ -59,6 +59,15 @@ impl Verdicts {
             _ => false,
         };
         demand!(event, EVIDENCE, !early, "has {new} new and {old} old instances before the verdict");
+        if self.stage == Stage::Rolling
+            && stage == Stage::Rolling
+            && before.iter().all(|known| matches!(known, Known::Absent | Known::Ready(2)))
+        {
+            let splits =
+                transcript.sent.iter().any(|(_, sent)| matches!(sent, Msg::Split { new, .. } if !new.is_empty()));
+            let returns = matches!(transcript.heard, Some((_, Msg::Ready { version: 1 })));
+            demand!(event, EVIDENCE, !splits || returns, "splits the requests, although only the new version is left");
+        }
         if let Some(step) = release.step {
             self.shares(controller, step, release.most, ready, event);
         }

@@ -5,8 +5,8 @@ use super::super::disk::State;
 use super::super::locks::Waiting;
 use super::super::message::{Alarm, Msg, Vote};
 use super::super::txn::{Decision, Txn};
-use super::fork::{Fork, Packet, Ruling};
-use super::{RELEASE, REPEATS, SETTINGS, TERMINATION, TICKETS};
+use super::{Fork, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, TICKETS, participant};
+use crate::check::Ruling;
 use crate::engine::NodeId;
 use crate::patterns::business::{Item, Lines};
 
@@ -33,7 +33,7 @@ impl<'a> Branch<'a> {
     }
 
     pub(super) fn is_open(&self, fork: &Fork) -> bool {
-        fork.participant(self.node).knows(self.txn)
+        participant(fork, self.node).knows(self.txn)
     }
 
     fn state(&self, fork: &Fork) -> Option<State> {
@@ -53,7 +53,7 @@ impl<'a> Branch<'a> {
     /// Asks for the locks, and returns the answer unless the transaction waits.
     pub(super) fn lock(&self, fork: &mut Fork) -> Ruling<Option<Packet>> {
         let answer = fork.deliver(self.work).to(self.coordinator).cloned();
-        let (participant, books) = (fork.participant(self.node), fork.disk(self.node).ledger());
+        let (participant, books) = (participant(fork, self.node), fork.disk(self.node).ledger());
         let locks = participant.locks();
         let rivals = |item| locks.held().chain(locks.waiting()).filter(move |(on, by)| *on == item && *by != self.txn);
         let lines = |txn| participant.working.get(txn).map(|work| &work.lines).or(books.held(txn.deal()));
@@ -99,7 +99,7 @@ impl<'a> Branch<'a> {
     pub(super) fn lose_locks(&self, mut fork: Fork) -> Ruling {
         let Self { txn, node, coordinator, .. } = *self;
         for crashes in [false, true, true] {
-            let Some(ticket) = fork.participant(node).working.get(txn).map(|work| work.ticket) else { break };
+            let Some(ticket) = participant(&fork, node).working.get(txn).map(|work| work.ticket) else { break };
             if crashes {
                 fork = fork.restarted(node);
             } else {
@@ -122,7 +122,7 @@ impl<'a> Branch<'a> {
             return Ok(());
         }
         let answers = fork.fire(self.node, Alarm::Participate(self.txn)).to(self.coordinator).is_some();
-        let waits = fork.participant(self.node).locks().waiting().any(|(_, txn)| txn == rival.txn);
+        let waits = participant(&fork, self.node).locks().waiting().any(|(_, txn)| txn == rival.txn);
         fork.demand(answers || waits, &RELEASE, self.node, "not pass its locks on after `idle_timeout`")
     }
 

@@ -9,17 +9,24 @@
 //! Atomicity and isolation are left to [`properties`](super::properties).
 
 mod branch;
-mod fork;
 mod request;
 mod transaction;
 
 use super::config::Config;
 use super::message::Msg;
+use super::participant::Participant;
 use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{self, Claim, Findings, Memory, Monitor};
 use crate::engine::NodeId;
 use crate::sim::World;
-use fork::Fork;
+
+type Fork<'w> = check::Fork<'w, Msg>;
+type Output = check::Output<Msg>;
+type Packet = check::Packet<Msg>;
+
+fn participant<'f>(fork: &'f Fork, id: NodeId) -> &'f Participant {
+    fork.actor(id).expect("only participants get work")
+}
 
 const REPEATS: Claim = Claim::always(
     "repeats-are-harmless",

@@ -4,9 +4,9 @@ use super::super::client::Client;
 use super::super::config::Config;
 use super::super::message::{Alarm, Answer, Msg};
 use super::super::txn::Why;
-use super::fork::{Fork, Output, Packet, Ruling};
-use super::{RELEASE, REPEATS, transaction};
+use super::{Fork, Output, Packet, RELEASE, REPEATS, transaction};
 use crate::actor::{Input, OpId};
+use crate::check::Ruling;
 use crate::engine::NodeId;
 
 /// Plays an operation that a client has just begun.

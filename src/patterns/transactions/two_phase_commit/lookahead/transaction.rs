@@ -4,8 +4,8 @@ use super::super::config::{Config, Phases};
 use super::super::message::{Alarm, Msg};
 use super::super::txn::{Decision, Txn};
 use super::branch::Branch;
-use super::fork::{Fork, Output, Packet, Ruling};
-use super::{RELEASE, REPEATS, SETTINGS, TERMINATION, request};
+use super::{Fork, Output, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, participant, request};
+use crate::check::Ruling;
 use crate::engine::NodeId;
 
 /// How many timeouts a participant needs to end three phases by itself: it asks, pre-commits, lets the others catch up, and decides.
@@ -50,7 +50,7 @@ pub(super) fn play(mut fork: Fork, config: &Config, begin: &Packet, next: &Packe
     for (branch, prepare) in branches.iter().zip(&locked.sent) {
         let [vote, again] = branch.vote(&mut fork, prepare)?;
         voted = fork.deliver(&vote);
-        if fork.participant(vote.from).knows(txn) {
+        if participant(&fork, vote.from).knows(txn) {
             presume_abort(&mut restarted, txn, &vote)?;
             branch.ask(&fork, &branches)?;
         }
@@ -85,7 +85,7 @@ fn terminate<'p>(mut fork: Fork, branches: &[Branch], arrive: impl Iterator<Item
     let (txn, coordinator) = (branches[0].txn, branches[0].work.from);
     arrive.for_each(|packet| drop(fork.deliver(packet)));
     recover(fork.restarted(coordinator), txn, coordinator)?;
-    fork.down = Some(coordinator);
+    fork.take_down(coordinator);
     for branch in (0..ROUNDS).flat_map(|_| branches) {
         if branch.is_open(&fork) {
             let output = fork.fire(branch.node, Alarm::Participate(txn));

@@ -1,7 +1,8 @@
 //! The operator asks for each line of its timetable, from its time on, until it has a final answer or gives up.
 
-use super::{Ruling, demand};
+use super::{CLIENTS, Ruling, demand};
 use crate::actor::Input;
+use crate::check::{self, Fork};
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::raft::admin::Wish;
 use crate::patterns::raft::membership::Refusal;
@@ -30,6 +31,20 @@ impl AdminRules {
             load.reconfigure.iter().map(|line| (line.at, line.within, line.members.clone().unwrap_or_default()));
         let lines = changes.chain(load.transfer.iter().map(|line| (line.at, line.within, Vec::new())));
         Self(lines.map(|(at, within, members)| Line { at, within, members, ..Line::default() }).collect())
+    }
+
+    /// An operator that ignores its inputs records no step, and so breaks no other rule. A copy of it must begin its first line.
+    pub(super) fn acts(&self, mut fork: Fork<Msg>, node: NodeId) -> check::Ruling {
+        if self.0.first().is_none_or(|line| line.within == Some(Span::ZERO)) {
+            return Ok(());
+        }
+        let waits = fork.restart(node).armed(Timer::Step(0)).is_some();
+        let request = fork.fire(node, Timer::Step(0)).sent.pop().filter(|_| waits);
+        let Some(check::Packet { to, message: Msg::Request { serial, .. }, .. }) = request else {
+            return Err(fork.blame(&CLIENTS, node, "not begin its timetable"));
+        };
+        let ends = fork.send(to, node, Msg::Response { serial, reply: Reply::Arranged }).disarms(Timer::Step(0));
+        fork.demand(ends, &CLIENTS, node, "ignore the answer to its first request")
     }
 
     pub(super) fn judge(&mut self, config: &Config, now: LocalTime, step: &Exchange<Msg>) -> Ruling {

@@ -31,7 +31,7 @@ mod step;
 mod timers;
 
 use crate::actor::{Effect, Input, Protocol};
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Fork, Memory, Monitor};
 use crate::engine::NodeId;
 use crate::patterns::raft::admin::Admin;
 use crate::patterns::raft::transcript::{Exchange, Transcript, records};
@@ -176,6 +176,11 @@ impl Monitor<Msg> for Rules {
             if self.nodes.get(node.index()).is_none_or(|life| life.incarnation != Some(world.incarnation(node))) {
                 self.nodes.resize_with(world.len(), Life::default);
                 self.nodes[node.index()] = self.begin(world, node);
+                if let Some(Judge::Admin(rules)) = &self.nodes[node.index()].judge
+                    && let Err((claim, text)) = rules.acts(Fork::new(world), node)
+                {
+                    findings.violated(claim, text);
+                }
             }
             let life = &mut self.nodes[node.index()];
             if life.judge.is_some() && life.look(&self.config, world, node, findings).is_none() {

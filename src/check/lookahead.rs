@@ -1,0 +1,76 @@
+//! Tries rules on copies of nodes, at a few moments of each run.
+
+use super::{Claim, Findings, Fork, Memory, Monitor, Ruling};
+use crate::actor::Protocol;
+use crate::engine::NodeId;
+use crate::sim::World;
+
+/// The event after which the first node is tried. Each further one comes after half as many events again, because copies are costly.
+const FIRST: u64 = 40;
+
+type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
+
+/// Tries what a node would do if a message came twice, an answer came late, or a timer fired now.
+///
+/// About ten times in a run it takes a running node and gives the rules a [`Fork`]. So a sweep tries them in thousands of states. A finding
+/// says what the node *would* do, and the trace does not show these steps. The model checker leaves this monitor out.
+///
+/// ```
+/// # #[cfg(feature = "patterns")] {
+/// use faultlab::check::{Claim, Lookahead};
+/// use faultlab::patterns::lock::{Lock, message::{Msg, STORAGE}};
+/// use faultlab::testing::Test;
+///
+/// const ANSWERS: Claim = Claim::always("reads-are-answered", "The storage answers each read", "Retries hide a lost answer.");
+///
+/// let rules = || {
+///     Lookahead::new(vec![ANSWERS], |mut fork, node| {
+///         let answers = fork.send(node, STORAGE, Msg::Read(1)).to(node).is_some();
+///         fork.demand(answers, &ANSWERS, STORAGE, "not answer a read")
+///     })
+/// };
+/// Test::of(&Lock).also(rules).seeds(10).check();
+/// # }
+/// ```
+pub struct Lookahead<P: Protocol> {
+    claims: Vec<Claim>,
+    rules: Rules<P>,
+    next: u64,
+}
+
+impl<P: Protocol> Lookahead<P> {
+    /// A monitor of these claims. The rules get a continuation and the node to try.
+    pub fn new(claims: Vec<Claim>, rules: impl Fn(Fork<P>, NodeId) -> Ruling + Send + 'static) -> Self {
+        Self { claims, rules: Box::new(rules), next: FIRST }
+    }
+
+    #[cold]
+    fn look(&mut self, world: &World<P>, findings: &mut Findings) {
+        let events = world.stats().events;
+        self.next = events + events / 2;
+        // The time differs from seed to seed, so nodes that seldom act are tried as often as the others.
+        let node = NodeId((events.wrapping_add(world.now().as_nanos()) % world.len() as u64) as u32);
+        if world.is_up(node)
+            && let Err((claim, text)) = (self.rules)(Fork::new(world), node)
+        {
+            findings.violated(claim, format!("in a continuation of this run, {text}"));
+        }
+    }
+}
+
+impl<P: Protocol> Monitor<P> for Lookahead<P> {
+    fn claims(&self) -> Vec<Claim> {
+        self.claims.clone()
+    }
+
+    /// The sample is no part of a state.
+    fn memory(&self) -> Memory<'_, P> {
+        Memory::timing()
+    }
+
+    fn step(&mut self, world: &World<P>, findings: &mut Findings) {
+        if world.stats().events >= self.next {
+            self.look(world, findings);
+        }
+    }
+}
