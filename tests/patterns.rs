@@ -26,6 +26,8 @@ mod healing;
 mod keyspace;
 #[path = "patterns/log.rs"]
 mod log;
+#[path = "patterns/lookahead.rs"]
+mod lookahead;
 #[path = "patterns/operator.rs"]
 mod operator;
 #[path = "patterns/quorum.rs"]

@@ -99,6 +99,7 @@ impl Pattern for Quorum {
             Box::new(properties::Failover::new(config)),
             Box::new(properties::service(config)),
             Box::new(properties::backlog(config)),
+            Box::new(properties::lookahead()),
         ]
     }
 

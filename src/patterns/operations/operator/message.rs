@@ -247,13 +247,15 @@ impl Protocol for Msg {
             Self::Watch { .. } | Self::Unwatch => "watch",
             Self::Events { .. } => "events",
             Self::TooOld => "too-old",
+            // Deletions are rare among the renewals of the lease, and a fault that is aimed at a kind should hit them.
+            Self::Write { write: Write::Delete(..), .. } => "delete",
             Self::Write { .. } => "write",
             Self::Wrote { .. } => "wrote",
         }
     }
 
     fn kinds() -> Vec<&'static str> {
-        vec!["list", "listed", "watch", "events", "too-old", "write", "wrote"]
+        vec!["list", "listed", "watch", "events", "too-old", "write", "delete", "wrote"]
     }
 
     fn size(&self) -> u32 {

@@ -107,6 +107,8 @@ crate::settings! {
         members: u32 = 4, from 1, to MAX_MEMBERS, sweep [2, 4];
         /// How many changes each user makes. After that the operator can finish its work.
         changes: u32 = 10, sweep [5, 10, 20];
+        /// Whether users only change the number of members. Otherwise they also upgrade, evict and delete.
+        resize_only: bool = false;
         /// When they do.
         pace: Pace = Pace::closed(Span::from_millis(500)..=Span::from_secs(4));
     }
@@ -289,10 +291,11 @@ impl Pattern for ControlPlane {
         load.vary(class, chance);
         if config.lease < Span::from_secs(1) {
             load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(chance.one_of(&[300, 300, 1_500])));
-            // One small cluster that changes all the time reuses its names soon, so that late writes meet newer objects.
-            if chance.below(3) == 0 {
+            // One small cluster that grows and shrinks all the time reuses its names soon, so that late writes meet newer objects.
+            if chance.below(2) == 0 {
                 (load.users, load.clusters, load.members, load.changes) = (1, 1, 2, 60);
-                load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(150));
+                load.resize_only = chance.below(4) > 0;
+                load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(200));
             }
         }
     }

@@ -11,11 +11,17 @@ pub(super) struct Changes {
     clusters: u32,
     members: u32,
     changes: u64,
+    resize_only: bool,
 }
 
 impl Changes {
     pub(super) fn new(load: &Load) -> Self {
-        Self { clusters: load.clusters, members: load.members, changes: load.changes.into() }
+        Self {
+            clusters: load.clusters,
+            members: load.members,
+            changes: load.changes.into(),
+            resize_only: load.resize_only,
+        }
     }
 }
 
@@ -23,7 +29,7 @@ impl Workload<Msg> for Changes {
     fn next(&mut self, _: usize, number: u64, chance: &mut Stream) -> Option<Op> {
         let mut up_to = |most: u32| chance.below(most.into()) as u32;
         let cluster = 1 + up_to(self.clusters);
-        let kind = up_to(10);
+        let kind = up_to(if self.resize_only { 5 } else { 10 });
         let op = match kind {
             0..5 => Op::Scale { cluster, members: 1 + up_to(self.members) },
             5..7 => Op::Upgrade { cluster },

@@ -8,16 +8,19 @@
 //! | `trees` | that Merkle trees describe the data |
 //! | `routing`, `failover` | what coordinators and clients do while servers fail |
 //! | `service` | that clients are served, and that servers finish their work |
+//! | `lookahead` | single steps, on copies of the nodes |
 
 mod clients;
 mod disks;
 mod failover;
+mod lookahead;
 mod repairs;
 mod routing;
 mod service;
 mod trees;
 
 pub(super) use failover::Failover;
+pub(super) use lookahead::monitor as lookahead;
 pub(super) use routing::Routing;
 pub(super) use service::{backlog, service, unsettled};
 pub(super) use trees::Roots;

@@ -3,6 +3,7 @@
 mod caches;
 mod controllers;
 mod flags;
+mod lookahead;
 mod maps;
 mod news;
 mod reports;
@@ -58,6 +59,7 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
     ];
     let failovers: Vec<Box<dyn Monitor<Msg>>> = match config.gossips() {
         true => vec![
+            Box::new(lookahead::monitor()),
             Box::new(flags::Flags::new(config)),
             Box::new(turns::Turns::new(config, &promises)),
             Box::new(reports::Reports::new(config, &promises)),

@@ -48,9 +48,15 @@ fn asks(mut fork: Fork<Msg>, node: NodeId, instance: &Instance, config: &Config)
         fork.demand(ignores, &ASKS, node, "act on the answer to an earlier question")?;
     }
     if held.is_some() {
-        let output = fork.clone().send(server, node, Msg::Changes(old, FUTURE, later, Vec::new()));
-        let fetches = output.messages().any(|message| matches!(message, Msg::Get(_)));
-        fork.demand(fetches, &ASKS, node, "not fetch its settings after it has missed a change")?;
+        let mut missed = fork.clone();
+        let [first, second] = [(); 2].map(|()| missed.send(server, node, Msg::Changes(old, FUTURE, later, Vec::new())));
+        let fetches = first.messages().any(|message| matches!(message, Msg::Get(_))) && first.disarms(Timer::Ask);
+        fork.demand(
+            fetches && second.is_empty(),
+            &ASKS,
+            node,
+            "not fetch its settings once after it has missed changes",
+        )?;
     }
     if instance.running().is_some() {
         let output = fork.clone().fire(node, Timer::Timeout);

@@ -157,7 +157,8 @@ impl Calm {
             findings.violated(&WISHED, format!("nothing has gone wrong or changed since {since}, and {text}"));
         }
         let is_exact = kinds.values().all(|counts| counts.duplicated == 0);
-        let sent = is_exact.then(|| KINDS.map(|kind| kinds.get(kind).map_or(0, |counts| counts.sent)))?;
+        let sum = |group: &[&str]| group.iter().filter_map(|kind| kinds.get(kind)).map(|counts| counts.sent).sum();
+        let sent = is_exact.then(|| KINDS.map(sum))?;
         self.count(sent, settled, working, down, world, findings);
         Some(())
     }

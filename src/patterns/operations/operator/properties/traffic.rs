@@ -12,7 +12,7 @@ use crate::engine::{Span, Time};
 use crate::sim::World;
 
 /// The kinds of messages that are counted.
-pub(super) const KINDS: [&str; 4] = ["events", "watch", "list", "write"];
+pub(super) const KINDS: [&[&str]; 4] = [&["events"], &["watch"], &["list"], &["write", "delete"]];
 
 /// What has happened in a run up to a moment.
 #[derive(Clone, Copy, Default)]

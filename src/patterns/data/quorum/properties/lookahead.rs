@@ -1,0 +1,57 @@
+//! What a server would do with a request, a repair or a comparison. Three mechanisms repair a replica, and each hides the others.
+
+use crate::check::{Claim, Fork, Lookahead, Ruling};
+use crate::engine::NodeId;
+use crate::patterns::keyspace::Key;
+use crate::patterns::quorum::merkle::Branch;
+use crate::patterns::quorum::message::{Msg, Reply, Timer};
+use crate::patterns::quorum::object::Object;
+use crate::patterns::quorum::server::Server;
+use crate::patterns::quorum::{Config, ReadRepair};
+
+const WORKS: Claim = Claim::always(
+    "each-mechanism-works-alone",
+    "A coordinator passes on or refuses each request, a read repairs stale replicas, and equal trees cause no traffic",
+    "A timeout hides a missing refusal, and anti-entropy hides a missing read repair.",
+);
+
+pub(in super::super) fn monitor() -> Lookahead<Msg> {
+    Lookahead::new(vec![WORKS], |mut fork, node| {
+        let Some(server) = fork.world().actor::<Server>(node) else {
+            let counts = fork.restart(node).writes();
+            return fork.demand(counts, &WORKS, node, "use the numbers of its requests again after a restart");
+        };
+        let (config, disk) = (&server.config, fork.world().node(node).disk());
+        let roots = (0..config.nodes).map(Branch::root).map(|root| (root, server.trees.hash(root))).collect();
+        let rests = fork.send(node, node, Msg::Hashes(roots)).is_empty();
+        fork.demand(rests, &WORKS, node, "descend into a tree that equals its own")?;
+        if let Some((&client, &number)) = disk.refused.iter().next() {
+            let output = fork.send(client, node, Msg::Request { number, key: Key(0), write: None });
+            let refuses = output.messages().any(|it| matches!(it, Msg::Reply { reply: Reply::Unavailable, .. }));
+            fork.demand(refuses, &WORKS, node, "not refuse the copy of a request that it has refused")?;
+        }
+        match disk.objects.iter().find(|(_, object)| object.deleted_at().is_none() && !object.versions.is_empty()) {
+            Some((key, object)) => reads(fork, node, (*key, object), config),
+            None => Ok(()),
+        }
+    })
+}
+
+/// A client reads a key. The first server that answers lacks it, and the others have it.
+fn reads(mut fork: Fork<Msg>, node: NodeId, (key, object): (Key, &Object), config: &Config) -> Ruling {
+    let stores = fork.clone().send(node, node, Msg::Repair(Key(u32::MAX), object.clone())).writes();
+    fork.demand(stores, &WORKS, node, "not store a repair")?;
+    let asked = fork.send(NodeId(config.nodes), node, Msg::Request { number: u64::MAX, key, write: None });
+    fork.demand(!asked.sent.is_empty(), &WORKS, node, "neither pass on nor refuse a request")?;
+    let Some(&Msg::Read { round, .. }) = asked.messages().next() else { return Ok(()) };
+    let slots = fork.actor::<Server>(node).and_then(|it| it.rounds.get(&round)).map(|round| round.slots.clone());
+    let Some([stale, others @ ..]) = slots.as_deref().filter(|slots| slots.len() > 1) else { return Ok(()) };
+    fork.send(stale.server, node, Msg::Found { round, object: Object::default() });
+    let again = fork.clone().fire(node, Timer::Round(round)).sends(stale.server, &Msg::Read { round, key });
+    fork.demand(!again, &WORKS, node, "ask a replica again that has answered")?;
+    let answers = others.iter().map(|slot| fork.send(slot.server, node, Msg::Found { round, object: object.clone() }));
+    let sent: Vec<_> = answers.flat_map(|output| output.sent).collect();
+    let repairs = sent.iter().any(|packet| packet.to == stale.home && matches!(packet.message, Msg::Repair(..)));
+    let due = config.read_repair == ReadRepair::Background && stale.server == stale.home;
+    fork.demand(repairs || !due, &WORKS, node, "not repair a replica that a read has found stale")
+}
