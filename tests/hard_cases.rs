@@ -132,3 +132,16 @@ fn a_look_may_have_the_number_of_a_transfer_that_was_never_sent() {
         operation = [{ at = '1ms', client = 'c1', ask = 'transfer 3 a1 -> a2' }, { at = '200ms', client = 'c1', ask = 'look a1 a2' }]\n",
     );
 }
+
+#[test]
+fn the_copy_of_an_old_question_may_delay_a_change_until_the_timeout() {
+    let publish = |quality| format!("{{ at = '4s', client = 'c1', ask = 'Publish({quality})' }}");
+    let operations = ["Good", "Good", "Harmful", "Good", "Good"].map(publish).join(", ");
+    holds(
+        "changes-arrive",
+        &format!(
+            "title = 'A question that comes twice'\npattern = 'configuration'\nseed = 9744\nduration = '8s'\n\
+            config = {{ servers = 1, follow = 'blocking', wait = '200ms' }}\nnetwork = {{ duplicate = '2%' }}\noperation = [{operations}]\n"
+        ),
+    );
+}

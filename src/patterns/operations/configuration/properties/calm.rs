@@ -13,13 +13,19 @@ use crate::sim::World;
 /// How many delays of messages and disks lie between a decision and the last instance, at most.
 const STEPS: u64 = 12;
 
+/// Whether the copy of an old question may come at any time, and take the place of the present one. The instance then waits for its timeout.
+fn is_repeated(world: &World<Msg>) -> bool {
+    world.stats().kinds().get("await").is_some_and(|counts| counts.duplicated > 0)
+}
+
 impl Watchman {
     /// Looks for instances that have missed a change, and for a rollout that stands still.
     pub(super) fn look_in_the_calm(&self, world: &World<Msg>, findings: &mut Findings) {
         let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
         let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
-        let arrives = self.config.known_within() + delays;
+        let detour = if is_repeated(world) { self.config.in_touch_within() } else { Span::ZERO };
+        let arrives = self.config.known_within() + detour + delays;
         if world.now() < in_touch + arrives {
             return;
         }
@@ -53,9 +59,8 @@ impl Watchman {
             _ => Span::ZERO,
         };
         let (arrives, in_touch) = (poll + poll / 10 + world.slowest().times(STEPS), self.in_touch(calm, world));
-        // The copy of an old question may come at any time, and take the place of the present one.
-        let repeated = kinds.get("await").is_some_and(|counts| counts.duplicated > 0);
-        let copied = self.copied_since(calm, world, findings).filter(|_| !repeated && self.answers_in_time(world));
+        let copied =
+            self.copied_since(calm, world, findings).filter(|_| !is_repeated(world) && self.answers_in_time(world));
         let due = copied
             .filter(|copied| world.now() > in_touch.max(*copied) + arrives)
             .and_then(|copied| self.account.stand(copied));
