@@ -102,7 +102,7 @@ impl Answers {
                 HistoryEvent::Invoke { id, op, .. } => _ = self.open.insert(*id, (*op, None)),
                 HistoryEvent::Return { id, client, ret, .. } => {
                     let Some((change, Some(request))) = self.open.remove(id) else { continue };
-                    if let Some(text) = self.lie(change, request, *ret, account) {
+                    if let Some(text) = self.lie(change, request, *ret, account, world) {
                         findings.violated(&TRUE, format!("{} {text}", name(world, *client)));
                     }
                 }
@@ -120,11 +120,19 @@ impl Answers {
     }
 
     /// What is wrong with an answer.
-    fn lie(&mut self, change: Change, request: Request, answer: Option<Answer>, account: &Account) -> Option<String> {
+    fn lie(
+        &mut self,
+        change: Change,
+        request: Request,
+        answer: Option<Answer>,
+        account: &Account,
+        world: &World<Msg>,
+    ) -> Option<String> {
         let released = self.released.get(&request).copied();
         match (answer?, released) {
             (Answer::Released(told), Some(version)) if told == version => {
-                let entry = account.find(version)?;
+                // The origin follows from the revision before, which a crash may have taken back.
+                let entry = account.find(version).filter(|_| world.stats().writes_lost == 0)?;
                 let fits = match change {
                     Change::Publish(Quality::Malformed) if self.validates => false,
                     Change::Publish(quality) => entry.origin == Origin::Published && entry.release.quality() == quality,

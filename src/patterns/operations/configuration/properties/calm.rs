@@ -24,7 +24,9 @@ impl Watchman {
         let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
         let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
-        let detour = if is_repeated(world) { self.config.in_touch_within() } else { Span::ZERO };
+        // An instance whose questions time out goes from server to server, also to those that are down.
+        let wanders = is_repeated(world) || !self.answers_in_time(world);
+        let detour = if wanders { in_touch.since(calm) + self.config.cycle() } else { Span::ZERO };
         let arrives = self.config.known_within() + detour + delays;
         if world.now() < in_touch + arrives {
             return;

@@ -54,11 +54,13 @@ impl Watchman {
             Follow::Watch => [2 * hard, cycles + 2 * hard, 2 * changes + hard],
         };
         let copies = changes * u64::from(config.servers - 1) * (2 + delays.as_nanos() / config.copy_every.as_nanos());
+        // A server that an instance has left after a timeout keeps its watch for as long as changes come.
+        let tellers = if timeouts > 0 && config.follow == Follow::Watch { config.servers } else { 1 };
         let allowed = [
             instances * config.pull_every.map_or(0, least)..=instances * (gets + pulls),
             0..=instances * awaits,
             // A server does not know which instances are down.
-            0..=u64::from(config.instances) * news,
+            0..=u64::from(config.instances) * u64::from(tellers) * news,
             0..=copies,
         ];
         for (place, allowed) in allowed.into_iter().enumerate() {

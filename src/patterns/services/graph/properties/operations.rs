@@ -21,7 +21,7 @@ const BOUNDED: Claim = Claim::always(
 );
 const GONE: Claim = Claim::always(
     "replaced-when-gone",
-    "A controller starts another version only in a place that is free",
+    "A controller starts another version only in a place that was reported as free",
     "Otherwise the start ends the program that was still serving there, and cuts off its requests.",
 );
 const TRAFFIC: Claim = Claim::always(
@@ -87,7 +87,10 @@ impl Monitor<Msg> for Operations {
             }
             for place in starts {
                 let there = controller.plan.to[place];
-                // A late message may say that a place is free. To start there what runs already changes nothing.
+                // Orders and reports overtake each other, so a place may be reported as free and be in use again.
+                if before[place] == Known::Absent || controller.calls.transcript.heard == Some((there, Msg::Gone)) {
+                    continue;
+                }
                 let replaced = |instance: &Instance| controller.known[place] != Known::Starting(instance.version());
                 let serves = world
                     .actor::<Instance>(there)
