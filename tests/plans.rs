@@ -188,7 +188,8 @@ fn rare_plans_of_configuration_and_services_raise_no_false_alarm() {
         ("services", Class::Zombies, 67_197),
     ] {
         let scenario = load("plain", &format!("title = 'Plain'\npattern = '{pattern}'\nduration = '10s'\n"));
-        let report = scenario.draw(class, Orders::default(), seed).run(&RunOptions::default());
-        assert_eq!(report.violations().count(), 0, "{pattern} {seed}: {:?}", report.violations().collect::<Vec<_>>());
+        // As a sweep judges it: a drawn plan does not promise recovery.
+        let outcome = faultlab::explore::outcome::Outcome::guarded(&*scenario, class, Orders::default(), seed);
+        assert_eq!(outcome.verdict, Verdict::Pass, "{pattern} {seed}: {:?}", outcome.first);
     }
 }
