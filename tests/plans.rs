@@ -178,14 +178,15 @@ fn a_seed_leads_to_the_same_plan_whichever_bug_is_planted() {
     }
 }
 
-/// Watches at former servers, a lost restoration, questions that always time out, and a start that a stop has overtaken.
+/// Watches at former servers, a lost restoration, questions that always time out, a start that a stop has overtaken, and a late acknowledgement.
 #[test]
-fn rare_plans_of_configuration_and_services_raise_no_false_alarm() {
+fn rare_plans_raise_no_false_alarm() {
     for (pattern, class, seed) in [
         ("configuration", Class::Swarm, 68_695),
         ("configuration", Class::Storm, 63_938),
         ("configuration", Class::Swarm, 62_366),
         ("services", Class::Zombies, 67_197),
+        ("crdt", Class::Storm, 10_578),
     ] {
         let scenario = load("plain", &format!("title = 'Plain'\npattern = '{pattern}'\nduration = '10s'\n"));
         // As a sweep judges it: a drawn plan does not promise recovery.

@@ -85,6 +85,8 @@ struct Made {
     /// A bit for each replica that has ever applied it.
     holders: u64,
     acknowledged: bool,
+    /// Whether its request was also applied before a restart, so that the acknowledgement may be that of the earlier update.
+    applied_again: bool,
 }
 
 /// An operation that has not ended.

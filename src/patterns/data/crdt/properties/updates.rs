@@ -88,7 +88,8 @@ impl Observer {
     fn register(&mut self, world: &World<Msg>, node: NodeId, request: (NodeId, u64), dot: Dot) -> Result<(), Broken> {
         let Some(&(id, op)) = self.requests.get(&request) else { return Ok(()) };
         // A dot is free again if a crash took its update back before any other node learned of it.
-        if let Some(old) = self.made.get(&dot).filter(|old| old.acknowledged || old.holders != 1 << node.0) {
+        let is_known = |old: &&Made| old.acknowledged && !old.applied_again || old.holders != 1 << node.0;
+        if let Some(old) = self.made.get(&dot).filter(is_known) {
             return Err((&UNIQUE, format!("gives `{op}` the dot {dot}, which an earlier `{}` has", old.event.op)));
         }
         let view = &mut self.views[node.index()];
@@ -96,7 +97,7 @@ impl Observer {
             return Err((&TRUE, format!("applies an old request of {}: `{op}`", world.info(request.0).name)));
         }
         let event = view.model.event(dot, op, world.local_clock(node));
-        self.made.insert(dot, Made { event, request, holders: 0, acknowledged: false });
+        self.made.insert(dot, Made { event, request, holders: 0, acknowledged: false, applied_again: false });
         if let Some(open) = self.open.get_mut(&id) {
             open.dots.push(dot);
         }

@@ -5,6 +5,7 @@ use super::traffic::KINDS;
 use super::{ARRIVE, MOVING, ROLLED_BACK, Watchman, name};
 use crate::check::Findings;
 use crate::engine::{NodeId, Span, Time};
+use crate::patterns::configuration::TIMEOUTS;
 use crate::patterns::configuration::config::Follow;
 use crate::patterns::configuration::instance::Instance;
 use crate::patterns::configuration::message::{FIRST, Msg};
@@ -25,7 +26,7 @@ impl Watchman {
         let delays = world.slowest().times(STEPS);
         let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
         // An instance whose questions time out goes from server to server, also to those that are down.
-        let wanders = is_repeated(world) || !self.answers_in_time(world);
+        let wanders = is_repeated(world) || world.stats().note(TIMEOUTS.name) > 0 && !self.answers_in_time(world);
         let detour = if wanders { in_touch.since(calm) + self.config.cycle() } else { Span::ZERO };
         let arrives = self.config.known_within() + detour + delays;
         if world.now() < in_touch + arrives {
