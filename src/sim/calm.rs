@@ -2,7 +2,8 @@
 //!
 //! Liveness can be judged only in the calm. A timetable of faults says too little about when that is: messages are also lost by
 //! chance, and faults may target nothing. So the world notes when anything last went wrong: a fault that began or
-//! ended, a message that was lost, a node that stopped or started.
+//! ended, a message that was lost, a node that stopped or started. What was under way at that moment may still cause trouble, as the last
+//! message of a crashed node does. So the calm begins when all of it has ended.
 //!
 //! A network that is slow all the time is calm. So the longest delay is noted as well, and an observer can add it to what it demands.
 
@@ -15,7 +16,9 @@ pub(super) struct Calm {
     /// How many faults last.
     lasting: u32,
     slowest: Span,
-    /// When the last message, sync or piece of work ends that was begun during a fault. It may take long.
+    /// When the last message, sync or piece of work ends that has begun so far.
+    horizon: Time,
+    /// The same for those that had begun when something last went wrong.
     settled: Time,
 }
 
@@ -23,7 +26,7 @@ impl Calm {
     /// Something went wrong just now.
     #[inline]
     pub(super) fn disturb(&mut self, now: Time) {
-        (self.since, self.slowest) = (now, Span::ZERO);
+        (self.since, self.slowest, self.settled) = (now, Span::ZERO, self.horizon);
     }
 
     /// A fault begins that is not over at once.
@@ -52,15 +55,20 @@ impl Calm {
     /// A message, a sync or a piece of work begins now and ends at this moment.
     #[inline]
     pub(super) fn ends(&mut self, now: Time, at: Time) {
-        if self.lasting > 0 {
-            self.settles(at);
-        }
+        self.lingers(at);
         self.takes(at.since(now));
+    }
+
+    /// Something ends at this moment for which no node waits, such as the copy of a message.
+    #[inline]
+    pub(super) fn lingers(&mut self, at: Time) {
+        self.horizon = self.horizon.max(at);
     }
 
     /// What a fault has delayed ends at this moment.
     #[inline]
     pub(super) fn settles(&mut self, at: Time) {
+        self.lingers(at);
         self.settled = self.settled.max(at);
     }
 
@@ -72,5 +80,26 @@ impl Calm {
     /// The longest delay since then.
     pub(super) fn slowest(self) -> Span {
         self.slowest
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_calm_begins_when_what_was_under_way_has_ended() {
+        let at = |millis| Time::ZERO + Span::from_millis(millis);
+        let mut calm = Calm::default();
+        calm.ends(at(10), at(300));
+        assert_eq!((calm.since(), calm.slowest()), (Some(Time::ZERO), Span::from_millis(290)));
+        calm.disturb(at(20));
+        calm.ends(at(30), at(400));
+        assert_eq!((calm.since(), calm.slowest()), (Some(at(300)), Span::from_millis(370)));
+        calm.begin(at(500));
+        calm.ends(at(510), at(700));
+        assert_eq!(calm.since(), None);
+        calm.end(at(600));
+        assert_eq!((calm.since(), calm.slowest()), (Some(at(700)), Span::ZERO));
     }
 }

@@ -7,13 +7,13 @@ use super::host::Host;
 use super::stats::Stats;
 use super::workload::Driver;
 use crate::actor::history::HistoryEvent;
-use crate::actor::{Actor, Durable, Effect, Node, OpId, Protocol};
+use crate::actor::{Effect, Node, Protocol};
 use crate::engine::digest::Digest;
 use crate::engine::network::Network;
 use crate::engine::queue::Queue;
 use crate::engine::survival::OnCrash;
-use crate::engine::trace::{NodeInfo, Record, RecordId, Sink, What};
-use crate::engine::{LocalTime, NodeId, Span, Time};
+use crate::engine::trace::{Record, RecordId, Sink, What};
+use crate::engine::{LocalTime, NodeId, Time};
 
 mod ailments;
 mod clocks;
@@ -350,156 +350,5 @@ impl<P: Protocol> World<P> {
             false => LocalTime::from_nanos(self.now.as_nanos()),
             true => host.machine.clock.read_steady(self.now),
         }
-    }
-
-    /// Simulated time.
-    pub fn now(&self) -> Time {
-        self.now
-    }
-
-    /// When the run ends.
-    pub fn until(&self) -> Time {
-        self.until
-    }
-
-    /// Why the run is over; `None` while it goes on.
-    pub fn end(&self) -> Option<End> {
-        self.end
-    }
-
-    /// The handler's panic that ended the run.
-    pub fn panic(&self) -> Option<&Panic> {
-        self.panic.as_ref()
-    }
-
-    /// How many nodes there are.
-    pub fn len(&self) -> usize {
-        self.hosts.len()
-    }
-
-    /// Never: a world has nodes.
-    pub fn is_empty(&self) -> bool {
-        self.hosts.is_empty()
-    }
-
-    /// All nodes.
-    pub fn ids(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        (0..self.hosts.len() as u32).map(NodeId)
-    }
-
-    /// A node's name and kind.
-    pub fn info(&self, id: NodeId) -> &NodeInfo {
-        &self.hosts[id.index()].info
-    }
-
-    /// A node, with its actor and its disk.
-    pub fn node(&self, id: NodeId) -> &Node<P> {
-        &self.hosts[id.index()].node
-    }
-
-    /// A node's actor as its own type; `None` if it is of another.
-    pub fn actor<A: Actor<P>>(&self, id: NodeId) -> Option<&A> {
-        self.node(id).actor_as()
-    }
-
-    /// The durable part of a node's disk.
-    pub fn synced(&self, id: NodeId) -> &P::Disk {
-        &self.hosts[id.index()].disk.synced
-    }
-
-    /// The writes of a node that became durable during the last step, in their order. A property that judges what no crash can undo
-    /// needs nothing else.
-    pub fn became_durable(&self, id: NodeId) -> &[<P::Disk as Durable>::Write] {
-        &self.hosts[id.index()].disk.fresh
-    }
-
-    /// Whether the node runs (it may be paused).
-    pub fn is_up(&self, id: NodeId) -> bool {
-        self.hosts[id.index()].up
-    }
-
-    /// How often the node has restarted.
-    pub fn incarnation(&self, id: NodeId) -> u32 {
-        self.hosts[id.index()].incarnation
-    }
-
-    /// The nodes that the last step touched.
-    pub fn changed(&self) -> &[NodeId] {
-        &self.changed
-    }
-
-    /// The same without a node of which only the durable part of its disk changed: what it does and sees is as it was.
-    #[inline]
-    pub fn acted(&self) -> &[NodeId] {
-        if self.only_synced { &[] } else { &self.changed }
-    }
-
-    /// What clients saw during the last step.
-    pub fn history(&self) -> &[HistoryEvent<P>] {
-        &self.history
-    }
-
-    /// The operations that have not ended, with their clients.
-    pub fn open_ops(&self) -> impl Iterator<Item = (NodeId, OpId)> {
-        self.hosts.iter().flat_map(|host| host.ops.iter().map(|open| (host.node.id(), open.id)))
-    }
-
-    /// The counts of the run so far.
-    pub fn stats(&self) -> &Stats {
-        &self.stats
-    }
-
-    /// The counts of a run that is over.
-    pub fn into_stats(self) -> Stats {
-        self.stats
-    }
-
-    /// The digest of the run so far.
-    pub fn digest(&self) -> Digest {
-        self.digest
-    }
-
-    /// The number of the last record that was made, kept or not.
-    pub fn last_record(&self) -> RecordId {
-        self.last_record
-    }
-
-    /// The faults of the timetable.
-    pub fn faults(&self) -> &[Fault] {
-        &self.faults
-    }
-
-    /// What became of each fault of the timetable.
-    pub fn strikes(&self) -> impl Iterator<Item = Strike> {
-        self.strikes.iter().enumerate().map(|(index, strike)| match self.picks_messages(index) {
-            true => Strike { met: strike.met.max(self.network.met(index as u32)), ..*strike },
-            false => *strike,
-        })
-    }
-
-    /// Whom a fault struck when it began: the groups of a partition, else one; empty before that.
-    pub fn struck(&self, fault: usize) -> &[Vec<NodeId>] {
-        &self.struck_groups[fault]
-    }
-
-    /// Which servers must converge, and since when, if the run has got that far.
-    pub fn settled(&self) -> Option<&Settled> {
-        self.settled.as_ref()
-    }
-
-    /// Since when nothing has gone wrong around the nodes: no fault began or ended, no message was lost, and no node stopped or started.
-    /// `None` while a fault lasts. This lies in the future while a message is on its way that was sent during a fault. A node that stays down is no longer news: [`is_up`](Self::is_up) tells.
-    pub fn calm_since(&self) -> Option<Time> {
-        self.calm.since()
-    }
-
-    /// The longest that a message, a sync, or an input at a busy node has taken since something last went wrong.
-    pub fn slowest(&self) -> Span {
-        self.calm.slowest()
-    }
-
-    /// How many events are pending: a run's appetite for memory.
-    pub fn pending(&self) -> usize {
-        self.queue.len()
     }
 }

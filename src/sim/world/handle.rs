@@ -300,6 +300,7 @@ impl<P: Protocol> World<P> {
             }
             Passage::Duplicated { at, again } => {
                 self.calm.ends(self.now, at);
+                self.calm.lingers(again);
                 self.queue.push(at, Event::Arrive { to, from, cause, message: message.clone() });
                 self.queue.push(again, Event::Arrive { to, from, cause, message });
             }

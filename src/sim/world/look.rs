@@ -1,13 +1,167 @@
-//! What an observer can read about the environment of a node: its timers, its inbox, and its writes that are not
-//! durable yet.
-//!
-//! The simulation itself needs none of this; it is for programs that show a run to people.
+//! What an observer can read between two steps: the nodes, what the last step changed, the faults and the counts.
 
-use super::World;
-use crate::actor::Protocol;
-use crate::engine::{NodeId, Time};
+use super::{End, Panic, Settled, Strike, World};
+use crate::actor::history::HistoryEvent;
+use crate::actor::{Actor, Durable, Node, OpId, Protocol};
+use crate::engine::digest::Digest;
+use crate::engine::trace::{NodeInfo, RecordId};
+use crate::engine::{NodeId, Span, Time};
+use crate::sim::fault::Fault;
+use crate::sim::stats::Stats;
 
 impl<P: Protocol> World<P> {
+    /// Simulated time.
+    pub fn now(&self) -> Time {
+        self.now
+    }
+
+    /// When the run ends.
+    pub fn until(&self) -> Time {
+        self.until
+    }
+
+    /// Why the run is over; `None` while it goes on.
+    pub fn end(&self) -> Option<End> {
+        self.end
+    }
+
+    /// The handler's panic that ended the run.
+    pub fn panic(&self) -> Option<&Panic> {
+        self.panic.as_ref()
+    }
+
+    /// How many nodes there are.
+    pub fn len(&self) -> usize {
+        self.hosts.len()
+    }
+
+    /// Never: a world has nodes.
+    pub fn is_empty(&self) -> bool {
+        self.hosts.is_empty()
+    }
+
+    /// All nodes.
+    pub fn ids(&self) -> impl Iterator<Item = NodeId> + use<P> {
+        (0..self.hosts.len() as u32).map(NodeId)
+    }
+
+    /// A node's name and kind.
+    pub fn info(&self, id: NodeId) -> &NodeInfo {
+        &self.hosts[id.index()].info
+    }
+
+    /// A node, with its actor and its disk.
+    pub fn node(&self, id: NodeId) -> &Node<P> {
+        &self.hosts[id.index()].node
+    }
+
+    /// A node's actor as its own type; `None` if it is of another.
+    pub fn actor<A: Actor<P>>(&self, id: NodeId) -> Option<&A> {
+        self.node(id).actor_as()
+    }
+
+    /// The durable part of a node's disk.
+    pub fn synced(&self, id: NodeId) -> &P::Disk {
+        &self.hosts[id.index()].disk.synced
+    }
+
+    /// The writes of a node that became durable during the last step, in their order. A property that judges what no crash can undo
+    /// needs nothing else.
+    pub fn became_durable(&self, id: NodeId) -> &[<P::Disk as Durable>::Write] {
+        &self.hosts[id.index()].disk.fresh
+    }
+
+    /// Whether the node runs (it may be paused).
+    pub fn is_up(&self, id: NodeId) -> bool {
+        self.hosts[id.index()].up
+    }
+
+    /// How often the node has restarted.
+    pub fn incarnation(&self, id: NodeId) -> u32 {
+        self.hosts[id.index()].incarnation
+    }
+
+    /// The nodes that the last step touched.
+    pub fn changed(&self) -> &[NodeId] {
+        &self.changed
+    }
+
+    /// The same without a node of which only the durable part of its disk changed: what it does and sees is as it was.
+    #[inline]
+    pub fn acted(&self) -> &[NodeId] {
+        if self.only_synced { &[] } else { &self.changed }
+    }
+
+    /// What clients saw during the last step.
+    pub fn history(&self) -> &[HistoryEvent<P>] {
+        &self.history
+    }
+
+    /// The operations that have not ended, with their clients.
+    pub fn open_ops(&self) -> impl Iterator<Item = (NodeId, OpId)> {
+        self.hosts.iter().flat_map(|host| host.ops.iter().map(|open| (host.node.id(), open.id)))
+    }
+
+    /// The counts of the run so far.
+    pub fn stats(&self) -> &Stats {
+        &self.stats
+    }
+
+    /// The counts of a run that is over.
+    pub fn into_stats(self) -> Stats {
+        self.stats
+    }
+
+    /// The digest of the run so far.
+    pub fn digest(&self) -> Digest {
+        self.digest
+    }
+
+    /// The number of the last record that was made, kept or not.
+    pub fn last_record(&self) -> RecordId {
+        self.last_record
+    }
+
+    /// The faults of the timetable.
+    pub fn faults(&self) -> &[Fault] {
+        &self.faults
+    }
+
+    /// What became of each fault of the timetable.
+    pub fn strikes(&self) -> impl Iterator<Item = Strike> {
+        self.strikes.iter().enumerate().map(|(index, strike)| match self.picks_messages(index) {
+            true => Strike { met: strike.met.max(self.network.met(index as u32)), ..*strike },
+            false => *strike,
+        })
+    }
+
+    /// Whom a fault struck when it began: the groups of a partition, else one; empty before that.
+    pub fn struck(&self, fault: usize) -> &[Vec<NodeId>] {
+        &self.struck_groups[fault]
+    }
+
+    /// Which servers must converge, and since when, if the run has got that far.
+    pub fn settled(&self) -> Option<&Settled> {
+        self.settled.as_ref()
+    }
+
+    /// Since when nothing has gone wrong around the nodes: no fault began or ended, no message was lost, and no node stopped or started.
+    /// `None` while a fault lasts. This lies in the future while a message or a sync is under way that began before then.
+    /// A node that stays down is no longer news: [`is_up`](Self::is_up) tells.
+    pub fn calm_since(&self) -> Option<Time> {
+        self.calm.since()
+    }
+
+    /// The longest that a message, a sync, or an input at a busy node has taken since something last went wrong.
+    pub fn slowest(&self) -> Span {
+        self.calm.slowest()
+    }
+
+    /// How many events are pending: a run's appetite for memory.
+    pub fn pending(&self) -> usize {
+        self.queue.len()
+    }
+
     /// The node's timers and when they fire; `None` for a timer that has fired and waits in the inbox.
     pub fn alarms(&self, id: NodeId) -> impl Iterator<Item = (P::Timer, Option<Time>)> {
         let due = |event| self.queue.time_of(event);

@@ -37,10 +37,8 @@ impl Reports {
 
     fn acted(&mut self, world: &World<Msg>, node: NodeId, server: &Server) {
         let servers = (0..self.suspects.len() as u32).map(NodeId);
-        // Its messages wait for a sync, which may have begun before the calm.
-        let can_send = world.unsynced(node) == 0;
         for (about, before) in servers.clone().zip(&mut self.suspects[node.index()]) {
-            if !std::mem::replace(before, server.suspects(about)) && *before && can_send && self.spreading.is_none() {
+            if !std::mem::replace(before, server.suspects(about)) && *before && self.spreading.is_none() {
                 let missing = servers.clone().filter(|other| *other != node && world.is_up(*other)).collect();
                 self.spreading = Some(Report { at: world.now(), from: node, about, missing });
             }
