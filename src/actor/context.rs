@@ -9,11 +9,11 @@ use crate::engine::{LocalTime, NodeId, Span, SpanRange};
 pub(super) enum Effects<'a, P: Protocol> {
     /// Into the world's list. Nearly all do, so they are written in place.
     Listed(&'a mut Vec<Effect<P>>),
-    /// A component's, which are translated for its host.
+    /// To a sink, which translates a component's effects for its host or keeps copies.
     Translated(&'a mut dyn Sink<P>),
 }
 
-/// Takes the effects of a component.
+/// Takes effects on their way to the world's list.
 pub(super) trait Sink<P: Protocol> {
     /// Takes the next one.
     fn push(&mut self, effect: Effect<P>);

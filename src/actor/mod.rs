@@ -58,6 +58,7 @@ pub mod line;
 mod node;
 mod protocol;
 pub mod sheet;
+mod transcript;
 
 pub use context::{Choices, Context, FirstChoice};
 pub use counter::Counter;
@@ -67,3 +68,4 @@ pub use line::Line;
 pub use node::{Actor, Node, State};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol};
 pub use sheet::Sheet;
+pub use transcript::{Exchange, Transcript};

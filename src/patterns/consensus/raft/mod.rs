@@ -7,7 +7,6 @@
 //! | [`core`](mod@core) | the consensus, without anything around it: [`Core`] replicates any [`StateMachine`], and any actor can embed it |
 //! | `service` | a key-value service that uses it: [`Server`], [`Client`], the operator ([`admin`]), [`Store`], and the settings ([`Config`], [`Profile`]) |
 //! | [`properties`] | what must hold in every run |
-//! | `transcript` | the last step of each node, for the properties that judge single steps |
 //! | `scenario` | the pattern as scenario files use it: [`workload`], the settings that a sweep varies, published results |
 //!
 //! Start with [`core`](mod@core): it maps each file to a section of the paper. [`Bug`] lists the bugs that can be planted. Each is a single
@@ -19,7 +18,6 @@ pub mod properties;
 mod scenario;
 mod service;
 pub mod stage;
-mod transcript;
 
 pub use self::core::bugs::Bug;
 pub use self::core::membership::{CatchUp, Change, Changes};

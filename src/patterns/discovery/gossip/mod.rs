@@ -11,9 +11,9 @@ mod operator;
 mod properties;
 mod studies;
 mod timing;
-mod transcript;
 mod vary;
 mod view;
+mod witness;
 
 pub use bugs::Bug;
 pub use config::{Config, Detector, Dissemination, Election, ProbeOrder, Profile};

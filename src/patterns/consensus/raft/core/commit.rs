@@ -10,10 +10,9 @@ use super::log::{Content, Index, Proposal};
 use super::membership::Refusal;
 use super::message::{CoreRet, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::OpId;
+use crate::actor::{Context, OpId};
 use crate::engine::NodeId;
 use crate::patterns::raft::counters::DUPLICATES_ANSWERED;
-use crate::patterns::raft::transcript::Tap;
 
 impl<S: StateMachine> Core<S> {
     /// Handles a client's command. The leader appends it to the log and answers when the entry has been applied there.
@@ -24,7 +23,7 @@ impl<S: StateMachine> Core<S> {
         client: NodeId,
         sequence: u64,
         command: S::Command,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let hint = self.leader_hint();
         let Role::Leader(leader) = &mut self.role else {
@@ -46,7 +45,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// A leader looks how far a majority agrees with it, and commits so far, if the last entry there is its own.
-    pub(super) fn advance_commit(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn advance_commit(&mut self, ctx: &mut Context<Message<S>>) {
         let electorate = self.electorate();
         let Role::Leader(leader) = &self.role else { return };
         let agreed = electorate.reached(|slot| leader.progress[slot].matched);
@@ -61,7 +60,7 @@ impl<S: StateMachine> Core<S> {
 
     /// A follower hears that the leader has committed up to `commit`. It may take over only so much as it knows to agree
     /// with the leader's log, which is up to `agreed`.
-    pub(super) fn learn_commit(&mut self, commit: Index, agreed: Index, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn learn_commit(&mut self, commit: Index, agreed: Index, ctx: &mut Context<Message<S>>) {
         let known = if self.planted(Bug::CommitBeyondAgreed) { ctx.disk().last_index() } else { agreed };
         let commit = commit.min(known).min(ctx.disk().last_index());
         if commit > self.commit {
@@ -73,7 +72,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Applies the entries that are committed but not applied yet, in order, and answers the operations that wait for
     /// them here.
-    fn apply_committed(&mut self, ctx: &mut Tap<Message<S>>) {
+    fn apply_committed(&mut self, ctx: &mut Context<Message<S>>) {
         self.compact(ctx);
         while self.applied < self.commit {
             let index = self.applied + 1;

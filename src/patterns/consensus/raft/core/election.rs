@@ -14,13 +14,13 @@ use super::log::{Content, Position, Term};
 use super::message::{CoreTimer, Message};
 use super::slots::Slots;
 use super::{Core, Reads, Role, StateMachine};
+use crate::actor::Context;
 use crate::engine::NodeId;
 use crate::patterns::raft::counters::{CANDIDACIES, ELECTIONS, PRE_VOTES};
-use crate::patterns::raft::transcript::Tap;
 
 impl<S: StateMachine> Core<S> {
     /// Nothing was heard of a leader for too long, or an election came to nothing: try to become the leader.
-    pub(super) fn on_election_timeout(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_election_timeout(&mut self, ctx: &mut Context<Message<S>>) {
         if self.leads() {
             return;
         }
@@ -32,12 +32,12 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Waits for a leader, for as long as patience lasts.
-    pub(super) fn await_leader(&self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn await_leader(&self, ctx: &mut Context<Message<S>>) {
         self.arm(CoreTimer::Election, self.settings.election_timeout, ctx);
     }
 
     /// Asks all servers whether they would vote for this one. This promises nothing and uses up no term.
-    fn sound_out(&mut self, ctx: &mut Tap<Message<S>>) {
+    fn sound_out(&mut self, ctx: &mut Context<Message<S>>) {
         ctx.count(PRE_VOTES, 1);
         self.role = Role::PreCandidate { votes: Slots::NONE };
         let term = ctx.disk().term + 1;
@@ -46,7 +46,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Begins a new term, votes for itself in it, and requests votes from all other servers. `transfer` means that the
     /// leader asked for this election.
-    pub(super) fn campaign(&mut self, transfer: bool, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn campaign(&mut self, transfer: bool, ctx: &mut Context<Message<S>>) {
         ctx.count(CANDIDACIES, 1);
         let votes = match self.role {
             Role::Candidate { votes, .. } if self.planted(Bug::VotesKeptAcrossTerms) => votes,
@@ -60,7 +60,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Sends the request, waits for another election timeout at most, and counts this server's own vote.
-    fn ask_for_votes(&mut self, term: Term, pre: bool, transfer: bool, ctx: &mut Tap<Message<S>>) {
+    fn ask_for_votes(&mut self, term: Term, pre: bool, transfer: bool, ctx: &mut Context<Message<S>>) {
         let (own, last) = (ctx.id(), ctx.disk().last());
         for slot in self.parts().electors().without(self.own()).iter() {
             ctx.send(self.members[slot], Message::RequestVote { term, last, pre, transfer });
@@ -77,7 +77,13 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Handles a preliminary request. The answer is honest and changes nothing: not the term, not the vote, and no timer.
-    pub(super) fn on_request_pre_vote(&mut self, from: NodeId, term: Term, last: Position, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_request_pre_vote(
+        &mut self,
+        from: NodeId,
+        term: Term,
+        last: Position,
+        ctx: &mut Context<Message<S>>,
+    ) {
         let current = ctx.disk().term;
         let granted = term > current && self.complete_enough(last, ctx) && !self.has_live_leader(ctx);
         let term = if granted { term } else { current };
@@ -92,7 +98,7 @@ impl<S: StateMachine> Core<S> {
         term: Term,
         last: Position,
         transfer: bool,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let current = ctx.disk().term;
         // A server that hears from a leader does not help to depose it, and does not even adopt the term: the candidate
@@ -123,7 +129,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// An answer to sounding out. Enough of them, and the election begins.
-    pub(super) fn on_pre_vote(&mut self, slot: usize, term: Term, granted: bool, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_pre_vote(&mut self, slot: usize, term: Term, granted: bool, ctx: &mut Context<Message<S>>) {
         let current = ctx.disk().term;
         // The voter knows a later term than this server does: learn it, and wait.
         if !granted && term > current {
@@ -136,7 +142,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// A vote, or the refusal of one. Votes of other terms are void.
-    pub(super) fn on_vote(&mut self, slot: usize, term: Term, granted: bool, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_vote(&mut self, slot: usize, term: Term, granted: bool, ctx: &mut Context<Message<S>>) {
         let current = ctx.disk().term;
         // The voter knows a later term: this election is lost.
         if term > current {
@@ -148,7 +154,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Counts a yes for the role that this server plays; a majority moves it on.
-    fn count(&mut self, slot: usize, ctx: &mut Tap<Message<S>>) {
+    fn count(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let electorate = self.electorate();
         match &mut self.role {
             Role::PreCandidate { votes } => {
@@ -169,7 +175,7 @@ impl<S: StateMachine> Core<S> {
 
     /// A majority voted for this server: it leads. An empty entry opens the term; once it is committed, so is
     /// everything before it.
-    fn lead(&mut self, ctx: &mut Tap<Message<S>>) {
+    fn lead(&mut self, ctx: &mut Context<Message<S>>) {
         ctx.count(ELECTIONS, 1);
         let opening = ctx.disk().last_index() + 1;
         self.role = Role::Leader(Box::new(Leader::new(self.members.len(), opening, ctx.clock())));
@@ -182,12 +188,12 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Whether a log that ends at `last` holds every entry that this server knows to be committed, and perhaps more.
-    fn complete_enough(&self, last: Position, ctx: &Tap<Message<S>>) -> bool {
+    fn complete_enough(&self, last: Position, ctx: &Context<Message<S>>) -> bool {
         last >= ctx.disk().last() || self.planted(Bug::VoteWithoutLogCheck)
     }
 
     /// Whether this server leads, or has heard a leader so recently that wanting another one is premature.
-    pub(super) fn has_live_leader(&self, ctx: &Tap<Message<S>>) -> bool {
+    pub(super) fn has_live_leader(&self, ctx: &Context<Message<S>>) -> bool {
         if self.planted(Bug::RemovedServerDisrupts) {
             return false;
         }

@@ -8,14 +8,14 @@ use super::disk::RaftWrite;
 use super::log::{Entries, Entry, Index, Position, Term};
 use super::message::{Appending, Message};
 use super::{Core, Role, StateMachine};
+use crate::actor::Context;
 use crate::engine::NodeId;
 use crate::patterns::raft::counters::{APPENDS_EARLY, LOG_TRUNCATIONS};
-use crate::patterns::raft::transcript::Tap;
 
 impl<S: StateMachine> Core<S> {
     /// The sender acts as the leader of `term`. Returns whether this server accepts it as its leader. If not, the necessary
     /// answer has already been sent.
-    pub(super) fn hear_leader(&mut self, from: NodeId, term: Term, round: u64, ctx: &mut Tap<Message<S>>) -> bool {
+    pub(super) fn hear_leader(&mut self, from: NodeId, term: Term, round: u64, ctx: &mut Context<Message<S>>) -> bool {
         let current = ctx.disk().term;
         // A stale leader: answer with the current term.
         if term < current {
@@ -45,7 +45,7 @@ impl<S: StateMachine> Core<S> {
         entries: Entries<S::Command>,
         commit: Index,
         round: u64,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let term = ctx.disk().term;
         if !self.follows(prev, ctx) {
@@ -70,7 +70,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Whether this log holds the entry at `prev`. What has been cut off was committed, so every leader has it too.
-    fn follows(&self, prev: Position, ctx: &Tap<Message<S>>) -> bool {
+    fn follows(&self, prev: Position, ctx: &Context<Message<S>>) -> bool {
         let disk = ctx.disk();
         let cut = prev.index < disk.start().index;
         cut || disk.term_at(prev.index) == Some(prev.term) || self.planted(Bug::NoPrevCheck)
@@ -78,7 +78,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Makes the log agree with `entries`, which follow index `after`. What agrees already is left alone, and so is what
     /// lies beyond the last of them, unless an entry contradicts it: this message may have been overtaken by later ones.
-    fn store(&mut self, after: Index, entries: Entries<S::Command>, ctx: &mut Tap<Message<S>>) {
+    fn store(&mut self, after: Index, entries: Entries<S::Command>, ctx: &mut Context<Message<S>>) {
         let disk = ctx.disk();
         let (start, last) = (disk.start().index, disk.last_index());
         let agrees = |(place, entry): (usize, &Entry<_>)| {
@@ -110,7 +110,7 @@ impl<S: StateMachine> Core<S> {
 }
 
 /// The entry at `prev` is missing here, or another one stands in its place: say from where on the leader should try.
-fn refusal<S: StateMachine>(prev: Position, ctx: &Tap<Message<S>>) -> Appending {
+fn refusal<S: StateMachine>(prev: Position, ctx: &Context<Message<S>>) -> Appending {
     let disk = ctx.disk();
     let term = disk.term_at(prev.index);
     let first = term.map_or(disk.last_index() + 1, |term| disk.first_of(term).min(prev.index));

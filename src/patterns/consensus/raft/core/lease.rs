@@ -10,9 +10,9 @@ use super::bugs::Bug;
 use super::message::{CoreTimer, Message};
 use super::slots::Slots;
 use super::{Core, Reads, Role, Settings, StateMachine};
+use crate::actor::Context;
 use crate::engine::{LocalTime, Span};
 use crate::patterns::raft::counters::QUORUMS_LOST;
-use crate::patterns::raft::transcript::Tap;
 use std::collections::VecDeque;
 
 /// How long a leader may answer by itself.
@@ -58,7 +58,7 @@ impl Settings {
 
 impl<S: StateMachine> Core<S> {
     /// A new round of questions whether this server still leads; returns its number.
-    pub(super) fn begin_round(&mut self, ctx: &Tap<Message<S>>) -> u64 {
+    pub(super) fn begin_round(&mut self, ctx: &Context<Message<S>>) -> u64 {
         let (own, keep) = (self.own(), self.settings.reads == Reads::Lease);
         let Role::Leader(leader) = &mut self.role else { return 0 };
         leader.round += 1;
@@ -72,14 +72,14 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Where leaders hold leases, every heartbeat renews them.
-    pub(super) fn begin_lease_round(&mut self, ctx: &Tap<Message<S>>) {
+    pub(super) fn begin_lease_round(&mut self, ctx: &Context<Message<S>>) {
         if self.settings.reads == Reads::Lease {
             self.begin_round(ctx);
         }
     }
 
     /// Whether this leader may answer without asking.
-    pub(super) fn holds_lease(&self, ctx: &Tap<Message<S>>) -> bool {
+    pub(super) fn holds_lease(&self, ctx: &Context<Message<S>>) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         let lasts = |since| ctx.clock().since(since) < self.settings.lease();
         !leader.lease.void && leader.lease.confirmed.is_some_and(lasts)
@@ -87,7 +87,7 @@ impl<S: StateMachine> Core<S> {
 
     /// HashiCorp's way to check the quorum: a leader knows when each follower last answered, retires as soon as a majority
     /// has not for as long as the lease, and looks again when the first of them might be due, at least 10 ms later.
-    pub(super) fn on_lease_due(&mut self, lease: Span, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_lease_due(&mut self, lease: Span, ctx: &mut Context<Message<S>>) {
         let (electorate, own, now) = (self.electorate(), self.own(), ctx.clock());
         let Role::Leader(leader) = &self.role else { return };
         let silent = |slot: usize| now.since(leader.progress[slot].contact);

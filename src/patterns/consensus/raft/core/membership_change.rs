@@ -16,10 +16,9 @@ use super::message::{CoreRet, Message};
 use super::progress::Progress;
 use super::slots::Slots;
 use super::{Core, Role, StateMachine};
-use crate::actor::OpId;
+use crate::actor::{Context, OpId};
 use crate::engine::LocalTime;
 use crate::patterns::raft::counters::{LEADERS_REMOVED, MEMBERSHIP_CHANGES, MEMBERSHIP_ENTRIES};
-use crate::patterns::raft::transcript::Tap;
 use std::sync::Arc;
 
 /// After so many rounds a newcomer is too slow (section 4.2.1 of the dissertation).
@@ -55,14 +54,14 @@ struct Learning {
 
 impl<S: StateMachine> Core<S> {
     /// Handles a request to change the members.
-    pub(super) fn on_change(&mut self, op: OpId, change: &Change, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_change(&mut self, op: OpId, change: &Change, ctx: &mut Context<Message<S>>) {
         let (hint, (at, now)) = (self.leader_hint(), self.memberships.in_force());
         let Role::Leader(leader) = &self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });
         };
         let busy = leader.change.is_some() || at > self.commit || now.is_joint();
         let early = self.commit < leader.opening;
-        let refuse = |why, ctx: &mut Tap<Message<S>>| ctx.reply(op, CoreRet::Refused { why });
+        let refuse = |why, ctx: &mut Context<Message<S>>| ctx.reply(op, CoreRet::Refused { why });
         if leader.transfer.is_some() {
             return refuse(Refusal::TransferUnderWay, ctx);
         }
@@ -86,7 +85,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Takes the first step: newcomers learn before they vote.
-    fn begin_change(&mut self, op: OpId, goal: Parts, newcomers: Slots, ctx: &mut Tap<Message<S>>) {
+    fn begin_change(&mut self, op: OpId, goal: Parts, newcomers: Slots, ctx: &mut Context<Message<S>>) {
         let now = self.parts();
         let learn = !newcomers.is_empty() && self.settings.catch_up != CatchUp::Never;
         let learning =
@@ -103,13 +102,13 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The step that counts: other voters from now on.
-    fn change_voters(&mut self, goal: Parts, ctx: &mut Tap<Message<S>>) {
+    fn change_voters(&mut self, goal: Parts, ctx: &mut Context<Message<S>>) {
         let now = self.parts();
         let joint = self.settings.changes == Changes::Joint && goal.voters != now.voters;
         self.append_members(if joint { now.joint_with(goal) } else { goal }, ctx);
     }
 
-    fn append_members(&mut self, parts: Parts, ctx: &mut Tap<Message<S>>) {
+    fn append_members(&mut self, parts: Parts, ctx: &mut Context<Message<S>>) {
         ctx.count(MEMBERSHIP_ENTRIES, 1);
         self.append(Content::Membership(Arc::new(parts.named(&self.members))), ctx);
     }
@@ -128,7 +127,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Something was committed: perhaps the membership in force, and then the next step is due.
-    pub(super) fn advance_change(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn advance_change(&mut self, ctx: &mut Context<Message<S>>) {
         let (at, now) = self.memberships.in_force();
         if at == 0 || at > self.commit {
             return;
@@ -149,7 +148,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// A follower has come further: perhaps it is a newcomer, and has caught up.
-    pub(super) fn watch_newcomers(&mut self, slot: usize, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn watch_newcomers(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let (at, _) = self.memberships.in_force();
         let (commit, last, rule) = (self.commit, ctx.disk().last_index(), self.settings.catch_up);
         let Role::Leader(leader) = &mut self.role else { return };
@@ -177,7 +176,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Newcomers that take too many rounds, or too long over one, do not get a vote. As long as their coming is not
     /// committed, their going must wait.
-    pub(super) fn lose_patience_with_newcomers(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn lose_patience_with_newcomers(&mut self, ctx: &mut Context<Message<S>>) {
         let (at, now) = self.memberships.in_force();
         if at > self.commit {
             return;

@@ -74,7 +74,6 @@ pub use state_machine::StateMachine;
 use crate::actor::{Context, Input, OpId};
 use crate::engine::{LocalTime, NodeId};
 use crate::patterns::raft::counters::LEADER_STEP_DOWNS;
-use crate::patterns::raft::transcript::Tap;
 use bugs::Bug;
 use disk::RaftWrite;
 use electorate::{Electorate, Memberships, Parts};
@@ -179,27 +178,27 @@ impl<S: StateMachine> Core<S> {
 
     /// The server starts, for the first time or again. Its disk says what it promised before.
     pub fn on_start(&mut self, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Start, &mut Tap::closed(ctx));
+        self.handle(Input::Start, ctx);
     }
 
     /// A message from another server. Strangers are ignored.
     pub fn on_message(&mut self, from: NodeId, message: Message<S>, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Message { from, message }, &mut Tap::closed(ctx));
+        self.handle(Input::Message { from, message }, ctx);
     }
 
     /// A timer has expired.
     pub fn on_timer(&mut self, timer: CoreTimer, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Timer(timer), &mut Tap::closed(ctx));
+        self.handle(Input::Timer(timer), ctx);
     }
 
     /// The host asks for something.
     pub fn on_op(&mut self, op: OpId, asked: CoreOp<S>, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Op { id: op, op: asked }, &mut Tap::closed(ctx));
+        self.handle(Input::Op { id: op, op: asked }, ctx);
     }
 
     /// Passes an input to its handler.
     #[inline(always)]
-    pub(super) fn handle(&mut self, input: Input<Message<S>>, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn handle(&mut self, input: Input<Message<S>>, ctx: &mut Context<Message<S>>) {
         match input {
             Input::Start => self.boot(ctx),
             Input::Message { from, message } => self.receive(from, message, ctx),
@@ -216,7 +215,7 @@ impl<S: StateMachine> Core<S> {
         }
     }
 
-    fn boot(&mut self, ctx: &mut Tap<Message<S>>) {
+    fn boot(&mut self, ctx: &mut Context<Message<S>>) {
         let (term, last) = (ctx.disk().term, ctx.disk().last());
         if self.planted(Bug::ForgetVote) && term > 0 {
             ctx.write(RaftWrite::Term { term, vote: None });
@@ -230,7 +229,7 @@ impl<S: StateMachine> Core<S> {
         self.await_leader(ctx);
     }
 
-    fn receive(&mut self, from: NodeId, message: Message<S>, ctx: &mut Tap<Message<S>>) {
+    fn receive(&mut self, from: NodeId, message: Message<S>, ctx: &mut Context<Message<S>>) {
         let Some(slot) = self.slot(from) else { return };
         match message {
             Message::RequestVote { term, last, pre: true, .. } => self.on_request_pre_vote(from, term, last, ctx),
@@ -258,7 +257,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Falls back to following, in `term` if that is later than the current one. A leader lets go of everything that it
     /// was asked: its entries may be committed by its successor or replaced, so it cannot say what becomes of them.
-    fn follow(&mut self, term: Term, leader: Option<NodeId>, ctx: &mut Tap<Message<S>>) {
+    fn follow(&mut self, term: Term, leader: Option<NodeId>, ctx: &mut Context<Message<S>>) {
         if term > ctx.disk().term {
             ctx.write(RaftWrite::Term { term, vote: None });
         }

@@ -11,11 +11,10 @@ use super::log::{Content, Index};
 use super::membership::Refusal;
 use super::message::{CoreRet, Message};
 use super::{Core, Reads, Role, StateMachine};
-use crate::actor::OpId;
+use crate::actor::{Context, OpId};
 use crate::engine::NodeId;
 use crate::engine::ordered::OrderedMap;
 use crate::patterns::raft::counters::{FOLLOWER_READS, LEASE_READS};
-use crate::patterns::raft::transcript::Tap;
 
 /// A question that waits for the leader to be sure that it leads.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -65,7 +64,7 @@ impl<Q> Forwarded<Q> {
 
 impl<S: StateMachine> Core<S> {
     /// Handles a read.
-    pub(super) fn on_read(&mut self, op: OpId, query: S::Query, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_read(&mut self, op: OpId, query: S::Query, ctx: &mut Context<Message<S>>) {
         if self.planted(Bug::StaleLeaderRead) && self.leads() {
             return self.read_here(op, &query, ctx);
         }
@@ -83,7 +82,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Answers at once what is committed, if this leader knows all that is.
-    fn read_under_lease(&mut self, op: OpId, query: S::Query, ctx: &mut Tap<Message<S>>) {
+    fn read_under_lease(&mut self, op: OpId, query: S::Query, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &self.role else { return };
         if self.applied < leader.opening {
             return self.read_index(op, Some(query), None, ctx);
@@ -93,7 +92,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// A follower asks its leader how far it must have come to answer.
-    fn forward(&mut self, op: OpId, query: S::Query, leader: NodeId, ctx: &mut Tap<Message<S>>) {
+    fn forward(&mut self, op: OpId, query: S::Query, leader: NodeId, ctx: &mut Context<Message<S>>) {
         if self.forwarded.asked.len() >= MOST_FORWARDED {
             return ctx.reply(op, CoreRet::NotLeader { leader: Some(leader) });
         }
@@ -102,14 +101,14 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// A follower wants to know how far it must have come. Silence sends its client elsewhere.
-    pub(super) fn on_read_index(&mut self, from: NodeId, op: OpId, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_read_index(&mut self, from: NodeId, op: OpId, ctx: &mut Context<Message<S>>) {
         if self.leads() {
             self.read_index(op, None, Some(from), ctx);
         }
     }
 
     /// The leader says how far this follower must have come.
-    pub(super) fn on_read_ready(&mut self, op: OpId, index: Index, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_read_ready(&mut self, op: OpId, index: Index, ctx: &mut Context<Message<S>>) {
         if let Some(query) = self.forwarded.asked.remove(&op) {
             self.forwarded.ready.insert((index, op), query);
             self.answer_forwarded(ctx);
@@ -117,7 +116,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Answers the questions for which this follower has come far enough.
-    pub(super) fn answer_forwarded(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn answer_forwarded(&mut self, ctx: &mut Context<Message<S>>) {
         let applied = self.applied;
         while let Some(((_, op), query)) = self.forwarded.ready.pop_first_if(|(index, _)| *index <= applied) {
             ctx.count(FOLLOWER_READS, 1);
@@ -127,13 +126,13 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Answers from whatever this server has.
-    fn read_here(&mut self, op: OpId, query: &S::Query, ctx: &mut Tap<Message<S>>) {
+    fn read_here(&mut self, op: OpId, query: &S::Query, ctx: &mut Context<Message<S>>) {
         let output = self.replica.machine().query(query);
         ctx.reply(op, CoreRet::Done { output, index: self.applied });
     }
 
     /// Gives the question a place in the log: an empty entry, which is answered when it is applied.
-    fn read_through_log(&mut self, op: OpId, query: S::Query, ctx: &mut Tap<Message<S>>) {
+    fn read_through_log(&mut self, op: OpId, query: S::Query, ctx: &mut Context<Message<S>>) {
         let hint = self.leader_hint();
         let Role::Leader(leader) = &mut self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });
@@ -152,7 +151,7 @@ impl<S: StateMachine> Core<S> {
         op: OpId,
         query: Option<S::Query>,
         follower: Option<NodeId>,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let (hint, commit) = (self.leader_hint(), self.commit);
         let early = self.planted(Bug::ReadBeforeOwnCommit);
@@ -171,7 +170,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Answers the questions whose round a majority has confirmed and whose entry has been applied.
-    pub(super) fn answer_reads(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn answer_reads(&mut self, ctx: &mut Context<Message<S>>) {
         let electorate = self.electorate();
         let lease = self.settings.reads == Reads::Lease;
         let Role::Leader(leader) = &mut self.role else { return };

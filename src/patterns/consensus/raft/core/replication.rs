@@ -12,14 +12,14 @@ use super::message::{Appending, CoreTimer, Message};
 use super::progress::Refused;
 use super::slots::Slots;
 use super::{Core, Role, StateMachine};
+use crate::actor::Context;
 use crate::patterns::raft::counters::{APPEND_CONFLICTS, APPENDS_RESENT, QUORUMS_LOST};
-use crate::patterns::raft::transcript::Tap;
 use std::mem;
 
 impl<S: StateMachine> Core<S> {
     /// The leader appends an entry to its own log and sends it to all members. Its own write comes first, so the entry is
     /// durable here before any other server receives it.
-    pub(super) fn append(&mut self, content: Content<S::Command>, ctx: &mut Tap<Message<S>>) -> Index {
+    pub(super) fn append(&mut self, content: Content<S::Command>, ctx: &mut Context<Message<S>>) -> Index {
         let (term, after) = (ctx.disk().term, ctx.disk().last_index());
         let members = matches!(content, Content::Membership(_)).then(|| self.parts());
         let entries = Entries::from(Entry { term, content });
@@ -44,7 +44,13 @@ impl<S: StateMachine> Core<S> {
 
     /// Sends the entry just appended, at `index`, to those in `audience` that have been sent everything before it. The others
     /// get as much as their windows have room for.
-    fn replicate(&mut self, audience: Slots, index: Index, entries: &Entries<S::Command>, ctx: &mut Tap<Message<S>>) {
+    fn replicate(
+        &mut self,
+        audience: Slots,
+        index: Index,
+        entries: &Entries<S::Command>,
+        ctx: &mut Context<Message<S>>,
+    ) {
         for slot in audience.iter() {
             let Role::Leader(leader) = &self.role else { return };
             let progress = &leader.progress[slot];
@@ -60,7 +66,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Sends a follower what it lacks, as much as its window has room for.
-    fn send_missing(&mut self, slot: usize, ctx: &mut Tap<Message<S>>) {
+    fn send_missing(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         if !self.parts().all().contains(slot) {
             return;
         }
@@ -80,7 +86,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Sends a follower its next entries.
-    fn send_entries(&mut self, slot: usize, entries: Entries<S::Command>, ctx: &mut Tap<Message<S>>) {
+    fn send_entries(&mut self, slot: usize, entries: Entries<S::Command>, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let progress = &mut leader.progress[slot];
         let (prev, last) = (progress.next - 1, progress.next - 1 + entries.len() as Index);
@@ -89,7 +95,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Sends one append whose entries follow index `prev`. Without entries it is a heartbeat.
-    fn send_append(&mut self, slot: usize, prev: Index, entries: Entries<S::Command>, ctx: &mut Tap<Message<S>>) {
+    fn send_append(&mut self, slot: usize, prev: Index, entries: Entries<S::Command>, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &self.role else { return };
         let disk = ctx.disk();
         // The leader does not know the terms of entries that it has cut off. All logs agree on the place before the first
@@ -100,20 +106,20 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Sends an append without entries: a question that every follower answers.
-    fn send_heartbeat(&mut self, slot: usize, ctx: &mut Tap<Message<S>>) {
+    fn send_heartbeat(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &self.role else { return };
         self.send_append(slot, leader.progress[slot].heartbeat_prev(), Entries::default(), ctx);
     }
 
     /// Asks all members whether this server still leads.
-    pub(super) fn ask_everybody(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn ask_everybody(&mut self, ctx: &mut Context<Message<S>>) {
         for slot in self.parts().all().without(self.own()).iter() {
             self.send_heartbeat(slot, ctx);
         }
     }
 
     /// The next heartbeats are due. They contain entries for followers that lack some and may be sent them.
-    pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<Message<S>>) {
         self.begin_lease_round(ctx);
         let last = ctx.disk().last_index();
         for slot in self.parts().all().without(self.own()).iter() {
@@ -135,7 +141,7 @@ impl<S: StateMachine> Core<S> {
 
     /// Has a majority answered since the last look? If not, this leader may long have been replaced behind its back, and
     /// had better refuse its clients than keep them waiting.
-    pub(super) fn on_quorum_due(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_quorum_due(&mut self, ctx: &mut Context<Message<S>>) {
         if let Some(lease) = self.settings.leader_lease {
             return self.on_lease_due(lease, ctx);
         }
@@ -158,7 +164,7 @@ impl<S: StateMachine> Core<S> {
         term: Term,
         round: u64,
         outcome: Appending,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let current = ctx.disk().term;
         // It knows a later term: this leader has been deposed.
@@ -191,7 +197,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The follower's log agrees up to `index`. Perhaps a majority's does now; and the follower has room for more.
-    fn on_matched(&mut self, slot: usize, index: Index, ctx: &mut Tap<Message<S>>) {
+    fn on_matched(&mut self, slot: usize, index: Index, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         // No follower can agree further than there is something to agree with, whatever it says.
         if leader.progress[slot].agrees(index.min(ctx.disk().last_index())) {
@@ -204,7 +210,14 @@ impl<S: StateMachine> Core<S> {
 
     /// The follower does not have entry `prev`. If this is a probe, go back to where the logs may meet: to the end of what
     /// this leader has of the term in the way or, if it never saw that term, to where the follower's entries of it begin.
-    fn on_conflict(&mut self, slot: usize, prev: Index, term: Option<Term>, first: Index, ctx: &mut Tap<Message<S>>) {
+    fn on_conflict(
+        &mut self,
+        slot: usize,
+        prev: Index,
+        term: Option<Term>,
+        first: Index,
+        ctx: &mut Context<Message<S>>,
+    ) {
         let Role::Leader(leader) = &mut self.role else { return };
         let disk = ctx.disk();
         let meeting = match term {

@@ -20,15 +20,15 @@ use super::disk::RaftWrite;
 use super::log::{Entries, Index, Position};
 use super::message::{Appending, Message};
 use super::{Core, Role, StateMachine};
+use crate::actor::Context;
 use crate::engine::NodeId;
 use crate::patterns::raft::counters::{SNAPSHOTS_IGNORED, SNAPSHOTS_INSTALLED, SNAPSHOTS_SENT, SNAPSHOTS_TAKEN};
-use crate::patterns::raft::transcript::Tap;
 use std::sync::Arc;
 
 impl<S: StateMachine> Core<S> {
     /// Takes a snapshot of what has been applied, if enough has been since the last one. Comes before more is applied, so
     /// that what this very input applies is still in the log after it.
-    pub(super) fn compact(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn compact(&mut self, ctx: &mut Context<Message<S>>) {
         let (after, disk) = (self.settings.snapshot_after, ctx.disk());
         let covered = disk.snapshot().map_or(0, |snapshot| snapshot.last.index);
         if after == 0 || self.applied < covered + after {
@@ -48,7 +48,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Writes a snapshot, and with it cuts the log off up to `cut`.
-    fn keep(&mut self, snapshot: Arc<Snapshot<S>>, cut: Index, ctx: &mut Tap<Message<S>>) {
+    fn keep(&mut self, snapshot: Arc<Snapshot<S>>, cut: Index, ctx: &mut Context<Message<S>>) {
         if !self.settings.snapshot_work.is_zero() {
             ctx.work(self.settings.snapshot_work);
         }
@@ -59,7 +59,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The planted bug: the log's file is written anew, its beginning first, the snapshot next, the rest last.
-    fn keep_piecemeal(&mut self, snapshot: Arc<Snapshot<S>>, cut: Index, ctx: &mut Tap<Message<S>>) {
+    fn keep_piecemeal(&mut self, snapshot: Arc<Snapshot<S>>, cut: Index, ctx: &mut Context<Message<S>>) {
         let last = snapshot.last;
         let agrees = ctx.disk().term_at(last.index) == Some(last.term);
         let rest = if agrees { ctx.disk().batch(last.index + 1, u32::MAX) } else { Entries::default() };
@@ -71,7 +71,7 @@ impl<S: StateMachine> Core<S> {
 
     /// What the disk says, after a start: its snapshot is committed and has been applied; who takes part it says together
     /// with the log.
-    pub(super) fn recover(&mut self, ctx: &Tap<Message<S>>) {
+    pub(super) fn recover(&mut self, ctx: &Context<Message<S>>) {
         if let Some(snapshot) = ctx.disk().snapshot() {
             self.restore(snapshot);
         }
@@ -88,7 +88,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The leader sends its snapshot to a follower that needs entries from before it.
-    pub(super) fn send_snapshot(&mut self, slot: usize, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn send_snapshot(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(snapshot) = ctx.disk().snapshot().cloned() else { return };
         leader.progress[slot].snapshot_sent(snapshot.last.index, ctx.clock());
@@ -103,7 +103,7 @@ impl<S: StateMachine> Core<S> {
         from: NodeId,
         snapshot: Arc<Snapshot<S>>,
         round: u64,
-        ctx: &mut Tap<Message<S>>,
+        ctx: &mut Context<Message<S>>,
     ) {
         let (term, last) = (ctx.disk().term, snapshot.last);
         let old = last.index <= self.commit && !self.planted(Bug::OldSnapshotRewinds);
@@ -118,7 +118,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Takes over the state of a snapshot that covers more than is known to be committed here.
-    fn install(&mut self, snapshot: Arc<Snapshot<S>>, ctx: &mut Tap<Message<S>>) {
+    fn install(&mut self, snapshot: Arc<Snapshot<S>>, ctx: &mut Context<Message<S>>) {
         ctx.count(SNAPSHOTS_INSTALLED, 1);
         let last = snapshot.last.index;
         if self.planted(Bug::SnapshotDiscardsSuffix) && last < ctx.disk().last_index() {

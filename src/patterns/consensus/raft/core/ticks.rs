@@ -6,12 +6,12 @@
 
 use super::message::{CoreTimer, Message};
 use super::{Core, StateMachine};
+use crate::actor::Context;
 use crate::engine::{Span, SpanRange};
-use crate::patterns::raft::transcript::Tap;
 
 impl<S: StateMachine> Core<S> {
     /// Sets a timer: after exactly so long, or at the tick that ends so many ticks.
-    pub(super) fn arm(&self, timer: CoreTimer, after: impl Into<SpanRange>, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn arm(&self, timer: CoreTimer, after: impl Into<SpanRange>, ctx: &mut Context<Message<S>>) {
         let after = after.into();
         let Some(tick) = self.settings.tick.map(Span::as_nanos) else { return ctx.arm(timer, after) };
         let (least, most) = (after.min.as_nanos().div_ceil(tick).max(1), after.max.as_nanos().div_ceil(tick).max(1));

@@ -9,10 +9,9 @@ use super::log::Term;
 use super::membership::Refusal;
 use super::message::{CoreRet, CoreTimer, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::OpId;
+use crate::actor::{Context, OpId};
 use crate::engine::NodeId;
 use crate::patterns::raft::counters::{TRANSFERS, TRANSFERS_TIMED_OUT};
-use crate::patterns::raft::transcript::Tap;
 
 /// A transfer under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -27,7 +26,7 @@ pub(super) struct Transfer {
 
 impl<S: StateMachine> Core<S> {
     /// Handles a request to make `to` the leader.
-    pub(super) fn on_transfer(&mut self, op: OpId, to: NodeId, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_transfer(&mut self, op: OpId, to: NodeId, ctx: &mut Context<Message<S>>) {
         let (hint, voters) = (self.leader_hint(), self.parts().voters);
         let slot = self.slot(to).filter(|slot| voters.contains(*slot));
         let Role::Leader(leader) = &mut self.role else {
@@ -52,7 +51,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// Tells the chosen server to call an election, once it has the whole log.
-    pub(super) fn hand_over(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn hand_over(&mut self, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(transfer) = leader.transfer.as_mut().filter(|transfer| !transfer.told) else { return };
         if leader.progress[transfer.to].matched < ctx.disk().last_index() {
@@ -66,7 +65,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The transfer takes too long: lead on.
-    pub(super) fn on_transfer_due(&mut self, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_transfer_due(&mut self, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(transfer) = leader.transfer.take() else { return };
         ctx.count(TRANSFERS_TIMED_OUT, 1);
@@ -74,7 +73,7 @@ impl<S: StateMachine> Core<S> {
     }
 
     /// The leader of `term` wants this server to lead.
-    pub(super) fn on_timeout_now(&mut self, term: Term, ctx: &mut Tap<Message<S>>) {
+    pub(super) fn on_timeout_now(&mut self, term: Term, ctx: &mut Context<Message<S>>) {
         if term == ctx.disk().term && !self.leads() && self.may_lead() {
             self.campaign(true, ctx);
         }

@@ -26,7 +26,7 @@ pub struct Operator {
     /// The memberships that were committed, by their indices, and since when each is known to be.
     committed: Vec<(Index, Time, Membership)>,
     /// When each server last led.
-    led: OrderedMap<NodeId, Time>,
+    led: Vec<Option<Time>>,
     /// For each request since when the operator has asked.
     asked: OrderedMap<u32, Time>,
 }
@@ -37,14 +37,16 @@ impl Operator {
         let voters = (0..config.voters() as u32).map(NodeId).collect();
         let first = Membership { voters, ..Membership::default() };
         let committed = vec![(0, Time::ZERO, first)];
-        Self { active: requests > 0, committed, led: OrderedMap::new(), asked: OrderedMap::new() }
+        Self { active: requests > 0, committed, led: vec![None; config.nodes as usize], asked: OrderedMap::new() }
     }
 
     /// Notes who leads and who takes part, as far as this server knows.
     fn note(&mut self, world: &World<Msg>, node: NodeId) {
         let Some((core, disk)) = core_of(world, node) else { return };
-        if core.leads() {
-            self.led.insert(node, world.now());
+        if core.leads()
+            && let Some(led) = self.led.get_mut(node.index())
+        {
+            *led = Some(world.now());
         }
         let (index, _) = core.membership_indices();
         let known = self.committed.last().is_some_and(|(latest, ..)| index <= *latest);
@@ -59,7 +61,7 @@ impl Operator {
     /// Whether it was so at some moment from `since` on.
     fn was_so(&self, wish: Wish, since: Time) -> bool {
         if let Wish::Lead(node) = wish {
-            return self.led.get(&node).is_some_and(|led| *led >= since);
+            return self.led.get(node.index()).is_some_and(|led| *led >= Some(since));
         }
         let first = self.committed.partition_point(|(_, at, _)| *at <= since).saturating_sub(1);
         let mut meanwhile = self.committed[first..].iter().filter(|(.., members)| members.outgoing.is_empty());

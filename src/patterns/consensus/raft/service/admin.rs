@@ -6,11 +6,10 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer};
-use crate::actor::{Actor, Context, Input, Line, OpId};
+use crate::actor::{Actor, Context, Input, Line, OpId, Transcript};
 use crate::engine::{LocalTime, NodeId, Span, SpanRange};
 use crate::patterns::raft::Change;
 use crate::patterns::raft::counters::{ADMIN_GIVEN_UP, ADMIN_REFUSALS, ADMIN_STEPS};
-use crate::patterns::raft::transcript::{Tap, Transcript};
 use std::sync::Arc;
 
 /// A set of servers by number.
@@ -116,7 +115,7 @@ impl Admin {
             retry_pause: config.retry_pause,
             first: 0,
             steps: steps.iter().map(|step| (*step, Stage::NotYet)).collect(),
-            transcript: Transcript::default(),
+            transcript: super::transcript(),
         }
     }
 
@@ -134,7 +133,7 @@ impl Admin {
     }
 
     /// Asks the server at `target` to carry out a step, after so many hints.
-    fn ask(&mut self, number: u32, target: usize, hints: usize, ctx: &mut Tap<Msg>) {
+    fn ask(&mut self, number: u32, target: usize, hints: usize, ctx: &mut Context<Msg>) {
         let Some((step, stage)) = self.steps.get_mut(number as usize) else { return };
         let since = if let Stage::Asking { since, .. } = *stage { since } else { ctx.clock() };
         if step.within.is_some_and(|within| ctx.clock().since(since) >= within) {
@@ -148,7 +147,7 @@ impl Admin {
         ctx.arm(Timer::Step(number), self.request_timeout);
     }
 
-    fn on_response(&mut self, from: NodeId, number: u32, reply: Reply, ctx: &mut Tap<Msg>) {
+    fn on_response(&mut self, from: NodeId, number: u32, reply: Reply, ctx: &mut Context<Msg>) {
         let Some((_, stage)) = self.steps.get_mut(number as usize) else { return };
         let Stage::Asking { target, hints, .. } = *stage else { return };
         match reply {
@@ -174,7 +173,7 @@ impl Admin {
     }
 
     /// The time of a step has come, or the server that was asked for it did not help.
-    fn on_due(&mut self, number: u32, ctx: &mut Tap<Msg>) {
+    fn on_due(&mut self, number: u32, ctx: &mut Context<Msg>) {
         match self.steps.get(number as usize) {
             Some((_, Stage::NotYet)) => {}
             Some((_, Stage::Asking { target, .. })) => self.first = (target + 1) % self.servers.len(),
@@ -183,11 +182,14 @@ impl Admin {
         self.ask(number, self.first, 0, ctx);
     }
 
-    /// Passes an input to its handler.
     #[inline(always)]
     fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        let mut transcript = std::mem::take(&mut self.transcript);
-        let ctx = &mut transcript.tap(&input, ctx);
+        Transcript::record(self, |admin| &mut admin.transcript, input, ctx, Self::dispatch);
+    }
+
+    /// Passes an input to its handler.
+    #[inline(always)]
+    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
         match input {
             Input::Start => {
                 for (number, (step, _)) in self.steps.iter().enumerate() {
@@ -201,7 +203,6 @@ impl Admin {
             Input::Timer(Timer::Step(number)) => self.on_due(number, ctx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
-        self.transcript = transcript;
     }
 }
 

@@ -11,11 +11,10 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer, Write};
-use crate::actor::{Actor, Context, Input, OpId, Sheet};
+use crate::actor::{Actor, Context, Input, OpId, Sheet, Transcript};
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::patterns::raft::Reads;
 use crate::patterns::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
-use crate::patterns::raft::transcript::{Tap, Transcript};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -82,12 +81,12 @@ impl Client {
             begun: 0,
             current: None,
             waiting: VecDeque::new(),
-            transcript: Transcript::default(),
+            transcript: super::transcript(),
         }
     }
 
     /// Begins the operation that has waited longest, unless one is being carried out.
-    fn begin_next(&mut self, ctx: &mut Tap<Msg>) {
+    fn begin_next(&mut self, ctx: &mut Context<Msg>) {
         if self.current.is_some() {
             return;
         }
@@ -113,7 +112,7 @@ impl Client {
     }
 
     /// Sends the current operation to the server believed to lead.
-    fn ask(&mut self, ctx: &mut Tap<Msg>) {
+    fn ask(&mut self, ctx: &mut Context<Msg>) {
         let Some(Current { op, serial, .. }) = self.current else { return };
         ctx.send(self.servers[self.target], Msg::Request { serial, op });
         if self.standing != Standing::Silent {
@@ -123,7 +122,7 @@ impl Client {
     }
 
     /// A server answered. Answers to earlier operations, and further answers to this one, are ignored.
-    fn on_response(&mut self, from: NodeId, serial: Serial, reply: Reply, ctx: &mut Tap<Msg>) {
+    fn on_response(&mut self, from: NodeId, serial: Serial, reply: Reply, ctx: &mut Context<Msg>) {
         let Some(current) = self.current.as_mut().filter(|current| current.serial == serial) else { return };
         match reply {
             // Done: go on with the next operation.
@@ -151,7 +150,7 @@ impl Client {
     }
 
     /// The current operation is answered; begins the next.
-    fn finish(&mut self, answer: Answer, ctx: &mut Tap<Msg>) {
+    fn finish(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
         let Some(Current { id, .. }) = self.current.take() else { return };
         self.standing = Standing::Fresh;
         ctx.disarm(Timer::Retry);
@@ -161,7 +160,7 @@ impl Client {
     }
 
     /// No answer came, or none that helps: ask the next server the same thing, now or when there is something to ask.
-    fn on_retry(&mut self, ctx: &mut Tap<Msg>) {
+    fn on_retry(&mut self, ctx: &mut Context<Msg>) {
         self.turn_to((self.target + 1) % self.servers.len());
         let Some(current) = &mut self.current else { return };
         current.hints = 0;
@@ -171,7 +170,7 @@ impl Client {
 
     /// The operation has taken too long. A command that was sent may still take effect, at any time; one that was not
     /// sent, or a read, has none.
-    fn on_give_up(&mut self, id: OpId, ctx: &mut Tap<Msg>) {
+    fn on_give_up(&mut self, id: OpId, ctx: &mut Context<Msg>) {
         ctx.count(GIVEN_UP, 1);
         if let Some(place) = self.waiting.iter().position(|(waiting, _)| *waiting == id) {
             self.waiting.remove(place);
@@ -184,7 +183,7 @@ impl Client {
     }
 
     /// Takes an operation. Those that arrive faster than the service answers are refused, or the queue would only grow.
-    fn enqueue(&mut self, id: OpId, op: Op, ctx: &mut Tap<Msg>) {
+    fn enqueue(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
         if self.waiting.len() >= MOST_WAITING {
             return ctx.reply(id, Answer::Refused);
         }
@@ -193,11 +192,14 @@ impl Client {
         self.begin_next(ctx);
     }
 
-    /// Passes an input to its handler.
     #[inline(always)]
     fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        let mut transcript = std::mem::take(&mut self.transcript);
-        let ctx = &mut transcript.tap(&input, ctx);
+        Transcript::record(self, |client| &mut client.transcript, input, ctx, Self::dispatch);
+    }
+
+    /// Passes an input to its handler.
+    #[inline(always)]
+    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
         match input {
             Input::Start => ctx.write(Write::Boot),
             Input::Op { id, op } => self.enqueue(id, op, ctx),
@@ -208,7 +210,6 @@ impl Client {
             Input::Timer(Timer::GiveUp(id)) => self.on_give_up(id, ctx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
-        self.transcript = transcript;
     }
 }
 

@@ -17,3 +17,16 @@ mod parse;
 pub(super) mod profile;
 pub mod server;
 pub(super) mod store;
+
+use crate::actor::{Protocol, Transcript};
+use crate::engine::NodeId;
+
+/// Whether the rules of single steps judge a node. All servers run the same code, and so do all clients, so every third node is enough.
+pub(super) fn records(node: NodeId) -> bool {
+    node.0.is_multiple_of(3)
+}
+
+/// The transcript that each node keeps for those rules. The README names the size of the sample.
+fn transcript<P: Protocol>() -> Transcript<P> {
+    Transcript::new(500, records)
+}

@@ -6,7 +6,7 @@
 use super::admin::Wish;
 use super::config::Config;
 use super::store::{Command, Key, Output, Query, Store};
-use crate::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet};
+use crate::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet, Transcript};
 use crate::engine::NodeId;
 use crate::engine::trace::Outcome;
 use crate::patterns::raft::Core;
@@ -14,7 +14,6 @@ use crate::patterns::raft::core::summary::standing;
 use crate::patterns::raft::disk::{Index, RaftDisk, RaftWrite};
 use crate::patterns::raft::membership::Refusal;
 use crate::patterns::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use crate::patterns::raft::transcript::Transcript;
 use crate::sim::World;
 
 /// Everything that goes over the wire.
@@ -245,7 +244,7 @@ impl Server {
     pub fn new(servers: impl IntoIterator<Item = NodeId>, config: &Config) -> Self {
         let core = Core::new(servers, Store::default(), config.settings());
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
-        Self { core: core.beginning_with(voters), transcript: Transcript::default() }
+        Self { core: core.beginning_with(voters), transcript: super::transcript() }
     }
 
     /// This server's part in the consensus.
@@ -257,9 +256,8 @@ impl Server {
     fn drive(&mut self, input: impl FnOnce() -> Input<Message<Store>>, ctx: &mut Context<Msg>) {
         let ((), replies) = ctx.embed(|inner| {
             // Each caller gets a copy of this code that knows the kind of input.
-            let input = input();
-            let mut tap = self.transcript.tap(&input, inner);
-            self.core.handle(input, &mut tap);
+            let handle = |server: &mut Self, input, ctx: &mut Context<_>| server.core.handle(input, ctx);
+            Transcript::record(self, |server| &mut server.transcript, input(), inner, handle);
         });
         for (op, ret) in replies {
             let (client, serial) = Serial::of(op);

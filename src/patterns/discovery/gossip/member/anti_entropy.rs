@@ -4,9 +4,9 @@
 //! Each member also repeats its report to the catalog, as an agent of Consul does.
 
 use super::{Member, Phase};
+use crate::actor::Context;
 use crate::engine::NodeId;
 use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::{Status, View};
 use crate::patterns::gossip::{Bug, CATALOG_SYNCS};
 
@@ -21,12 +21,12 @@ pub(super) struct Partners {
 }
 
 impl Member {
-    pub(super) fn sync(&mut self, ctx: &mut Tap) {
+    pub(super) fn sync(&mut self, ctx: &mut Context<Msg>) {
         self.partners.live = self.send_view(self.partners.live, &|node| self.is_live(node), ctx);
         ctx.arm(Timer::Sync, self.config.sync_period(self.view.live()));
     }
 
-    pub(super) fn reconnect(&mut self, ctx: &mut Tap) {
+    pub(super) fn reconnect(&mut self, ctx: &mut Context<Msg>) {
         let is_missing = |node: NodeId| match self.view.get(node).status {
             Status::Alive | Status::Suspect => false,
             Status::Dead => !self.config.has(Bug::NoReconnect),
@@ -41,7 +41,12 @@ impl Member {
     }
 
     /// Begins an exchange with the next suitable node, and returns that node.
-    fn send_view(&self, last: Option<NodeId>, suits: &dyn Fn(NodeId) -> bool, ctx: &mut Tap) -> Option<NodeId> {
+    fn send_view(
+        &self,
+        last: Option<NodeId>,
+        suits: &dyn Fn(NodeId) -> bool,
+        ctx: &mut Context<Msg>,
+    ) -> Option<NodeId> {
         let partner = match last {
             Some(last) => self.others_after(last).find(|node| suits(*node)),
             None => self.random_peers(1, suits, ctx).pop(),
@@ -50,12 +55,12 @@ impl Member {
         Some(partner)
     }
 
-    pub(super) fn on_sync(&mut self, from: NodeId, view: &View, ctx: &mut Tap) {
+    pub(super) fn on_sync(&mut self, from: NodeId, view: &View, ctx: &mut Context<Msg>) {
         self.merge(view, ctx);
         ctx.send(from, Msg::SyncReply(self.view.clone()));
     }
 
-    pub(super) fn merge(&mut self, view: &View, ctx: &mut Tap) {
+    pub(super) fn merge(&mut self, view: &View, ctx: &mut Context<Msg>) {
         self.phase = Phase::Joined;
         for node in self.view.differences(view) {
             let mut record = view.get(node);
@@ -67,13 +72,13 @@ impl Member {
         }
     }
 
-    pub(super) fn sync_catalog(&self, ctx: &mut Tap) {
+    pub(super) fn sync_catalog(&self, ctx: &mut Context<Msg>) {
         ctx.count(CATALOG_SYNCS, 1);
         self.report(ctx);
     }
 
     /// Sends the tag to the catalog, if there is one. A lost report is repaired by the next one.
-    pub(super) fn report(&self, ctx: &mut Tap) {
+    pub(super) fn report(&self, ctx: &mut Context<Msg>) {
         if let Some(period) = self.config.catalog_period(self.view.live()) {
             ctx.send(CATALOG, Msg::Report(self.own().tag));
             ctx.arm(Timer::Catalog, period);

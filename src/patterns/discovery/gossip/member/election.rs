@@ -4,9 +4,9 @@
 //! majority is asked. They are here to show how that fails.
 
 use super::{Member, Phase};
+use crate::actor::Context;
 use crate::engine::NodeId;
 use crate::patterns::gossip::message::{Msg, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::{ELECTIONS, Election};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -26,7 +26,7 @@ impl Member {
     }
 
     /// Calls an election in every period in which the leader is not the highest live member.
-    pub(super) fn check_leader(&mut self, ctx: &mut Tap) {
+    pub(super) fn check_leader(&mut self, ctx: &mut Context<Msg>) {
         ctx.arm(Timer::Election, self.config.probe_interval);
         self.ballot = Ballot { leader: self.leader().filter(|leader| self.is_live(*leader)), passed: None };
         if !self.may_lead() || self.leader() == self.config.ids().rfind(|node| self.is_live(*node)) {
@@ -41,7 +41,7 @@ impl Member {
         ctx.arm(Timer::Victory, self.config.probe_timeout);
     }
 
-    pub(super) fn on_candidate(&mut self, candidate: NodeId, ctx: &mut Tap) {
+    pub(super) fn on_candidate(&mut self, candidate: NodeId, ctx: &mut Context<Msg>) {
         if candidate == self.id {
             self.win(ctx);
         } else if self.is_live(candidate) {
@@ -50,7 +50,7 @@ impl Member {
     }
 
     /// Sends a candidate to the next live member of the ring.
-    fn pass_on(&mut self, candidate: NodeId, ctx: &mut Tap) {
+    fn pass_on(&mut self, candidate: NodeId, ctx: &mut Context<Msg>) {
         if self.ballot.passed < Some(candidate) {
             self.ballot.passed = Some(candidate);
             let next = self.others_after(self.id).find(|node| self.is_live(*node));
@@ -58,7 +58,7 @@ impl Member {
         }
     }
 
-    pub(super) fn win(&mut self, ctx: &mut Tap) {
+    pub(super) fn win(&mut self, ctx: &mut Context<Msg>) {
         if !self.may_lead() {
             return;
         }
@@ -71,7 +71,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_elected(&mut self, winner: NodeId, ctx: &mut Tap) {
+    pub(super) fn on_elected(&mut self, winner: NodeId, ctx: &mut Context<Msg>) {
         if winner > self.id {
             self.ballot.leader = Some(winner);
             ctx.disarm(Timer::Victory);

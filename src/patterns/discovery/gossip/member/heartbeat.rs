@@ -4,9 +4,9 @@
 //! only grows during a silence. So this detector computes when phi will reach the threshold, and sets one timer.
 
 use super::Member;
+use crate::actor::Context;
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::Status;
 use crate::patterns::gossip::{Config, Detector};
 use std::collections::VecDeque;
@@ -66,7 +66,7 @@ impl Arrivals {
 
 impl Member {
     /// Dead members get heartbeats too. Otherwise one that is alive would suspect the sender in return.
-    pub(super) fn send_heartbeats(&mut self, ctx: &mut Tap) {
+    pub(super) fn send_heartbeats(&mut self, ctx: &mut Context<Msg>) {
         for node in self.others_after(self.id) {
             let mut rumours = match self.view.get(node).status {
                 Status::Unknown | Status::Left => continue,
@@ -81,7 +81,7 @@ impl Member {
         ctx.arm(Timer::Period, self.config.probe_interval);
     }
 
-    pub(super) fn on_heartbeat(&mut self, from: NodeId, ctx: &mut Tap) {
+    pub(super) fn on_heartbeat(&mut self, from: NodeId, ctx: &mut Context<Msg>) {
         let (now, longest) = (ctx.steady(), self.config.probe_interval * LONGEST_GAP);
         if let Some(arrivals) = self.arrivals.get_mut(&from)
             && let Some(last) = arrivals.last.replace(now)
@@ -93,7 +93,7 @@ impl Member {
     }
 
     /// Begins to wait for the next heartbeat of a member.
-    pub(super) fn await_heartbeat(&mut self, node: NodeId, ctx: &mut Tap) {
+    pub(super) fn await_heartbeat(&mut self, node: NodeId, ctx: &mut Context<Msg>) {
         let config = &self.config;
         let timeout = match config.detector {
             Detector::Swim => return,

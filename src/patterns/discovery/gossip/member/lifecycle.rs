@@ -4,18 +4,17 @@
 //! forgotten its incarnation, and catches up when it refutes what the others remember about it.
 
 use super::{Member, Phase};
-use crate::actor::OpId;
+use crate::actor::{Context, OpId};
 use crate::engine::{NodeId, Span};
 use crate::patterns::gossip::Detector;
 use crate::patterns::gossip::message::{Change, Intent, Msg, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::{Record, Status, View};
 
 /// How many rounds of gossip a member stays after it has announced that it leaves: 1 s by default, as in Serf.
 const FAREWELL_ROUNDS: u64 = 5;
 
 impl Member {
-    pub(super) fn start(&mut self, ctx: &mut Tap) {
+    pub(super) fn start(&mut self, ctx: &mut Context<Msg>) {
         match ctx.disk().0 {
             Some(Intent { inside: true, tag, .. }) => self.join(Record { tag, ..Record::FIRST }, ctx),
             Some(_) => {}
@@ -30,7 +29,7 @@ impl Member {
     }
 
     /// Begins as one of the first members.
-    fn found(&mut self, ctx: &mut Tap) {
+    fn found(&mut self, ctx: &mut Context<Msg>) {
         self.phase = Phase::Joined;
         self.start_timers(ctx);
         ctx.arm(Timer::Reconnect, Span::ZERO..=self.config.reconnect_interval);
@@ -41,7 +40,7 @@ impl Member {
         }
     }
 
-    fn join(&mut self, own: Record, ctx: &mut Tap) {
+    fn join(&mut self, own: Record, ctx: &mut Context<Msg>) {
         *self = Self::new(self.id, self.config.clone(), View::new(self.config.nodes(), 0));
         self.phase = Phase::Joining;
         self.announce(own, ctx);
@@ -50,7 +49,7 @@ impl Member {
     }
 
     /// Each timer begins at a random moment, so that the members do not send in bursts.
-    fn start_timers(&mut self, ctx: &mut Tap) {
+    fn start_timers(&mut self, ctx: &mut Context<Msg>) {
         ctx.arm(Timer::Period, Span::ZERO..=self.config.probe_interval);
         ctx.arm(Timer::Sync, Span::ZERO..=self.config.sync_period(self.view.live()));
         if self.config.election.is_some() {
@@ -60,7 +59,7 @@ impl Member {
         self.report(ctx);
     }
 
-    pub(super) fn on_command(&mut self, from: NodeId, id: OpId, change: Change, ctx: &mut Tap) {
+    pub(super) fn on_command(&mut self, from: NodeId, id: OpId, change: Change, ctx: &mut Context<Msg>) {
         let mut intent = ctx.disk().0.unwrap_or_default();
         if id > intent.command {
             intent.command = id;
@@ -79,7 +78,7 @@ impl Member {
     }
 
     /// Tells the cluster what the operator has changed.
-    fn follow(&mut self, Intent { inside, tag, .. }: Intent, ctx: &mut Tap) {
+    fn follow(&mut self, Intent { inside, tag, .. }: Intent, ctx: &mut Context<Msg>) {
         let alive = Record { incarnation: self.own().incarnation + 1, status: Status::Alive, tag };
         match (self.is_inside(), inside) {
             (false, false) => {}

@@ -22,9 +22,8 @@ mod suspicion;
 
 use super::config::{Config, Detector};
 use super::message::{Disk, Msg, Rumour, Timer};
-use super::transcript::{Exchange, Tap, Transcript};
 use super::view::{Record, Status, View};
-use crate::actor::{Actor, Context, Input, Sheet};
+use crate::actor::{Actor, Context, Exchange, Input, Sheet, Transcript};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{LocalTime, NodeId};
 use std::sync::Arc;
@@ -59,13 +58,14 @@ pub(super) struct Member {
     /// The tag that each member has reported. Only one member keeps it.
     catalog: OrderedMap<NodeId, u16>,
     ballot: election::Ballot,
-    transcript: Transcript,
+    transcript: Transcript<Msg>,
 }
 
 impl Member {
     pub(super) fn new(id: NodeId, config: Arc<Config>, view: View) -> Self {
         Self {
             id,
+            transcript: super::witness::transcript(&config),
             config,
             phase: Phase::Outside,
             view,
@@ -77,7 +77,6 @@ impl Member {
             partners: anti_entropy::Partners::default(),
             catalog: OrderedMap::new(),
             ballot: election::Ballot::default(),
-            transcript: Transcript::default(),
         }
     }
 
@@ -112,8 +111,8 @@ impl Member {
         self.rumours.iter()
     }
 
-    pub(super) fn last_exchange(&self) -> Option<&Exchange> {
-        self.transcript.0.as_deref()
+    pub(super) fn last_exchange(&self) -> Option<&Exchange<Msg>> {
+        self.transcript.last()
     }
 
     pub(super) fn catalog(&self) -> &OrderedMap<NodeId, u16> {
@@ -124,7 +123,22 @@ impl Member {
         self.view.get(node).is_live()
     }
 
-    fn receive(&mut self, from: NodeId, message: Msg, ctx: &mut Tap) {
+    #[inline(always)]
+    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
+        Transcript::record(self, |member| &mut member.transcript, input, ctx, Self::dispatch);
+    }
+
+    #[inline(always)]
+    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
+        match input {
+            Input::Start => self.start(ctx),
+            Input::Message { from, message } => self.receive(from, message, ctx),
+            Input::Timer(timer) => self.wake(timer, ctx),
+            Input::Op { .. } => {}
+        }
+    }
+
+    fn receive(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         if let Msg::Command(id, command) = message {
             return self.on_command(from, id, command.change, ctx);
         }
@@ -157,7 +171,7 @@ impl Member {
         }
     }
 
-    fn wake(&mut self, timer: Timer, ctx: &mut Tap) {
+    fn wake(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if !self.is_inside() {
             return;
         }
@@ -182,22 +196,15 @@ impl Member {
 
 impl Actor<Msg> for Member {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        let mut tap = Tap { ctx, transcript: Transcript::start(self.id, &self.config) };
-        self.start(&mut tap);
-        self.transcript = tap.transcript;
+        self.handle(Input::Start, ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        let mut tap =
-            Tap { ctx, transcript: self.transcript.turn(|| Input::Message { from, message: message.clone() }) };
-        self.receive(from, message, &mut tap);
-        self.transcript = tap.transcript;
+        self.handle(Input::Message { from, message }, ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        let mut tap = Tap { ctx, transcript: self.transcript.turn(|| Input::Timer(timer)) };
-        self.wake(timer, &mut tap);
-        self.transcript = tap.transcript;
+        self.handle(Input::Timer(timer), ctx);
     }
 
     fn role(&self) -> &'static str {

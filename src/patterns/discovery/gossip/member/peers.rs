@@ -1,8 +1,9 @@
 //! Choosing other members: at random, or one after the other.
 
 use super::Member;
+use crate::actor::Context;
 use crate::engine::NodeId;
-use crate::patterns::gossip::transcript::Tap;
+use crate::patterns::gossip::message::Msg;
 
 /// How many unsuitable nodes a member draws before it lists the suitable ones.
 const MISSES: u32 = 8;
@@ -15,7 +16,12 @@ impl Member {
     }
 
     /// Up to `count` different nodes that are suitable, each as likely as any other.
-    pub(super) fn random_peers(&self, count: u32, suits: &dyn Fn(NodeId) -> bool, ctx: &mut Tap) -> Vec<NodeId> {
+    pub(super) fn random_peers(
+        &self,
+        count: u32,
+        suits: &dyn Fn(NodeId) -> bool,
+        ctx: &mut Context<Msg>,
+    ) -> Vec<NodeId> {
         let (nodes, count) = (self.config.nodes(), count as usize);
         let (mut chosen, mut misses) = (Vec::new(), 0);
         // In a large cluster nearly every node is suitable, and a list of them would cost more than all else.
@@ -36,6 +42,6 @@ impl Member {
 }
 
 /// Takes a random node out of the list.
-pub(super) fn draw(nodes: &mut Vec<NodeId>, ctx: &mut Tap) -> Option<NodeId> {
+pub(super) fn draw(nodes: &mut Vec<NodeId>, ctx: &mut Context<Msg>) -> Option<NodeId> {
     (!nodes.is_empty()).then(|| nodes.swap_remove(ctx.choose(nodes.len() as u64) as usize))
 }

@@ -4,9 +4,9 @@
 //! probably slow itself, so it probes less often and waits longer.
 
 use super::{Member, peers};
+use crate::actor::Context;
 use crate::engine::{NodeId, Span};
 use crate::patterns::gossip::message::{Msg, Probe, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::{Record, Status};
 use crate::patterns::gossip::{Bug, INDIRECT_PROBES, PROBES, ProbeOrder};
 
@@ -42,7 +42,7 @@ impl Prober {
 
 impl Member {
     /// Ends the probe of the last period, and begins the next one.
-    pub(super) fn next_probe(&mut self, ctx: &mut Tap) {
+    pub(super) fn next_probe(&mut self, ctx: &mut Context<Msg>) {
         if let Some(Open { probe, record, silent_helpers }) = self.prober.open.take() {
             self.worsen_health(silent_helpers.map_or(1, |helpers| helpers.len() as u32));
             self.suspect(probe.target, record, ctx);
@@ -57,7 +57,7 @@ impl Member {
         ctx.arm(Timer::Indirect, self.prober.scaled(self.config.probe_timeout));
     }
 
-    fn next_target(&mut self, ctx: &mut Tap) -> Option<NodeId> {
+    fn next_target(&mut self, ctx: &mut Context<Msg>) -> Option<NodeId> {
         if self.config.probe_order == ProbeOrder::Random {
             return self.random_peers(1, &|node| self.is_live(node), ctx).pop();
         }
@@ -70,7 +70,7 @@ impl Member {
         peers::draw(&mut self.prober.remaining, ctx)
     }
 
-    pub(super) fn probe_indirectly(&mut self, ctx: &mut Tap) {
+    pub(super) fn probe_indirectly(&mut self, ctx: &mut Context<Msg>) {
         let Some(mut open) = self.prober.open.take() else { return };
         let can_help = |node| node != open.probe.target && self.view.get(node).status == Status::Alive;
         let helpers = self.random_peers(self.config.indirect_checks, &can_help, ctx);
@@ -84,7 +84,7 @@ impl Member {
         self.prober.open = Some(open);
     }
 
-    pub(super) fn on_ping_request(&mut self, probe: Probe, ctx: &mut Tap) {
+    pub(super) fn on_ping_request(&mut self, probe: Probe, ctx: &mut Context<Msg>) {
         if self.config.has(Bug::HelperAnswersItself) {
             return ctx.send(probe.origin, Msg::Ack(probe, self.packet()));
         }
@@ -95,7 +95,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_ack(&mut self, probe: Probe, ctx: &mut Tap) {
+    pub(super) fn on_ack(&mut self, probe: Probe, ctx: &mut Context<Msg>) {
         if probe.origin != self.id {
             ctx.disarm(Timer::Nack(probe));
             ctx.send(probe.origin, Msg::Ack(probe, self.packet()));

@@ -4,10 +4,10 @@
 //! the rumours that were sent least often come first.
 
 use super::Member;
+use crate::actor::Context;
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::patterns::gossip::Dissemination;
 use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::transcript::Tap;
 use crate::patterns::gossip::view::Status;
 
 /// The rumours that a member still spreads, at most one about each member.
@@ -52,7 +52,7 @@ impl Queue {
 
 impl Member {
     /// Queues a rumour in place of an older one about the same member.
-    pub(super) fn spread(&mut self, rumour: Rumour, ctx: &mut Tap) {
+    pub(super) fn spread(&mut self, rumour: Rumour, ctx: &mut Context<Msg>) {
         self.rumours.entries.retain(|entry| entry.rumour.about != rumour.about);
         self.rumours.entries.push(Entry { rumour, sent: 0, is_fresh: true });
         self.resume_gossip(ctx);
@@ -63,7 +63,7 @@ impl Member {
     }
 
     /// Schedules the next round, unless it is scheduled or not needed.
-    pub(super) fn resume_gossip(&mut self, ctx: &mut Tap) {
+    pub(super) fn resume_gossip(&mut self, ctx: &mut Context<Msg>) {
         if self.rumours.is_scheduled || !self.needs_rounds() {
             return;
         }
@@ -77,7 +77,7 @@ impl Member {
     }
 
     /// One round of gossip.
-    pub(super) fn gossip(&mut self, ctx: &mut Tap) {
+    pub(super) fn gossip(&mut self, ctx: &mut Context<Msg>) {
         self.rumours.entries.iter_mut().for_each(|entry| entry.is_fresh = false);
         let now = ctx.steady();
         let died_lately = |node| self.deaths.get(&node).is_some_and(|at| now.since(*at) < self.config.gossip_to_dead);
@@ -97,7 +97,7 @@ impl Member {
     }
 
     /// Fresh rumours wait for the next round, so that the answer does not repeat what the question brought.
-    pub(super) fn on_pull(&mut self, from: NodeId, ctx: &mut Tap) {
+    pub(super) fn on_pull(&mut self, from: NodeId, ctx: &mut Context<Msg>) {
         let packet = self.rumours.take(self.config.packet_rumours, self.config.retransmits(self.view.live()), false);
         if !packet.is_empty() {
             ctx.send(from, Msg::Push(packet));
@@ -119,7 +119,7 @@ impl Member {
     }
 
     /// Rumour mongering: tells the sender which of its rumours are no news.
-    pub(super) fn give_feedback(&self, from: NodeId, rumours: &[Rumour], ctx: &mut Tap) {
+    pub(super) fn give_feedback(&self, from: NodeId, rumours: &[Rumour], ctx: &mut Context<Msg>) {
         if self.config.lose_interest.is_none() {
             return;
         }
@@ -129,7 +129,7 @@ impl Member {
         }
     }
 
-    pub(super) fn lose_interest(&mut self, known: &[Rumour], ctx: &mut Tap) {
+    pub(super) fn lose_interest(&mut self, known: &[Rumour], ctx: &mut Context<Msg>) {
         let Some(odds) = self.config.lose_interest else { return };
         self.rumours.entries.retain(|entry| !known.contains(&entry.rumour) || ctx.choose(odds.into()) > 0);
     }

@@ -5,9 +5,9 @@
 //! confirmations, so it waits longest.
 
 use super::Member;
+use crate::actor::Context;
 use crate::engine::{LocalTime, NodeId};
-use crate::patterns::gossip::message::{Rumour, Timer};
-use crate::patterns::gossip::transcript::Tap;
+use crate::patterns::gossip::message::{Msg, Rumour, Timer};
 use crate::patterns::gossip::view::{Record, Status};
 use crate::patterns::gossip::{Bug, DEATHS, Detector, REFUTATIONS, SUSPICIONS};
 
@@ -22,7 +22,7 @@ pub(super) struct Suspicion {
 
 impl Member {
     /// This member's own detector has no sign of life from a member with this record.
-    pub(super) fn suspect(&mut self, node: NodeId, mut record: Record, ctx: &mut Tap) {
+    pub(super) fn suspect(&mut self, node: NodeId, mut record: Record, ctx: &mut Context<Msg>) {
         if !self.is_live(node) {
             return;
         }
@@ -37,7 +37,7 @@ impl Member {
     }
 
     /// Applies a rumour, and passes it on if it is news.
-    pub(super) fn hear(&mut self, rumour: Rumour, ctx: &mut Tap) {
+    pub(super) fn hear(&mut self, rumour: Rumour, ctx: &mut Context<Msg>) {
         let known = self.view.get(rumour.about);
         if rumour.about == self.id {
             if rumour.record > known {
@@ -62,7 +62,7 @@ impl Member {
         }
     }
 
-    fn adopt(&mut self, Rumour { about, record, accuser }: Rumour, ctx: &mut Tap) {
+    fn adopt(&mut self, Rumour { about, record, accuser }: Rumour, ctx: &mut Context<Msg>) {
         self.view.set(about, record);
         self.deaths.remove(&about);
         let survives = self.config.has(Bug::TimerSurvivesRefutation) && record.status == Status::Alive;
@@ -83,7 +83,7 @@ impl Member {
     }
 
     /// Shortens a suspicion if the rumour has a new accuser, and tells whether it has.
-    fn confirm(&mut self, rumour: Rumour, ctx: &mut Tap) -> bool {
+    fn confirm(&mut self, rumour: Rumour, ctx: &mut Context<Msg>) -> bool {
         let Some(accuser) = rumour.accuser.filter(|_| self.config.suspicion_max_mult > 1) else { return false };
         let Some(Suspicion { since, members, accusers }) = self.suspicions.get_mut(&rumour.about) else { return false };
         let confirmations = accusers.len() as u32;
@@ -97,7 +97,7 @@ impl Member {
     }
 
     /// Contradicts an accusation, or a record from before this member's restart.
-    fn refute(&mut self, heard: Record, ctx: &mut Tap) {
+    fn refute(&mut self, heard: Record, ctx: &mut Context<Msg>) {
         ctx.count(REFUTATIONS, 1);
         if self.config.detector == Detector::Swim {
             self.worsen_health(1);
@@ -107,19 +107,19 @@ impl Member {
     }
 
     /// Changes what this member says about itself.
-    pub(super) fn announce(&mut self, record: Record, ctx: &mut Tap) {
+    pub(super) fn announce(&mut self, record: Record, ctx: &mut Context<Msg>) {
         self.view.set(self.id, record);
         self.spread(Rumour::new(self.id, record), ctx);
     }
 
-    pub(super) fn on_suspicion_timeout(&mut self, node: NodeId, ctx: &mut Tap) {
+    pub(super) fn on_suspicion_timeout(&mut self, node: NodeId, ctx: &mut Context<Msg>) {
         // The timer may be from before this member left and joined again.
         if self.suspicions.contains_key(&node) {
             self.declare_dead(node, ctx);
         }
     }
 
-    fn declare_dead(&mut self, node: NodeId, ctx: &mut Tap) {
+    fn declare_dead(&mut self, node: NodeId, ctx: &mut Context<Msg>) {
         ctx.count(DEATHS, 1);
         self.hear(Rumour::new(node, self.view.get(node).with(Status::Dead)), ctx);
     }

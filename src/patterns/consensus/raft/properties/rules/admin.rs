@@ -1,12 +1,11 @@
 //! The operator asks for each line of its timetable, from its time on, until it has a final answer or gives up.
 
 use super::{CLIENTS, Ruling, demand};
-use crate::actor::Input;
+use crate::actor::{Exchange, Input};
 use crate::check::{self, Fork};
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::raft::admin::Wish;
 use crate::patterns::raft::membership::Refusal;
-use crate::patterns::raft::transcript::Exchange;
 use crate::patterns::raft::workload::Load;
 use crate::patterns::raft::{Config, Msg, Op, Reply, Timer};
 

@@ -1,10 +1,9 @@
 //! Whom a client asks, and when: section 6.2 of the dissertation.
 
 use super::{Ruling, demand};
-use crate::actor::{Input, OpId};
+use crate::actor::{Exchange, Input, OpId};
 use crate::engine::NodeId;
 use crate::patterns::raft::server::Serial;
-use crate::patterns::raft::transcript::Exchange;
 use crate::patterns::raft::{Answer, Config, Msg, Op, Reads, Reply, Timer};
 
 /// A client may refuse an operation while so many are open.
@@ -100,7 +99,7 @@ impl ClientRules {
         }
     }
 
-    /// Judges the request of this step, or that there is none. `begins` means that the next operation has its turn.
+    /// Judges the request of this step, or its absence. `begins` means that the next operation has its turn.
     fn request(&mut self, config: &Config, step: &Exchange<Msg>, begins: bool) -> Ruling {
         let due = |wait: Option<Wait>| wait.is_none_or(|wait| begins && wait == Wait::Answer);
         let Some((to, &Msg::Request { serial, op })) = step.sent().next() else {

@@ -30,11 +30,11 @@ mod server;
 mod step;
 mod timers;
 
-use crate::actor::{Effect, Input, Protocol};
+use crate::actor::{Effect, Exchange, Input, Protocol, Transcript};
 use crate::check::{Claim, Findings, Fork, Memory, Monitor};
 use crate::engine::NodeId;
 use crate::patterns::raft::admin::Admin;
-use crate::patterns::raft::transcript::{Exchange, Transcript, records};
+use crate::patterns::raft::service::records;
 use crate::patterns::raft::workload::Load;
 use crate::patterns::raft::{Client, Config, Msg, Server};
 use crate::sim::World;

@@ -8,10 +8,10 @@ use super::leader::Leader;
 use super::requests::Requests;
 use super::step::{State, Step};
 use super::timers::Timers;
+use crate::actor::Exchange;
 use crate::engine::{LocalTime, NodeId};
 use crate::patterns::raft::disk::RaftDisk;
 use crate::patterns::raft::message::Message;
-use crate::patterns::raft::transcript::Exchange;
 use crate::patterns::raft::{Config, Core, Store};
 
 pub(super) struct ServerRules {

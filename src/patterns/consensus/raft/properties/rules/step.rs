@@ -1,11 +1,10 @@
 //! A step of a server as the rules see it: the input, the effects, and the state before and after.
 
-use crate::actor::Input;
+use crate::actor::{Exchange, Input};
 use crate::engine::{LocalTime, NodeId};
 use crate::patterns::raft::disk::{Content, Index, Position, RaftDisk, Term};
 use crate::patterns::raft::membership::Membership;
 use crate::patterns::raft::message::Message;
-use crate::patterns::raft::transcript::Exchange;
 use crate::patterns::raft::{Config, Core, Store};
 
 /// A set of servers, with one bit for each.

@@ -27,7 +27,7 @@ impl Heartbeats {
             let is_listed = |node| !matches!(step.record(node).status, Status::Unknown | Status::Left);
             must(step.contacts(u32::MAX, &is_listed), "send a heartbeat to each live or dead member")?;
             let own = Rumour::new(WITNESS, step.member.own());
-            must(step.exchange.sent.iter().all(|(_, it)| it.rumours().contains(&own)), "send its own record")?;
+            must(step.exchange.sent().all(|(_, it)| it.rumours().contains(&own)), "send its own record")?;
             must(step.armed(Timer::Period) == Some(interval), "schedule the next heartbeats")?;
         }
         for node in step.others() {

@@ -9,13 +9,13 @@ mod probes;
 mod rumours;
 mod suspicions;
 
-use crate::actor::{Input, Protocol};
+use crate::actor::{Exchange, Input, Protocol};
 use crate::check::{Claim, Findings, Memory, Monitor};
 use crate::engine::{LocalTime, NodeId, Span};
 use crate::patterns::gossip::member::Member;
 use crate::patterns::gossip::message::{Intent, Rumour, Timer};
-use crate::patterns::gossip::transcript::{Exchange, WITNESS};
 use crate::patterns::gossip::view::{Name, Record, View};
+use crate::patterns::gossip::witness::WITNESS;
 use crate::patterns::gossip::{Config, Detector, Msg};
 use crate::sim::World;
 
@@ -47,7 +47,7 @@ fn must(holds: bool, duty: &'static str) -> Ruling {
 /// A step of the witness, with its state before and after.
 struct Step<'a> {
     config: &'a Config,
-    exchange: &'a Exchange,
+    exchange: &'a Exchange<Msg>,
     member: &'a Member,
     clock: LocalTime,
     before: &'a View,
@@ -87,27 +87,27 @@ impl Step<'_> {
     }
 
     fn fired(&self, timer: Timer) -> bool {
-        matches!(self.exchange.input, Input::Timer(fired) if fired == timer)
+        self.exchange.fired(timer)
     }
 
     /// For how long at most the timer was set, if it was.
     fn armed(&self, timer: Timer) -> Option<Span> {
-        Some(self.exchange.timers.iter().rfind(|(set, _)| *set == timer)?.1?.max)
+        Some(self.exchange.armed(timer)?.max)
     }
 
     fn disarmed(&self, timer: Timer) -> bool {
-        self.exchange.timers.contains(&(timer, None))
+        self.exchange.disarmed(timer)
     }
 
     fn sends(&self, to: NodeId, kind: &str) -> bool {
-        self.exchange.sent.iter().any(|(receiver, message)| *receiver == to && message.kind() == kind)
+        self.exchange.sent().any(|(receiver, message)| receiver == to && message.kind() == kind)
     }
 
     /// Whether it sends one message each to so many suitable nodes, or to all of them if there are fewer, and no other message.
     fn contacts(&self, count: u32, suits: &dyn Fn(NodeId) -> bool) -> bool {
-        let (sent, suitable) = (&self.exchange.sent, || self.others().filter(|node| suits(*node)));
-        let reached = suitable().filter(|node| sent.iter().any(|(to, _)| to == node)).count();
-        reached == sent.len() && reached == suitable().count().min(count as usize)
+        let (sent, suitable) = (|| self.exchange.sent(), || self.others().filter(|node| suits(*node)));
+        let reached = suitable().filter(|node| sent().any(|(to, _)| to == *node)).count();
+        reached == sent().count() && reached == suitable().count().min(count as usize)
     }
 
     fn report(&self, claim: &Claim, ruling: Ruling, findings: &mut Findings) {
@@ -160,7 +160,7 @@ impl Rules {
         Self { config: config.clone(), judged: None, view: None, intent: None, stay: Stay::default() }
     }
 
-    fn look(&mut self, world: &World<Msg>, member: &Member, exchange: &Exchange, findings: &mut Findings) {
+    fn look(&mut self, world: &World<Msg>, member: &Member, exchange: &Exchange<Msg>, findings: &mut Findings) {
         let old = self.view.take().filter(|_| exchange.number > 0);
         let (before, clock) = (old.as_ref().unwrap_or(member.view()), world.steady_clock(WITNESS));
         let changed = before.differences(member.view());

@@ -36,7 +36,7 @@ impl Probes {
         } else if step.fired(Timer::Indirect)
             && let Some(probe) = self.last
         {
-            self.helpers = step.exchange.sent.iter().map(|(helper, _)| (*helper, false)).collect();
+            self.helpers = step.exchange.sent().map(|(helper, _)| (helper, false)).collect();
             let count = self.unanswered.map_or(0, |_| step.config.indirect_checks);
             let helps = |node| node != probe.target && step.record(node).status == Status::Alive;
             must(
@@ -72,14 +72,14 @@ impl Probes {
         self.helpers.clear();
         must(step.armed(Timer::Period) == Some(config.probe_interval * factor), "scale its period by its health")?;
         must(step.contacts(1, &is_live), "ping one other live member")?;
-        let Some((target, Msg::Ping(probe, _))) = step.exchange.sent.first() else { return Ok(()) };
-        self.unanswered = Some(step.record(*target));
+        let Some((target, Msg::Ping(probe, _))) = step.exchange.sent().next() else { return Ok(()) };
+        self.unanswered = Some(step.record(target));
         must(self.last.replace(*probe).is_none_or(|last| last.number < probe.number), "give the probe a new number")?;
         must(step.armed(Timer::Indirect) == Some(config.probe_timeout * factor), "scale its timeout by its health")?;
-        *self.turns.entry(*target).or_default() += 1;
+        *self.turns.entry(target).or_default() += 1;
         // The count may begin in the middle of a pass, and each pass has its own order.
         let turns = |node| self.turns.get(&node).copied().unwrap_or(0);
-        let is_fair = step.others().all(|node| !is_live(node) || turns(*target) <= turns(node) + 2);
+        let is_fair = step.others().all(|node| !is_live(node) || turns(target) <= turns(node) + 2);
         must(is_fair || config.probe_order == ProbeOrder::Random, "probe each live member once in a pass")
     }
 }
@@ -89,7 +89,7 @@ fn answers(step: &Step) -> Ruling {
     match (step.received(), &step.exchange.input) {
         (Some((from, Msg::Ping(..))), _) => must(step.sends(from, "ack"), "answer"),
         (Some((_, Msg::PingRequest(probe, _))), _) => {
-            must(!step.exchange.sent.is_empty(), "help")?;
+            must(step.exchange.sent().next().is_some(), "help")?;
             let owes_nack = step.sends(probe.target, "ping") && step.config.awareness_max > 1;
             must(
                 step.armed(Timer::Nack(*probe)).is_some() == owes_nack,

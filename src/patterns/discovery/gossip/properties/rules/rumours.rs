@@ -1,6 +1,7 @@
 //! The rules of dissemination: which rumours a member keeps, what its packets carry, and which members get them.
 
 use super::{Ruling, Step, WITNESS, must};
+use crate::actor::Effect;
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{LocalTime, NodeId};
 use crate::patterns::gossip::Dissemination;
@@ -20,7 +21,7 @@ pub(super) struct Rumours {
 
 /// How many messages of the step carry a rumour about this node.
 fn copies(step: &Step, about: NodeId) -> u32 {
-    let packets = step.exchange.sent.iter().filter(|(_, message)| !matches!(message, Msg::Known(_)));
+    let packets = step.exchange.sent().filter(|(_, message)| !matches!(message, Msg::Known(_)));
     packets.flat_map(|(_, message)| message.rumours()).filter(|rumour| rumour.about == about).count() as u32
 }
 
@@ -29,7 +30,7 @@ impl Rumours {
         for node in &step.changed {
             self.changed.insert(*node, step.clock);
         }
-        let packets = step.exchange.sent.iter().try_for_each(|(to, message)| self.packet(step, *to, message));
+        let packets = step.exchange.sent().try_for_each(|(to, message)| self.packet(step, to, message));
         let ruling = self.keeps(step).and(packets).and(self.rounds(step)).and(self.answers(step));
         self.queue.clear();
         self.queue.extend(step.member.rumours());
@@ -45,8 +46,8 @@ impl Rumours {
             must(sent < limit(step.config.nodes()), "drop a rumour that it has sent often enough")?;
         }
         let known = if let Some((_, Msg::Known(known))) = step.received() { &known[..] } else { &[] };
-        let confirmed = step.exchange.timers.iter().filter_map(|timer| match timer {
-            (Timer::Suspicion(node), Some(_)) => Some(node),
+        let confirmed = step.exchange.effects.iter().filter_map(|effect| match effect {
+            Effect::Arm { timer: Timer::Suspicion(node), .. } => Some(node),
             _ => None,
         });
         let news = step.changed.iter().chain(confirmed).map(|node| (*node, 0));
@@ -103,12 +104,12 @@ impl Rumours {
         )?;
         let is_recent = |node| self.changed.get(&node).is_some_and(|at| step.clock.since(*at) < config.gossip_to_dead);
         let listens = |node| step.record(node).is_live() || step.record(node).status == Status::Dead && is_recent(node);
-        let count = if has_work { config.fanout } else { config.fanout.min(step.exchange.sent.len() as u32) };
+        let count = if has_work { config.fanout } else { config.fanout.min(step.exchange.sent().count() as u32) };
         must(step.contacts(count, &listens), "gossip to `fanout` members that are live or have died lately")
     }
 
     fn answers(&self, step: &Step) -> Ruling {
-        let answer = step.exchange.sent.first().map_or(&[][..], |(_, message)| message.rumours());
+        let answer = step.exchange.sent().next().map_or(&[][..], |(_, message)| message.rumours());
         match step.received() {
             Some((_, Msg::Pull(brought))) => {
                 must(answer.iter().all(|it| !step.changed.contains(&it.about)), "leave out what the pull has brought")?;

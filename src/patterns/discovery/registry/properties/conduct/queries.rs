@@ -53,7 +53,7 @@ impl Lookups {
                 Msg::Listed { query, .. } | Msg::Stale { query } if query == number => {
                     demand!(
                         news(service, since),
-                        "tells {} of a change of {service:?}, but there is none",
+                        "tells {} of a change of {service:?}, which has not changed",
                         turn.name(*to)
                     );
                 }
