@@ -15,8 +15,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-24.04, options: "--zig --compatibility manylinux2014" }
-          - { os: ubuntu-24.04-arm, options: "--zig --compatibility manylinux2014" }
+          - { os: ubuntu-24.04, options: "--pgo --zig --compatibility manylinux2014" }
+          - { os: ubuntu-24.04-arm, options: "--pgo --zig --compatibility manylinux2014" }
           - { os: macos-15-intel, options: "" }
           - { os: macos-15, options: "" }
           - { os: windows-2022, options: "" }
@@ -33,7 +33,9 @@ jobs:
           python -m pip install 'maturin[zig]>=1.8,<2'
           maturin build --release --out dist ${{ matrix.options }}
         if: runner.os == 'Windows'
-      - run: packaging/build ${{ matrix.options }}
+      - run: |
+          rustup component add llvm-tools
+          packaging/build ${{ matrix.options }}
         if: runner.os != 'Windows'
       - name: The installed command runs in an empty folder
         run: |
