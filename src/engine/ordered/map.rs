@@ -13,7 +13,7 @@ const CHUNK: usize = 64;
 /// A map in the order of its keys.
 #[derive(Clone)]
 pub struct OrderedMap<K, V> {
-    /// None of them is empty.
+    /// Only a sole chunk may be empty. Many maps hold what is under way and are often empty, so they keep its memory.
     chunks: Vec<Vec<(K, V)>>,
     len: usize,
 }
@@ -44,7 +44,8 @@ impl<K, V> OrderedMap<K, V> {
 
     /// The entries, by their keys.
     pub fn iter(&self) -> Iter<'_, K, V> {
-        Iter { chunks: self.chunks.iter(), front: [].iter(), back: [].iter() }
+        let filled = if self.len == 0 { &[] } else { &self.chunks[..] };
+        Iter { chunks: filled.iter(), front: [].iter(), back: [].iter() }
     }
 
     /// The keys in their order.
@@ -100,7 +101,7 @@ impl<K, V> OrderedMap<K, V> {
     /// Takes out the entry with the greatest key.
     pub fn pop_last(&mut self) -> Option<(K, V)> {
         let chunk = self.chunks.len().checked_sub(1)?;
-        Some(self.take((chunk, self.chunks[chunk].len() - 1)))
+        Some(self.take((chunk, self.chunks[chunk].len().checked_sub(1)?)))
     }
 
     /// Keeps only the entries of which this is true.
@@ -117,7 +118,7 @@ impl<K, V> OrderedMap<K, V> {
     fn take(&mut self, (chunk, place): Place) -> (K, V) {
         self.len -= 1;
         let taken = self.chunks[chunk].remove(place);
-        if self.chunks[chunk].is_empty() {
+        if self.chunks[chunk].is_empty() && self.len > 0 {
             self.chunks.remove(chunk);
         }
         taken
@@ -459,6 +460,17 @@ mod tests {
     use crate::engine::digest::Digest;
     use crate::engine::ordered::chance;
     use std::collections::BTreeMap;
+
+    #[test]
+    fn a_map_that_was_emptied_is_like_a_new_one() {
+        let mut map = OrderedMap::from([(1, 'a')]);
+        assert_eq!((map.remove(&1), map.pop_last(), map.pop_first()), (Some('a'), None, None));
+        assert_eq!((map.first_key_value(), map.last_key_value(), map.get(&1)), (None, None, None));
+        assert_eq!((map.iter().size_hint(), map.range(0..).count(), map.range_mut(..=1).count()), ((0, Some(0)), 0, 0));
+        assert_eq!((&map, Digest::of(&map)), (&OrderedMap::new(), Digest::of(&BTreeMap::<u8, char>::new())));
+        map.insert(2, 'b');
+        assert!(map.into_iter().eq([(2, 'b')]));
+    }
 
     #[test]
     fn a_map_does_what_the_standard_one_does() {
