@@ -65,10 +65,22 @@
 //! ```
 //!
 //! A [`testing::Test`] runs under a thousand seeds. Without `drive` it draws crashes, partitions, and lost or duplicated messages by itself. It makes
-//! the first failure as small as it can, and tells how it came about. Here a player starts again with the token that it has passed on:
+//! the first failure as small as it can, and tells how it came about. Here a player starts again with the token that it has passed on.
+//! This is a part of the report:
 //!
 //! ```text
-//! STORY
+//! How one-holder broke
+//!   Claimed:  At most one player has the token
+//!   Seen:     2 players have it
+//!   Event:    0.051129s  b      gets Token from a
+//!
+//!   What led to it
+//!         time  a   b   c
+//!     0.038414  ●<──┼───┤   Token
+//!     0.048414  ●   │   │   a: timer ()
+//!     0.050000  ╳   │   │   a: crashes
+//!     0.050000  ●   │   │   a: starts again
+//!     0.051129  ├──>★   │   Token
 //! ```
 //!
 //! `faultlab new NAME` writes a crate to begin with. By hand, name the folder of a clone, or its repository with `git = ".."`:

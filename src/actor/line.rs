@@ -109,6 +109,8 @@ impl State {
             return Self { lines: chosen, chosen: true };
         }
         let mut memory = lines("", actor, most);
+        // A short memory stays in one piece, which has no field to name it.
+        memory.iter_mut().filter(|line| line.label.is_empty()).for_each(|line| line.label = "memory".into());
         memory.extend(lines("disk", disk, most));
         Self { lines: memory, chosen: false }
     }
