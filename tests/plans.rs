@@ -187,6 +187,13 @@ fn rare_plans_raise_no_false_alarm() {
         ("configuration", Class::Swarm, 62_366),
         ("services", Class::Zombies, 67_197),
         ("crdt", Class::Storm, 10_578),
+        ("failover", Class::Swarm, 22_232),
+        ("shards", Class::Swarm, 27_755),
+        ("shards", Class::Zombies, 40_217),
+        ("shards", Class::Zombies, 87_736),
+        ("shards", Class::Storm, 92_191),
+        ("registry", Class::Zombies, 77_591),
+        ("two_phase_commit", Class::Swarm, 40_770),
     ] {
         let scenario = load("plain", &format!("title = 'Plain'\npattern = '{pattern}'\nduration = '10s'\n"));
         // As a sweep judges it: a drawn plan does not promise recovery.

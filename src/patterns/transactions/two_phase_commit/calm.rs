@@ -62,13 +62,16 @@ fn no_queue(world: &World<Msg>) -> Option<u64> {
 fn open(world: &World<Msg>, servers: u32) -> Vec<Task> {
     let mut tasks = Vec::new();
     for node in (0..servers).map(NodeId) {
-        let mut add = |name| tasks.push(Task::new(node, name));
         if let Some(participant) = world.actor::<Participant>(node) {
-            participant.working.iter().for_each(|(txn, _)| add(format!("has not voted for {txn}")));
-            participant.doubts.iter().for_each(|(txn, _)| add(format!("is in doubt about {txn}")));
+            for (txn, work) in participant.working.iter() {
+                let task = Task::new(node, format!("has not voted for {txn}"));
+                // Each stay in the queue is a task of its own.
+                tasks.push(if work.local.is_some() { task.until(work.since) } else { task });
+            }
+            tasks.extend(participant.doubts.iter().map(|(txn, _)| Task::new(node, format!("is in doubt about {txn}"))));
         } else if let Some(coordinator) = world.actor::<Coordinator>(node) {
             let active = coordinator.active.iter().filter(|(_, active)| active.stage != Stage::Local);
-            active.for_each(|(txn, _)| add(format!("has not finished {txn}")));
+            tasks.extend(active.map(|(txn, _)| Task::new(node, format!("has not finished {txn}"))));
         }
     }
     tasks

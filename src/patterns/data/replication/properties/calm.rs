@@ -156,6 +156,8 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Calm<Q> {
         for event in world.history() {
             if let HistoryEvent::Invoke { id, op, .. } = event
                 && self.promises.calm(world, world.now()) > self.promises.recovery
+                // The key may move to a group that can serve it while the operation waits.
+                && (all_up(world) || self.quorums.can_serve(world, op.key()))
             {
                 self.open.insert(*id, op.key());
                 if self.urgent.len() < MOST_TIMED && !self.quorums.may_defer(world, op.key()) {

@@ -45,12 +45,13 @@ pub(super) struct Flags {
     observers: Vec<Observer>,
     /// The shards that have ever suspected each server. A report may be on its way for any length of time.
     suspected_by: Vec<OrderedSet<Shard>>,
+    disk_failures: u64,
 }
 
 impl Flags {
     pub(super) fn new(config: &Config) -> Self {
         let (observers, suspected_by) = config.server_ids().map(|_| Default::default()).unzip();
-        Self { config: config.clone(), observers, suspected_by }
+        Self { config: config.clone(), observers, suspected_by, disk_failures: 0 }
     }
 
     fn acted(&mut self, world: &World<Msg>, node: NodeId, server: &Server, findings: &mut Findings) {
@@ -125,6 +126,15 @@ impl Monitor<Msg> for Flags {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if std::mem::replace(&mut self.disk_failures, world.stats().disk_failures) != self.disk_failures {
+            // A failed write stops a server in the middle of a step. It may have sent suspicions that its memory no longer shows.
+            for &node in
+                world.acted().iter().filter(|node| world.actor::<Server>(**node).is_some() && !world.is_up(**node))
+            {
+                let shard = self.config.shard_of(node);
+                self.suspected_by.iter_mut().for_each(|shards| _ = shards.insert(shard));
+            }
+        }
         for &node in world.acted().iter().filter(|node| world.is_up(**node)) {
             if let Some(server) = world.actor::<Server>(node) {
                 self.acted(world, node, server, findings);

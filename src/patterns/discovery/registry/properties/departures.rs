@@ -150,6 +150,10 @@ impl Departures {
             );
             return findings.broken(KEPT, text);
         }
+        // A registry refuses an instance whose successor has deregistered.
+        if self.leaving.range(occupant..).next().is_some_and(|later| later.address == occupant.address) {
+            return;
+        }
         // With a log, a renewal counts only once it is confirmed.
         if let Some(silence) = account.silence(occupant).filter(|silence| !self.shared && *silence <= lease) {
             let text = format!("{name} removed {occupant:?} {silence} after it had heard of it; leases last {lease}");
