@@ -4,7 +4,7 @@
 //! released harm others, and perhaps much later. So [`Backlog`] lists now and then what the servers have not finished ([`Task`]), and
 //! compares two such lists. A task that has had its chance in between, while nothing went wrong, must have got further.
 
-use super::{Claim, Findings, Memory, Monitor};
+use super::{Claim, Findings, Interest, Memory, Monitor};
 use crate::actor::Protocol;
 use crate::engine::{LocalTime, NodeId, Span, Time};
 use crate::sim::World;
@@ -75,6 +75,10 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

@@ -2,7 +2,7 @@
 //!
 //! This is the one promise about time that needs no calm. It is measured on the client's own clock.
 
-use super::{Claim, Findings, Memory, Monitor};
+use super::{Claim, Findings, Interest, Memory, Monitor};
 use crate::actor::{OpId, Protocol};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{LocalTime, Span, Time};
@@ -53,6 +53,10 @@ impl<P: Protocol> Monitor<P> for Deadline {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

@@ -4,7 +4,7 @@
 //! lists its detours: what happens only after a timeout. [`GoodPath`] reports a detour if nothing has gone wrong since the run began, and
 //! if the timeout was long enough for the slowest messages and disk writes so far.
 
-use super::{Claim, Findings, Memory, Monitor};
+use super::{Claim, Findings, Interest, Memory, Monitor};
 use crate::actor::{Counter, Protocol};
 use crate::engine::{LocalTime, Span, Time};
 use crate::sim::{Stats, World};
@@ -110,6 +110,10 @@ impl<P: Protocol> Monitor<P> for GoodPath {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

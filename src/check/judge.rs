@@ -1,7 +1,7 @@
 //! From findings to a verdict.
 
 use super::history::History;
-use super::{Claim, Finding, Findings, Kind, Monitor, Remark};
+use super::{Claim, Finding, Findings, Interest, Kind, Monitor, Remark};
 use crate::actor::Protocol;
 use crate::engine::Time;
 use crate::engine::trace::RecordId;
@@ -73,11 +73,16 @@ pub struct Judged {
 /// Runs the monitors of one run.
 pub struct Judge<P: Protocol> {
     monitors: Vec<Watch<P>>,
+    /// The places of the monitors that see every event.
+    constant: Vec<usize>,
+    /// What any of the others waits for.
+    awaited: Interest,
     findings: Findings,
 }
 
 struct Watch<P: Protocol> {
     monitor: Box<dyn Monitor<P>>,
+    interest: Interest,
     claims: Ledger,
 }
 
@@ -102,20 +107,46 @@ pub(crate) const NO_PANIC: Claim = Claim {
 impl<P: Protocol> Judge<P> {
     /// A judge with these monitors.
     pub fn new(monitors: Vec<Box<dyn Monitor<P>>>) -> Self {
-        let watch = |monitor: Box<dyn Monitor<P>>| Watch { claims: Ledger::new(monitor.claims()), monitor };
-        Self { monitors: monitors.into_iter().map(watch).collect(), findings: Findings::default() }
+        let watch = |monitor: Box<dyn Monitor<P>>| Watch {
+            claims: Ledger::new(monitor.claims()),
+            interest: monitor.interest(),
+            monitor,
+        };
+        let monitors = monitors.into_iter().map(watch).collect();
+        Self { monitors, constant: Vec::new(), awaited: Interest::ALL, findings: Findings::default() }
     }
 
     /// Looks at the world after an event. Returns the claims that broke just now, with what was seen.
+    #[inline]
     pub fn step(&mut self, world: &World<P>, record: RecordId) -> Vec<(&'static str, String)> {
         let mut broken = Vec::new();
-        for watch in &mut self.monitors {
-            watch.monitor.step(world, &mut self.findings);
-            if !self.findings.0.is_empty() {
-                watch.claims.take(&mut self.findings, world.now(), record, Some(world.stats().events), &mut broken);
+        if self.awaited.covers(world) {
+            self.wake(world, record, &mut broken);
+        } else {
+            for place in &self.constant {
+                self.monitors[*place].step(world, record, &mut self.findings, &mut broken);
             }
         }
         broken
+    }
+
+    /// Shows an event that a monitor has waited for. All monitors keep their order, because that of their findings is part of a trace.
+    #[inline(never)]
+    fn wake(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, String)>) {
+        self.constant.clear();
+        self.awaited = Interest::NONE;
+        for (place, watch) in self.monitors.iter_mut().enumerate() {
+            if watch.interest.covers(world) {
+                watch.step(world, record, &mut self.findings, broken);
+                if watch.interest != Interest::ALL {
+                    watch.interest = watch.monitor.interest();
+                }
+            }
+            match watch.interest {
+                Interest::ALL => self.constant.push(place),
+                interest => self.awaited = self.awaited.or(interest),
+            }
+        }
     }
 
     /// What clients saw, if one of the monitors wrote it down.
@@ -141,6 +172,22 @@ impl<P: Protocol> Judge<P> {
             watch.claims.close(complete, &mut judged);
         }
         (judged, self.findings.1)
+    }
+}
+
+impl<P: Protocol> Watch<P> {
+    #[inline(always)]
+    fn step(
+        &mut self,
+        world: &World<P>,
+        record: RecordId,
+        findings: &mut Findings,
+        broken: &mut Vec<(&'static str, String)>,
+    ) {
+        self.monitor.step(world, findings);
+        if !findings.0.is_empty() {
+            self.claims.take(findings, world.now(), record, Some(world.stats().events), broken);
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use super::history::{Datum, History, Recorder};
 use super::judgement::linearizable;
 use super::linearizability::Limits;
 use super::models::Model;
-use super::{Claim, Findings, Kind, Memory, Monitor, Verdict};
+use super::{Claim, Findings, Interest, Kind, Memory, Monitor, Verdict};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{OpId, Protocol};
 use crate::engine::NodeId;
@@ -132,6 +132,10 @@ impl<P: Protocol, M: Model + Send> Monitor<P> for Linearizable<P, M> {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::history()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::OPERATIONS
     }
 
     fn step(&mut self, world: &World<P>, _: &mut Findings) {

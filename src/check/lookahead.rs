@@ -1,6 +1,6 @@
 //! Tries rules on copies of nodes, at a few moments of each run.
 
-use super::{Claim, Findings, Fork, Memory, Monitor, Ruling};
+use super::{Claim, Findings, Fork, Interest, Memory, Monitor, Ruling};
 use crate::actor::Protocol;
 use crate::engine::NodeId;
 use crate::sim::World;
@@ -66,6 +66,10 @@ impl<P: Protocol> Monitor<P> for Lookahead<P> {
     /// The sample is no part of a state.
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_event(self.next)
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

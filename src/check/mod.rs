@@ -7,7 +7,7 @@
 //!
 //! A monitor sees the world between two events by shared reference, so it can change nothing. It should look only at
 //! what the last event changed ([`World::changed`], [`World::history`]): a monitor that looks at everything after every
-//! event is what makes checked simulations slow.
+//! event is what makes checked simulations slow. One that needs only some events says so by its [`Interest`].
 
 mod backlog;
 pub mod convergence;
@@ -17,6 +17,7 @@ pub mod exhaustive;
 mod fork;
 mod good_path;
 pub mod history;
+mod interest;
 mod judge;
 pub mod judgement;
 pub mod linearizability;
@@ -40,6 +41,7 @@ pub use backlog::{Backlog, Task};
 pub use deadline::Deadline;
 pub use fork::{Fork, Output, Packet, Ruling};
 pub use good_path::GoodPath;
+pub use interest::Interest;
 pub use judge::{Judge, Judged, Standing, Verdict, Violation};
 #[cfg(feature = "cli")]
 pub(crate) use linearizable::NAME as LINEARIZABLE;
@@ -120,6 +122,12 @@ pub trait Monitor<P: Protocol>: Send {
 
     /// Looks at the world after an event.
     fn step(&mut self, world: &World<P>, findings: &mut Findings);
+
+    /// The next event that it must see. A [`Judge`] asks at the start and after each event that it has shown, until the answer is
+    /// [`Interest::ALL`]. This only saves time: the model checker shows every event, so `step` must ignore the others itself.
+    fn interest(&self) -> Interest {
+        Interest::ALL
+    }
 
     /// What it remembers of a run, for the [model checker](exhaustive). A monitor that derives `Clone` and `Hash` returns
     /// [`Memory::of(self)`](Memory::of).

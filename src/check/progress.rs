@@ -4,7 +4,7 @@
 //! timetable of faults and demands one operation after the last of them. The calm between two faults is judged by
 //! [`Service`](super::Service) and [`Backlog`](super::Backlog).
 
-use super::{Claim, Findings, Kind, Monitor};
+use super::{Claim, Findings, Interest, Kind, Monitor};
 use crate::actor::Protocol;
 use crate::actor::history::HistoryEvent;
 use crate::engine::trace::Outcome;
@@ -39,6 +39,10 @@ impl Progress {
 impl<P: Protocol> Monitor<P> for Progress {
     fn claims(&self) -> Vec<Claim> {
         vec![CLAIM]
+    }
+
+    fn interest(&self) -> Interest {
+        if self.done { Interest::NONE } else { Interest::from_time(self.settled) }
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

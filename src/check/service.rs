@@ -5,7 +5,7 @@
 //! ask again. Where nothing should have to be asked twice, [`Service::promptly`] demands that too.
 
 use super::prompt::{PROMPT, Prompt};
-use super::{Claim, Findings, Memory, Monitor};
+use super::{Claim, Findings, Interest, Memory, Monitor};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{OpId, Protocol};
 use crate::engine::ordered::OrderedMap;
@@ -182,6 +182,10 @@ impl<P: Protocol> Monitor<P> for Service<P> {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        if self.queue.done { Interest::NONE } else { Interest::from_time(self.queue.look_at).or_operations() }
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

@@ -6,7 +6,7 @@ use crate::actor::history::HistoryEvent;
 use crate::actor::{OpId, Protocol};
 use crate::check::history::{Datum, History};
 use crate::check::models::key_value::KeyValue;
-use crate::check::{Calls, Claim, Findings, Linearizable, Monitor, Remark, Words};
+use crate::check::{Calls, Claim, Findings, Interest, Linearizable, Monitor, Remark, Words};
 use crate::engine::ordered::OrderedMap;
 use crate::sim::World;
 use schemars::JsonSchema;
@@ -120,6 +120,10 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
             claims.extend(self.recorder.claims());
         }
         claims
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::OPERATIONS
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

@@ -4,7 +4,7 @@
 //! property of the calm can see it.
 
 use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::{LocalTime, NodeId, Span, Time};
 use crate::sim::World;
 
@@ -59,6 +59,10 @@ impl<P: Protocol> Monitor<P> for Scans<P> {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

@@ -5,7 +5,7 @@
 
 use super::application::Application;
 use super::message::Msg;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::{LocalTime, NodeId, Span, Time};
 use crate::patterns::business::DealId;
 use crate::sim::World;
@@ -53,6 +53,10 @@ impl Monitor<Msg> for Answers {
 
     fn memory(&self) -> Memory<'_, Msg> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

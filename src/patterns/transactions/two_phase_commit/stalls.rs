@@ -11,7 +11,7 @@ use super::txn::{Txn, Why};
 use super::{GIVEN_UP, IDLE_ABORTS, INQUIRIES, RESENDS};
 use crate::actor::OpId;
 use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::{NodeId, Span, Time};
 use crate::sim::World;
 
@@ -177,6 +177,10 @@ impl Monitor<Msg> for Stalls {
 
     fn memory(&self) -> Memory<'_, Msg> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at).or_operations()
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -6,7 +6,7 @@
 
 use super::quiescence::leader;
 use crate::actor::Counter;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::{NodeId, Span, Time};
 use crate::patterns::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
 use crate::patterns::raft::disk::Term;
@@ -102,6 +102,10 @@ impl Monitor<Msg> for Leadership {
 
     fn memory(&self) -> Memory<'_, Msg> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::from_time(self.look_at)
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

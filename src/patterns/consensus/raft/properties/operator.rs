@@ -3,7 +3,7 @@
 //! An operator that is told that a server has left switches it off. So each request that is reported as carried out is compared with who
 //! took part, and who led, while the operator asked.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::ordered::OrderedMap;
 use crate::engine::{NodeId, Time};
 use crate::patterns::raft::admin::{Admin, Wish};
@@ -82,6 +82,10 @@ impl Monitor<Msg> for Operator {
 
     fn memory(&self) -> Memory<'_, Msg> {
         Memory::of(self)
+    }
+
+    fn interest(&self) -> Interest {
+        if self.active { Interest::ALL } else { Interest::NONE }
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -1,7 +1,7 @@
 //! Looks for traces of a client on the disks of the servers while it has only read.
 
 use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
+use crate::check::{Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::NodeId;
 use crate::engine::ordered::OrderedSet;
 use crate::patterns::replication::Replicated;
@@ -25,6 +25,10 @@ impl<P: Replicated> Monitor<P> for Reads {
 
     fn memory(&self) -> Memory<'_, P> {
         Memory::of(self)
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::OPERATIONS
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

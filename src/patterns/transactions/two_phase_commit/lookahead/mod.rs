@@ -16,7 +16,7 @@ use super::config::Config;
 use super::message::Msg;
 use super::participant::Participant;
 use crate::actor::history::HistoryEvent;
-use crate::check::{self, Claim, Findings, Memory, Monitor};
+use crate::check::{self, Claim, Findings, Interest, Memory, Monitor};
 use crate::engine::NodeId;
 use crate::sim::World;
 
@@ -84,6 +84,10 @@ impl Monitor<Msg> for Lookahead {
     /// The model checker leaves it out, because the sample is no part of a state.
     fn memory(&self) -> Memory<'_, Msg> {
         Memory::timing()
+    }
+
+    fn interest(&self) -> Interest {
+        Interest::OPERATIONS
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
