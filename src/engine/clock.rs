@@ -39,7 +39,13 @@ impl Clock {
 
     /// What the clock shows at the moment `now`; a clock set back too far shows zero.
     pub fn read(&self, now: Time) -> LocalTime {
-        LocalTime::from_nanos(self.steady(now).saturating_add_signed(self.shift))
+        self.read_both(now).0
+    }
+
+    /// What the clock shows and its steady reading, for the price of one.
+    pub(crate) fn read_both(&self, now: Time) -> (LocalTime, LocalTime) {
+        let steady = self.steady(now);
+        (LocalTime::from_nanos(steady.saturating_add_signed(self.shift)), LocalTime::from_nanos(steady))
     }
 
     /// The steady reading at the moment `now`: what the clock would show if it had never been set.

@@ -6,7 +6,7 @@
 use super::random::scale;
 use super::time::{Span, SpanRange};
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 /// How a length of time is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,18 +106,11 @@ impl Law {
     }
 
     fn exponential_points(mean: Span) -> Vec<Span> {
-        const STEPS: u128 = 1024;
-        /// ln 2 in units of 2^-64.
-        const LN_2: u128 = 0xb172_17f7_d1cf_79ab;
-        let quantile = |step: u128| {
-            // -log2(1 - p) for 1 - p = rest / (32 * STEPS), in units of 2^-32; the last step stands for p = 1 - 1/(32 STEPS).
-            let rest = (32 * (STEPS - step)).max(1);
-            let bits = (15_u128 << 32) - log2(rest);
-            // nanoseconds = mean * bits * ln 2 / 2^96, in two steps so that nothing overflows.
-            let natural = (bits * LN_2) >> 64;
-            Span::from_nanos(u64::try_from((u128::from(mean.as_nanos()) * natural) >> 32).unwrap_or(u64::MAX))
-        };
-        (0..=STEPS).map(quantile).collect()
+        let nanos = |quantile: &u128| (u128::from(mean.as_nanos()) * quantile) >> 32;
+        UNIT_QUANTILES
+            .iter()
+            .map(|quantile| Span::from_nanos(u64::try_from(nanos(quantile)).unwrap_or(u64::MAX)))
+            .collect()
     }
 
     /// Whether every length drawn is zero.
@@ -125,6 +118,21 @@ impl Law {
         *self == Self::Constant(Span::ZERO)
     }
 }
+
+/// The quantiles of the exponential law with mean 1, in units of 2^-32. A sweep makes such laws for every seed, so the logarithms are
+/// computed only once.
+static UNIT_QUANTILES: LazyLock<Vec<u128>> = LazyLock::new(|| {
+    const STEPS: u128 = 1024;
+    /// ln 2 in units of 2^-64.
+    const LN_2: u128 = 0xb172_17f7_d1cf_79ab;
+    let quantile = |step: u128| {
+        // -log2(1 - p) for 1 - p = rest / (32 * STEPS), in units of 2^-32; the last step stands for p = 1 - 1/(32 STEPS).
+        let rest = (32 * (STEPS - step)).max(1);
+        let bits = (15_u128 << 32) - log2(rest);
+        (bits * LN_2) >> 64
+    };
+    (0..=STEPS).map(quantile).collect()
+});
 
 /// log2 of a whole number in units of 2^-32, by repeated squaring.
 pub fn log2(number: u128) -> u128 {

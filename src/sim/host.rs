@@ -10,7 +10,7 @@ use crate::engine::law::Law;
 use crate::engine::queue::EventId;
 use crate::engine::random::{Domain, Fate};
 use crate::engine::trace::{NodeInfo, RecordId};
-use crate::engine::{NodeId, Time};
+use crate::engine::{LocalTime, NodeId, Time};
 use std::collections::VecDeque;
 
 pub(super) type Write<P> = <<P as Protocol>::Disk as Durable>::Write;
@@ -116,6 +116,15 @@ impl<P: Protocol> Host<P> {
     #[inline]
     pub(super) fn is_ready(&self) -> bool {
         self.up && self.pauses == 0 && self.wake.is_none() && self.inbox.is_empty()
+    }
+
+    /// What the node's clock shows at this moment, and what it would show if it had never been set.
+    #[inline]
+    pub(super) fn clocks(&self, now: Time) -> (LocalTime, LocalTime) {
+        match self.odd_clock {
+            false => (LocalTime::from_nanos(now.as_nanos()), LocalTime::from_nanos(now.as_nanos())),
+            true => self.machine.clock.read_both(now),
+        }
     }
 
     /// Loads what a delivery needs into the processor's cache.

@@ -265,7 +265,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Observers have seen what the last step changed.
-    #[inline]
+    #[inline(always)]
     fn forget_last_step(&mut self) {
         if !self.changed.is_empty() {
             while let Some(node) = self.changed.pop() {
@@ -335,20 +335,12 @@ impl<P: Protocol> World<P> {
     /// What the node's own clock shows now: the only way from simulated to local time.
     #[inline]
     pub fn local_clock(&self, node: NodeId) -> LocalTime {
-        let host = &self.hosts[node.index()];
-        match host.odd_clock {
-            false => LocalTime::from_nanos(self.now.as_nanos()),
-            true => host.machine.clock.read(self.now),
-        }
+        self.hosts[node.index()].clocks(self.now).0
     }
 
     /// What it would show if it had never been set: [`Context::steady`](crate::actor::Context::steady).
     #[inline]
     pub fn steady_clock(&self, node: NodeId) -> LocalTime {
-        let host = &self.hosts[node.index()];
-        match host.odd_clock {
-            false => LocalTime::from_nanos(self.now.as_nanos()),
-            true => host.machine.clock.read_steady(self.now),
-        }
+        self.hosts[node.index()].clocks(self.now).1
     }
 }

@@ -80,7 +80,13 @@ impl<P: Protocol> World<P> {
         self.trace(Some(cause), Some(to), || What::Drop { from: Some(from), kind, reason });
     }
 
+    /// Few messages wait in an inbox, so their way is kept out of `wake`.
     #[inline(never)]
+    fn deliver_late(&mut self, to: NodeId, from: NodeId, message: P, cause: RecordId, waited: Span) {
+        self.deliver(to, from, message, cause, waited);
+    }
+
+    #[inline(always)]
     fn deliver(&mut self, to: NodeId, from: NodeId, message: P, cause: RecordId, waited: Span) {
         let id = self.trace(Some(cause), Some(to), || What::Deliver {
             from,
@@ -139,7 +145,7 @@ impl<P: Protocol> World<P> {
             let waited = self.now.since(since);
             self.calm.waited(since, self.now);
             match input {
-                Input::Message { from, message } => self.deliver(node, from, message, cause, waited),
+                Input::Message { from, message } => self.deliver_late(node, from, message, cause, waited),
                 // Unless it was stopped or set anew while it waited.
                 Input::Timer(timer) => {
                     if let Some(armed) = host.timers.take_fired(timer, serial) {
@@ -166,8 +172,8 @@ impl<P: Protocol> World<P> {
     // Each caller has a copy that knows the kind of input, so that an input is not packed and unpacked.
     #[inline(always)]
     pub(super) fn run_handler(&mut self, node: NodeId, input: Input<P>, id: RecordId) {
-        let (clock, steady) = (self.local_clock(node), self.steady_clock(node));
         let (host, effects) = (&mut self.hosts[node.index()], &mut self.effects);
+        let (clock, steady) = host.clocks(self.now);
         let handler = AssertUnwindSafe(|| host.node.handle_at(clock, steady, input, &mut host.chooser, effects));
         match catch_unwind(handler) {
             Ok(()) => self.after_handler(node, id),
@@ -181,7 +187,7 @@ impl<P: Protocol> World<P> {
         self.fail(node, panic_text(&*payload), id);
     }
 
-    #[inline]
+    #[inline(always)]
     fn after_handler(&mut self, node: NodeId, id: RecordId) {
         match self.hosts[node.index()].works {
             false => self.interpret(node, id),
@@ -191,9 +197,17 @@ impl<P: Protocol> World<P> {
         if self.changed.last() != Some(&node) {
             self.changed.push(node);
         }
-        let host = &mut self.hosts[node.index()];
+        let host = &self.hosts[node.index()];
         let role = host.node.role();
-        if !std::ptr::eq(role, host.role) && role != host.role && host.up {
+        if !std::ptr::eq(role, host.role) {
+            self.note_role(node, role, id);
+        }
+    }
+
+    #[cold]
+    fn note_role(&mut self, node: NodeId, role: &'static str, id: RecordId) {
+        let host = &mut self.hosts[node.index()];
+        if role != host.role && host.up {
             host.role = role;
             self.trace(Some(id), Some(node), || What::Role { role });
         }

@@ -103,6 +103,8 @@ pub(super) struct Servers(Vec<Seen>);
 
 impl Servers {
     /// A look at a node, if it is a server and worth one.
+    // It runs after every event and mostly finds nothing, which costs less than a call.
+    #[inline(always)]
     pub(super) fn look<'a, P: Protocol, S: StateMachine>(
         &mut self,
         view: View<P, S>,

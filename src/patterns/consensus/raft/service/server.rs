@@ -319,6 +319,7 @@ impl Actor<Msg> for Server {
 }
 
 /// Where the service's servers keep their cores, for [`Watch`](crate::patterns::raft::watch::Watch).
+#[inline]
 pub fn core_of(world: &World<Msg>, node: NodeId) -> Option<(&Core<Store>, &RaftDisk<Store>)> {
     Some((world.actor::<Server>(node)?.core(), &world.node(node).disk().raft))
 }

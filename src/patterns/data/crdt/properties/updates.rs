@@ -44,16 +44,19 @@ impl Observer {
         if starts {
             self.views[node.index()] = View { incarnation, ..View::default() };
         }
-        let mut dots = self.news(node, replica)?;
+        let dots = self.news(node, replica)?;
         if dots.is_empty() && !starts {
             return Ok(());
         }
         if let Some((client, (number, dot))) = replica.sessions.iter().find(|(_, (_, dot))| !starts && dots == [*dot]) {
             self.register(world, node, (*client, *number), *dot)?;
         }
-        dots.order_by_key(|dot| self.made.get(dot).map(|made| made.event.depth));
+        // After a restart all updates are new, so each is looked up once and not at every comparison.
+        let depth = |dot: &Dot| self.made.get(dot).map(|made| made.event.depth);
+        let mut dots: Vec<_> = dots.into_iter().map(|dot| (depth(&dot), dot)).collect();
+        dots.order_by_key(|(depth, _)| *depth);
         let View { model, served, .. } = &mut self.views[node.index()];
-        for dot in dots {
+        for (_, dot) in dots {
             let made =
                 self.made.get_mut(&dot).ok_or_else(|| (&TRUE, format!("has {dot}, which no client asked for")))?;
             if let Some(missing) = lacking(&model.vector, &made.event.past) {
