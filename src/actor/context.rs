@@ -10,7 +10,7 @@ pub(super) enum Effects<'a, P: Protocol> {
     /// Into the world's list. Nearly all do, so they are written in place.
     Listed(&'a mut Vec<Effect<P>>),
     /// To a sink, which translates a component's effects for its host or keeps copies.
-    Translated(&'a mut dyn Sink<P>),
+    Forwarded(&'a mut dyn Sink<P>),
 }
 
 /// Takes effects on their way to the world's list.
@@ -26,7 +26,7 @@ impl<P: Protocol> Effects<'_, P> {
     pub(super) fn add(&mut self, effect: impl FnOnce() -> Effect<P>) {
         match self {
             Self::Listed(list) => list.extend(std::iter::once_with(effect)),
-            Self::Translated(sink) => sink.push(effect()),
+            Self::Forwarded(sink) => sink.push(effect()),
         }
     }
 }

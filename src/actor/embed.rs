@@ -60,7 +60,7 @@ impl<P: Protocol> Context<'_, P> {
             steady: self.steady,
             disk: P::disk(self.disk),
             choices: &mut *self.choices,
-            effects: Effects::Translated(&mut translator),
+            effects: Effects::Forwarded(&mut translator),
         };
         let result = body(&mut inner);
         (result, translator.replies)

@@ -130,7 +130,7 @@ impl<P: Protocol> Transcript<P> {
         }
         let Some(mut exchange) = field(actor).next(ctx.id, &input) else { return handle(actor, input, ctx) };
         let mut copier = Copier { outer: &mut ctx.effects, copies: &mut exchange.effects };
-        let effects = Effects::Translated(&mut copier);
+        let effects = Effects::Forwarded(&mut copier);
         let (id, clock, steady) = (ctx.id, ctx.clock, ctx.steady);
         handle(actor, input, &mut Context { id, clock, steady, disk: ctx.disk, choices: &mut *ctx.choices, effects });
         field(actor).last = Some(exchange);
