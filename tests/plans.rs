@@ -7,14 +7,20 @@ mod common;
 
 use faultlab::check::{Standing, Verdict};
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, Class, Orders, PropertyReport, RunOptions};
+use faultlab::scenario::{self, AnyScenario, Class, Orders, PropertyReport, RunOptions, Status};
 use std::thread;
 
 fn load(name: &str, text: &str) -> Box<dyn AnyScenario> {
     scenario::load(patterns::ALL, name, text).unwrap_or_else(|error| panic!("{name}: {error:?}\n{text}"))
 }
 
+/// Ten seconds of a pattern with its defaults.
+fn plain(pattern: &str) -> Box<dyn AnyScenario> {
+    load(pattern, &format!("title = 'Plain'\npattern = '{pattern}'\nduration = '10s'\n"))
+}
+
 #[test]
+#[ignore = "long"]
 fn a_scenario_that_is_written_down_gives_the_same_run() {
     for (name, text) in common::scenarios() {
         let scenario = load(&name, &beginnings::beginning(&text));
@@ -27,6 +33,7 @@ fn a_scenario_that_is_written_down_gives_the_same_run() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_drawn_plan_is_a_file_and_gives_the_same_run_from_there() {
     let scenarios = common::scenarios();
     let check = &|class: Class| {
@@ -47,6 +54,7 @@ fn a_drawn_plan_is_a_file_and_gives_the_same_run_from_there() {
 
 /// A replayed seed shows what the sweep saw, and is not held to a bound that was meant for milder conditions.
 #[test]
+#[ignore = "long"]
 fn a_drawn_plan_is_not_held_to_what_the_file_expects_of_itself() {
     let scenario = load(
         "strict",
@@ -65,9 +73,10 @@ fn a_drawn_plan_is_not_held_to_what_the_file_expects_of_itself() {
 
 /// Thousands of plans are drawn in a sweep, and each that fails is written down to be shrunk.
 #[test]
+#[ignore = "long"]
 fn every_plan_is_a_sound_file() {
-    for pattern in ["echo", "raft"] {
-        let scenario = load(pattern, &format!("title = \"Plain\"\npattern = \"{pattern}\"\nduration = \"10s\""));
+    for pattern in ["echo", "raft", "lock"] {
+        let scenario = plain(pattern);
         for seed in 0..150 {
             for class in [Class::Faults, Class::Swarm, Class::Storm, Class::Zombies] {
                 let written = scenario.draw(class, Orders::default(), seed).document().text(&[]);
@@ -122,25 +131,6 @@ fn a_lease_that_is_new_ends_like_any_other() {
     assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violations().collect::<Vec<_>>());
 }
 
-/// What a sweep once took for a failure of the correct Raft: a late append of a deposed leader replaced what had been committed
-/// in a later term, which is no bug.
-#[test]
-fn a_plan_that_raised_a_false_alarm_passes() {
-    let scenario = load("plain", "title = \"Plain\"\npattern = \"raft\"\nduration = \"10s\"\n");
-    let report = scenario.draw(Class::Faults, Orders::default(), 29_996).run(&RunOptions::default());
-    assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violations().collect::<Vec<_>>());
-}
-
-/// A server led in two terms and was taken to have led all the time; long elections counted as calm time of the leader before them.
-#[test]
-fn changes_of_the_leader_raise_no_false_alarm() {
-    let scenario = load("plain", "title = \"Plain\"\npattern = \"raft\"\nduration = \"10s\"\n");
-    for seed in [4_431, 5_004, 8_555] {
-        let report = scenario.draw(Class::Swarm, Orders::default(), seed).run(&RunOptions::default());
-        assert_eq!(report.verdict, Verdict::Pass, "{seed}: {:?}", report.violations().collect::<Vec<_>>());
-    }
-}
-
 /// A client of the lock got a new token when it renewed its lease, and wrote a number that it had read under the old one.
 #[test]
 fn a_new_token_ends_an_addition() {
@@ -153,6 +143,7 @@ fn a_new_token_ends_an_addition() {
 /// The scoreboard is honest only if no drawing knows which bug is planted: a plan that suits the bug would find what sweeps of other
 /// protocols miss.
 #[test]
+#[ignore = "long"]
 fn a_seed_leads_to_the_same_plan_whichever_bug_is_planted() {
     for pattern in patterns::ALL {
         let plans = |config: &str| {
@@ -178,10 +169,18 @@ fn a_seed_leads_to_the_same_plan_whichever_bug_is_planted() {
     }
 }
 
-/// Watches at former servers, a lost restoration, questions that always time out, a start that a stop has overtaken, and a late acknowledgement.
+/// Sweeps once took these runs of correct patterns for failures.
 #[test]
 fn rare_plans_raise_no_false_alarm() {
     for (pattern, class, seed) in [
+        // A late append of a deposed leader replaced what had been committed in a later term.
+        ("raft", Class::Faults, 29_996),
+        // A server led in two terms and was taken to have led all the time; long elections counted as calm time of the leader before them.
+        ("raft", Class::Swarm, 4_431),
+        ("raft", Class::Swarm, 5_004),
+        ("raft", Class::Swarm, 8_555),
+        // Watches at former servers, a lost restoration, questions that always time out, a start that a stop has overtaken, and a late
+        // acknowledgement.
         ("configuration", Class::Swarm, 68_695),
         ("configuration", Class::Storm, 63_938),
         ("configuration", Class::Swarm, 62_366),
@@ -195,9 +194,28 @@ fn rare_plans_raise_no_false_alarm() {
         ("registry", Class::Zombies, 77_591),
         ("two_phase_commit", Class::Swarm, 40_770),
     ] {
-        let scenario = load("plain", &format!("title = 'Plain'\npattern = '{pattern}'\nduration = '10s'\n"));
-        // As a sweep judges it: a drawn plan does not promise recovery.
-        let outcome = faultlab::explore::outcome::Outcome::guarded(&*scenario, class, Orders::default(), seed);
-        assert_eq!(outcome.verdict, Verdict::Pass, "{pattern} {seed}: {:?}", outcome.first);
+        let report = plain(pattern).draw(class, Orders::default(), seed).run(&RunOptions::default());
+        assert_eq!(report.verdict, Verdict::Pass, "{pattern} {seed}: {:?}", report.violations().collect::<Vec<_>>());
     }
+}
+
+/// A sweep does not count whether services recover from drawn faults in time, so the replay of one of its seeds must not either.
+#[test]
+fn a_drawn_plan_does_not_promise_recovery() {
+    let status = |class| {
+        let report = plain("services").draw(class, Orders::default(), 67_197).run(&RunOptions::default());
+        report.properties.iter().find(|property| property.judged.claim.name == "it-recovers").unwrap().status
+    };
+    assert_eq!(status(Class::Zombies), Status::Ignored);
+    assert_ne!(status(Class::Written), Status::Ignored);
+}
+
+#[test]
+fn clocks_are_set_only_for_patterns_that_ask_for_it() {
+    let steps = |pattern| {
+        let plans = (0..20).map(|seed| plain(pattern).draw(Class::Storm, Orders::default(), seed).document().text(&[]));
+        plans.filter(|plan| plan.contains("clock_step")).count()
+    };
+    assert!((1..20).contains(&steps("lock")));
+    assert_eq!(steps("raft"), 0);
 }

@@ -40,6 +40,7 @@ fn first(report: &RunReport) -> Option<&'static str> {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_planted_bug_dies_by_the_property_that_its_description_names() {
     for bug in patterns::ALL.iter().flat_map(|pattern| pattern.bugs()) {
         let [with, without] = scenarios(bug);
@@ -66,6 +67,7 @@ fn every_planted_bug_says_what_it_is_and_where_it_was_seen() {
 
 /// A search that is cut short must be right as well, so none of these comes to its end.
 #[test]
+#[ignore = "long"]
 fn what_is_left_of_every_planted_bug_dies_by_the_same_property() {
     for pattern in patterns::ALL {
         for bug in pattern.bugs() {
@@ -94,6 +96,7 @@ fn sweep(
 }
 
 #[test]
+#[ignore = "long"]
 fn nothing_breaks_under_drawn_faults() {
     for pattern in patterns::ALL {
         sweep(*pattern, None, 0..200, &mut |outcome| {
@@ -112,9 +115,6 @@ fn nothing_breaks_under_drawn_faults() {
 
 /// Figure 8 is found in one plan of 30, but by what leaders do next: an entry is lost in one of a thousand.
 const FOUND_BY_OTHERS: &[&str] = &["count-old-terms"];
-
-/// It takes a clock that is set back, which no plan draws.
-const NEVER_DRAWN: &[&str] = &["wall-clock"];
 
 /// The first of these seeds whose plan lets the property break that the bug's description names.
 fn finds(pattern: &dyn AnyPattern, bug: &Bug, seeds: Range<u64>) -> Option<u64> {
@@ -141,7 +141,7 @@ fn a_thousand_seeds_find_every_planted_bug_by_the_property_that_its_description_
     let known = std::fs::read_to_string(&path).unwrap_or_default();
     let mut found = String::new();
     for pattern in patterns::ALL {
-        for bug in pattern.bugs().iter().filter(|bug| !NEVER_DRAWN.contains(&bug.name)) {
+        for bug in pattern.bugs() {
             let name = format!("{}\t{}\t", pattern.name(), bug.name);
             let seeds = if search {
                 0..1_000

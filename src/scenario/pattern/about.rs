@@ -13,6 +13,7 @@ pub(in crate::scenario) struct About {
     /// The roles that drawn faults aim at.
     pub(in crate::scenario) aims: &'static [&'static str],
     pub(in crate::scenario) clients_fail: bool,
+    pub(in crate::scenario) clocks_step: bool,
     /// The roles whose servers drawn plans may leave down.
     pub(in crate::scenario) stay_down: &'static [&'static str],
     pub(in crate::scenario) counters: &'static [Counter],
@@ -42,6 +43,7 @@ impl About {
             roles: P::ROLES,
             aims: P::AIMS,
             clients_fail: P::CLIENTS_FAIL,
+            clocks_step: P::CLOCKS_STEP,
             stay_down: P::STAY_DOWN,
             counters: P::counters(),
             own_measures: P::measures(),

@@ -135,6 +135,10 @@ pub trait Pattern: Sync + Send + 'static {
     /// Whether drawn plans also crash and pause its clients. Its properties must then expect operations that end without an answer.
     const CLIENTS_FAIL: bool = false;
 
+    /// Whether drawn plans also set the clocks of its nodes forwards and backwards. It must then measure lengths of time with
+    /// [`Context::steady`](crate::actor::Context::steady) and timers alone.
+    const CLOCKS_STEP: bool = false;
+
     /// The roles in which some drawn plans crash up to three servers that never restart. A role that is listed twice is drawn twice as
     /// often. Its properties must then demand progress only while enough servers run. Default: every server restarts.
     const STAY_DOWN: &'static [&'static str] = &[];

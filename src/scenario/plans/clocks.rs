@@ -3,12 +3,15 @@
 //! A guarantee about time, such as a lease, breaks when the clock of the node that relies on it is slow while the clocks of the
 //! others are fast. So servers' clocks run fast throughout, and now and then some of them slow down, one after the other. The sum
 //! stays within the bounds in both directions.
+//!
+//! A pattern that claims to need no wall clock also gets steps, as a time server or an operator makes them.
 
 use crate::engine::random::Stream;
-use crate::engine::{Drift, Share, Span, SpanRange};
-use crate::scenario::faults::kinds::clocks::ClockDriftTable;
+use crate::engine::{Drift, Share, SignedSpan, Span, SpanRange};
+use crate::scenario::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
 use crate::scenario::faults::spread::log_uniform;
 use crate::scenario::faults::table::FaultTable;
+use crate::scenario::faults::targets::Targets;
 use crate::scenario::tables::machines::ClockTable;
 use crate::scenario::tables::select::Selector;
 use crate::sim::fault::Who;
@@ -46,6 +49,34 @@ pub(super) fn slow(
         let clock_drift = Some(ClockDriftTable { who: whom(chance), by });
         faults.push(FaultTable { clock_drift, ..FaultTable::at(at, lasts) });
         at = at + lasts + log_uniform(SLOW, chance);
+    }
+    faults
+}
+
+/// How far a clock is set.
+const STEP: SpanRange = SpanRange { min: Span::from_millis(10), max: Span::from_secs(10) };
+
+/// How long it stays wrong, and how long all clocks are right in between.
+const WRONG: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::from_secs(2) };
+
+/// Steps of the clocks of some servers or of all clients, one after the other, until `end`. Two plans of three have none, because no time
+/// is calm while a clock is wrong.
+pub(super) fn steps(targets: &Targets, end: Span, chance: &mut Stream) -> Vec<FaultTable> {
+    let mut faults = Vec::new();
+    if chance.below(3) > 0 {
+        return faults;
+    }
+    let mut at = log_uniform(WRONG, chance);
+    while at < end {
+        let lasts = log_uniform(WRONG, chance).min(end - at);
+        let by = SignedSpan::forwards(log_uniform(STEP, chance));
+        let by = chance.one_of(&[by, by.back()]);
+        let who = match targets.clients.is_empty() || chance.below(2) == 0 {
+            true => targets.some(chance),
+            false => Selector(Who::Named(targets.clients.clone())),
+        };
+        faults.push(FaultTable { clock_step: Some(ClockStepTable { who, by }), ..FaultTable::at(at, lasts) });
+        at = at + lasts + log_uniform(WRONG, chance);
     }
     faults
 }

@@ -27,8 +27,8 @@ use super::tables::expect::Expect;
 use super::tables::machines::OnCrashSetting;
 use super::tables::network::NetworkTable;
 use super::validate;
-use crate::check::SETTLING;
 use crate::check::exhaustive::replay::LIVE;
+use crate::check::{Claim, Kind, SETTLING};
 use crate::engine::random::{Domain, Stream};
 use crate::engine::{Share, Span, SpanRange};
 use explicit::allow_misses;
@@ -50,6 +50,7 @@ enum Quantity {
     Moments = 8,
     Clients = 9,
     Outage = 10,
+    Steps = 11,
 }
 
 /// The plan that `seed` leads to in `class`: a scenario with settings of its own. What the file `said` stays.
@@ -95,6 +96,9 @@ pub(super) fn draw(
     if class >= Class::Swarm && about.clients_fail {
         plan.fault.extend(clients::draw(&targets.clients, &file.fault, end, &mut chance(Quantity::Clients)));
     }
+    if class >= Class::Swarm && about.clocks_step {
+        plan.fault.extend(clocks::steps(&targets, end, &mut chance(Quantity::Steps)));
+    }
     if let Some(outage) = outage {
         // A network that loses or holds back messages all the time would excuse every delay.
         (plan.network.loss, plan.network.reorder) = (file.network.loss, file.network.reorder);
@@ -106,7 +110,7 @@ pub(super) fn draw(
         begun += strikes(fault, file.duration).count();
         begun <= MOST_FAULTS
     });
-    expect_less(&mut plan.expect);
+    expect_less(&mut plan.expect, &settings.claims());
     // A drawn fault may have no effect.
     if class >= Class::Faults && !plan.fault.is_empty() {
         allow_misses(&mut plan);
@@ -114,14 +118,17 @@ pub(super) fn draw(
     (plan, settings)
 }
 
-/// The bounds that a file expects are meant for the file as it stands. Under harsher conditions only the pattern's properties
-/// count, both in a sweep and when one of its plans is run by itself.
-fn expect_less(expect: &mut Expect) {
+/// The bounds that a file expects are meant for the file as it stands, and so is every claim that a system recovers in time. Under
+/// harsher conditions only the pattern's other `claims` count, both in a sweep and when one of its plans is run by itself.
+fn expect_less(expect: &mut Expect, claims: &[Claim]) {
     expect.bounds.clear();
     expect.settles_within = None;
-    if expect.settle.is_some() && !expect.ignores.iter().any(|name| name == SETTLING.name) {
-        expect.violates.retain(|name| name != SETTLING.name);
-        expect.ignores.push(SETTLING.name.to_owned());
+    let own = claims.iter().filter(|claim| claim.kind == Kind::Settles).map(|claim| claim.name);
+    for recovery in own.chain(expect.settle.is_some().then_some(SETTLING.name)) {
+        if !expect.ignores.iter().any(|name| name == recovery) {
+            expect.violates.retain(|name| name != recovery);
+            expect.ignores.push(recovery.to_owned());
+        }
     }
 }
 

@@ -158,6 +158,7 @@ impl Pattern for Lock {
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["lock", "storage"];
     const CLIENTS_FAIL: bool = true;
+    const CLOCKS_STEP: bool = true;
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.problems()).chain(load.pace.problem()).collect()
