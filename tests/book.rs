@@ -1,8 +1,8 @@
 //! The book tells the truth: every command in it prints what the page says, every complete scenario passes, every link leads
 //! somewhere, and every picture is the one that its scenario draws.
 //!
-//! After a change, `TRYCMD=overwrite cargo test --test book` writes the outputs anew, and `BOOK_PICTURES=overwrite` the pictures;
-//! read the difference before you commit it.
+//! After a change, `TRYCMD=overwrite cargo test --profile thorough --test book -- --ignored` writes the outputs anew, and
+//! `BOOK_PICTURES=overwrite` the pictures; read the difference before you commit it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -58,6 +58,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
+#[ignore = "long"]
 fn commands_print_what_the_pages_say() {
     let folder = clone();
     std::env::set_current_dir(folder.path()).unwrap();
@@ -128,6 +129,7 @@ fn the_summary_has_every_page() {
 /// `pictures/raft/leader_isolated/timeline.svg` is the chart `timeline` of `scenarios/raft/leader_isolated.toml`, and
 /// `pictures/studies/2pc-blocking.svg` that of the study, with 200 trials a case.
 #[test]
+#[ignore = "long"]
 fn pictures_are_what_faultlab_draws() {
     let overwrite = std::env::var_os("BOOK_PICTURES").is_some();
     let out = tempfile::tempdir().unwrap();

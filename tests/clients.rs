@@ -55,6 +55,7 @@ const SCENARIOS: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
+#[ignore = "long"]
 fn clients_leave_a_dead_server() {
     for (name, pattern, text) in SCENARIOS {
         let text = format!("title = 'A test'\npattern = '{pattern}'\nduration = '20s'\n{text}");

@@ -115,6 +115,7 @@ fn scenario(name: &str) -> Box<dyn scenario::AnyScenario> {
 
 /// Each scenario teaches one thing, and not by the luck of its seed.
 #[test]
+#[ignore = "long"]
 fn the_lessons_hold_for_other_seeds() {
     let lessons = [
         "echo/corruption_unnoticed",

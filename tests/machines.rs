@@ -91,6 +91,7 @@ fn mistakes_in_settings_are_found_at_their_line() {
 
 /// Each scenario teaches one thing, and not by the luck of its seed.
 #[test]
+#[ignore = "long"]
 fn the_lessons_hold_for_other_seeds() {
     let lessons = [
         "echo/clock_set_back",

@@ -22,6 +22,7 @@ const WITH_NEMESIS: [&str; 5] = [
 ];
 
 #[test]
+#[ignore = "long"]
 fn a_run_with_a_nemesis_written_down_without_it_is_the_same_run() {
     for name in WITH_NEMESIS {
         for seed in 1..=6 {

@@ -61,6 +61,7 @@ use faultlab::scenario;
 const QUICK: [&str; 3] = ["tcc", "saga", "outbox"];
 
 #[test]
+#[ignore = "long"]
 fn what_is_measured_is_what_the_formula_gives() {
     for pattern in patterns::ALL.iter().filter(|pattern| QUICK.contains(&pattern.name())) {
         assert!(!pattern.studies().is_empty(), "{} has no study", pattern.name());

@@ -1,7 +1,7 @@
 //! Every scenario that Faultlab ships meets its expectations, and gives the run that is on record.
 //!
 //! The record is a snapshot with a digest for each scenario. It holds on every machine, in debug and in release; when a
-//! change is meant to alter runs, `INSTA_UPDATE=always cargo test --test scenarios` writes it anew.
+//! change is meant to alter runs, `INSTA_UPDATE=always cargo test --profile thorough --test scenarios -- --ignored` writes it anew.
 #![cfg(feature = "patterns")]
 
 #[path = "common/beginnings.rs"]
@@ -27,6 +27,7 @@ fn beginnings() -> impl Iterator<Item = (String, Box<dyn AnyScenario>)> {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_scenario_meets_its_expectations_and_gives_the_run_on_record() {
     let mut record = String::new();
     let with_variants = scenarios().into_iter().flat_map(|(name, scenario)| {
@@ -57,6 +58,7 @@ fn every_pattern_has_scenarios_and_one_that_breaks_a_property() {
 }
 
 #[test]
+#[ignore = "long"]
 fn another_seed_gives_another_run_and_the_same_seed_the_same_with_or_without_a_trace() {
     for (name, scenario) in beginnings() {
         let run = |seed, trace| scenario.run(&RunOptions { seed: Some(seed), trace }).digest;
@@ -79,6 +81,7 @@ fn a_trace_is_the_same_bytes_twice() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_record_of_a_trace_names_a_cause_that_came_before_it() {
     for (name, scenario) in beginnings() {
         let trace = scenario.run(&RunOptions { seed: None, trace: true }).trace.unwrap();

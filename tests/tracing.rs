@@ -101,6 +101,7 @@ fn spans_form_trees_and_name_retries_and_failures() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_service_that_does_not_pass_on_the_context_cuts_traces_in_two() {
     let traces = |services: &str| {
         let spans = otlp(&ran(&format!("{SHOP}\n[config.tracing]\nservices = {{ {services} }}")));

@@ -3,7 +3,7 @@
 //! A comment such as `<!-- world.rs: part -->` stands above a copy of the code between `ANCHOR: part` and `ANCHOR_END: part`, so that
 //! the text is complete wherever it is read.
 //!
-//! After a change, `TEXTS=overwrite cargo test -p faultlab-lessons --test text` writes outputs and code anew; read the difference.
+//! After a change, `TEXTS=overwrite cargo test --profile thorough -p faultlab-lessons --test text` writes outputs and code anew; read the difference.
 
 mod common;
 

@@ -21,6 +21,7 @@ fn help_reads_well_for_a_newcomer() {
 
 /// The commands that the help tells a newcomer to start with do work.
 #[test]
+#[ignore = "long"]
 fn the_first_commands_of_the_help_work() {
     let place = Place::new();
     let help = place.run(&["--help"]).exits(code::PASSED).out;
@@ -196,6 +197,7 @@ fn completions_know_the_commands() {
 }
 
 #[test]
+#[ignore = "long"]
 fn explain_tells_of_every_fault_with_a_scenario_to_run() {
     let place = Place::new();
     let explain = |name: &str| {

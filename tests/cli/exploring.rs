@@ -30,15 +30,17 @@ fn what_shrinking_leaves_is_a_scenario_that_passes_by_breaking_the_same_property
 }
 
 #[test]
+#[ignore = "long"]
 fn a_drawn_plan_is_shrunk_and_replayed_by_its_class() {
-    let place = Place::with(&[("bug.toml", &BUG.replace("[[fault]]", "[expect]\n#"))]);
-    place.write("bug.toml", BUG.split("[[fault]]").next().unwrap());
+    let place = Place::with(&[("bug.toml", BUG.split("[[fault]]").next().unwrap())]);
     let failing = (0..60).map(|seed| seed.to_string()).find(|seed| {
         let ran = place.run(&["run", "bug.toml", "--seed", seed, "--class", "storm", "--no-files"]);
         ran.code == code::VIOLATED && ran.out.contains(&format!("bug.toml --seed {seed} --class storm"))
     });
     let seed = failing.expect("one of 60 storms finds the bug");
-    let shrunk = place.run(&["shrink", "bug.toml", "--seed", &seed, "--class", "storm", "--json"]).exits(code::PASSED);
+    // The speed of the machine must not decide how far it gets.
+    let arguments = ["shrink", "bug.toml", "--seed", &seed, "--class", "storm", "--json", "--within", "3600"];
+    let shrunk = place.run(&arguments).exits(code::PASSED);
     let found: serde_json::Value = serde_json::from_str(&shrunk.out).unwrap();
     assert_eq!(found["finished"], true, "{found}");
     // Not the least there is: what is left cannot lose any one thing, and how little that is depends on the seed.
@@ -70,6 +72,7 @@ fn what_cannot_be_shrunk_is_said() {
 }
 
 #[test]
+#[ignore = "long"]
 fn published_results_are_met_with_few_trials_too() {
     let place = Place::new();
     let listed = place.run(&["reproduce"]).exits(code::PASSED);
@@ -95,6 +98,7 @@ fn published_results_are_met_with_few_trials_too() {
 }
 
 #[test]
+#[ignore = "long"]
 fn parameters_of_a_study_can_be_typed_as_the_list_of_studies_shows_them() {
     let place = Place::new();
     let said = |typed: &str| {

@@ -183,6 +183,7 @@ fn an_output_never_replaces_an_input() {
 /// Wherever a kill strikes, files of two runs never lie side by side, and the next run removes what was left.
 #[cfg(unix)]
 #[test]
+#[ignore = "long"]
 fn files_of_a_run_that_is_killed_belong_together() {
     let place = Place::with(&[("good.toml", GOOD)]);
     let folder = place.path("out/echo/good");

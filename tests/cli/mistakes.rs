@@ -303,6 +303,7 @@ fn the_most_frequent_mistakes_have_a_cure() {
 
 /// Whatever a file has in it, no more is said than a page shows. The sizes are such that time growing with their square would be noticed.
 #[test]
+#[ignore = "long"]
 fn large_files_with_many_mistakes_are_answered_on_a_page() {
     let fault = "[[fault]]\nat = \"1s\"\ncrash = \"nx\"\n";
     let several = [

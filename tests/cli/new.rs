@@ -15,6 +15,7 @@ mod counter;
 mod pattern;
 
 #[test]
+#[ignore = "long"]
 fn a_new_pattern_holds_and_its_bug_is_found() {
     let copies = include_str!("../../src/cli/new/pattern/count_copies.toml");
     Test::of(&pattern::Counter).scenario("duration = '2s'").check();
@@ -23,6 +24,7 @@ fn a_new_pattern_holds_and_its_bug_is_found() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_it_promises_holds() {
     let restarts = include_str!("../../src/cli/new/template/restarts.toml");
     Test::of(&counter::Counter).scenario("duration = '2s'").check();
@@ -30,14 +32,17 @@ fn what_it_promises_holds() {
 }
 
 #[test]
-fn a_new_pattern_compiles() {
-    let place = Place::new();
-    place.run(&["new", "my-store", "--pattern"]).exits(code::PASSED);
-    place.assert_compiles("my-store");
+#[ignore = "long"]
+fn a_new_crate_and_a_new_pattern_compile() {
+    for arguments in [&["new", "my-store"][..], &["new", "my-store", "--pattern"]] {
+        let place = Place::new();
+        place.run(arguments).exits(code::PASSED);
+        place.assert_compiles("my-store");
+    }
 }
 
 #[test]
-fn a_new_crate_compiles() {
+fn a_new_crate_has_a_protocol_and_its_tests() {
     let place = Place::new();
     let ran = place.run(&["new", "my-store"]).exits(code::PASSED);
     insta::assert_snapshot!(ran.out, @r"
@@ -57,7 +62,6 @@ fn a_new_crate_compiles() {
     my-store/tests/properties.rs
     my-store/tests/restarts.toml
     ");
-    place.assert_compiles("my-store");
 }
 
 #[test]

@@ -39,6 +39,7 @@ fn says(ran: &Ran, part: &str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_workload_passes_a_right_node_and_fails_each_wrong_one() {
     let set = [("loses", "lost:"), ("doubles", "duplicated:"), ("invents", "unexpected:"), ("denies", "failed:")];
     let log = [
@@ -89,6 +90,7 @@ fn each_service_is_as_consistent_as_its_name_says() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_node_that_misbehaves_is_stopped_with_its_log_and_a_cure() {
     let real = "config.time = 'real'";
     for (flaw, more, code, message) in [
@@ -180,6 +182,7 @@ fn a_run_that_may_not_repeat_says_so() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_examples_repeat_their_runs() {
     for name in ["languages.toml#", "languages.toml#javascript", "told.toml#", "told.toml#javascript"] {
         says(
@@ -204,6 +207,7 @@ fn a_tape_replays_a_run_in_real_time_without_the_program() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_sweep_draws_only_tolerated_faults_and_shrinking_keeps_the_cause() {
     let text = |more| scenario("g-set", "none", more).replace("200/s", "10/s");
     let place = Place::with(&[("s.toml", &text("")), ("crashes.toml", &text("config.tolerates = ['restart']"))]);

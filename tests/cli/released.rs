@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 #[test]
+#[ignore = "long"]
 fn programs_of_the_first_release_compile() {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
     let library = toml::Value::String(here.display().to_string());

@@ -38,6 +38,7 @@ fn whole() -> (String, String) {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_a_sweep_says_and_leaves_does_not_depend_on_the_number_of_jobs() {
     let sweep = |jobs: &str| {
         let place = Place::with(&[("double.toml", DOUBLE)]);
@@ -69,6 +70,7 @@ fn the_commands_at_the_end_show_what_was_found() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_killed_sweep_goes_on_as_if_nothing_had_happened() {
     let (journal_of_whole, summary_of_whole) = whole();
     let place = Place::with(&[("double.toml", DOUBLE)]);
@@ -149,6 +151,7 @@ fn a_full_disk_loses_nothing() {
 }
 
 #[test]
+#[ignore = "long"]
 fn parts_make_the_whole() {
     let (journal_of_whole, summary_of_whole) = whole();
     let place = Place::with(&[("double.toml", DOUBLE)]);
@@ -309,6 +312,7 @@ fn a_run_that_was_cut_short_makes_a_sweep_unknown() {
 }
 
 #[test]
+#[ignore = "long"]
 fn orders_of_messages_are_compared() {
     let place = Place::new();
     let arguments = ["bugs", "raft", "--bug", "double-vote", "--seeds", "12", "--compare", "random", "pct:3", "pos"];

@@ -171,6 +171,7 @@ fn a_search_visits_all_that_simulated_runs_do() {
 }
 
 #[test]
+#[ignore = "long"]
 fn reductions_and_strategies_change_nothing_that_nodes_reach() {
     let bounds = [
         "check = { timers = 2, duplicates = 1 }",

@@ -18,6 +18,7 @@ fn nodes_answer_as_recorded() {
 
 /// The numbers are those of the first cases, and were computed outside of Faultlab.
 #[test]
+#[ignore = "long"]
 fn formulas_give_the_known_numbers_and_members_agree_with_them() {
     for (name, trials, settings, known) in [
         ("gossip-first-detection", 1_000, "members=10", &[1.530, 1.482][..]),

@@ -33,6 +33,7 @@ pub(super) fn formula(name: &str, settings: &[&'static str]) -> f64 {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_published_number_is_met_with_few_trials_too() {
     for (name, trials) in [
         ("raft-figure-16", 2_000),
@@ -52,6 +53,7 @@ fn every_published_number_is_met_with_few_trials_too() {
 }
 
 #[test]
+#[ignore = "long"]
 fn means_of_a_registry_come_out_near_what_is_known() {
     for (name, within) in [
         ("registry-lease-detection", 0.2),

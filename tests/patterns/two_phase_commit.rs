@@ -13,6 +13,7 @@ fn scenario(text: &str) -> Box<dyn AnyScenario> {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_crash_of_the_coordinator_never_blocks_three_phases() {
     let text = r#"
         [config]

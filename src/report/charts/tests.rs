@@ -211,6 +211,7 @@ fn the_same_trace_gives_the_same_bytes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_edge_can_be_drawn_and_stays_small() {
     for trace in edges() {
         let charts = draw(&trace, Format::Svg).unwrap();

@@ -121,6 +121,7 @@ fn check_culprit<M: Model>(model: &M, calls: &[Call<'_, M::Op>], culprit: u32) {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_search_agrees_with_trying_everything() {
     let count = 4_000;
     let holds = [

@@ -177,6 +177,7 @@ fn compare(workload: Workload, realtime: bool, count: u64) -> Tally {
 }
 
 #[test]
+#[ignore = "long"]
 fn lists_agree_with_brute_force() {
     let tally = compare(Workload::ListAppend, false, 50_000);
     let Tally { explained, convicted, observed, .. } = tally;
@@ -185,6 +186,7 @@ fn lists_agree_with_brute_force() {
 }
 
 #[test]
+#[ignore = "long"]
 fn lists_agree_with_brute_force_in_real_time() {
     let tally = compare(Workload::ListAppend, true, 20_000);
     assert!(tally.observed >= 5_000 && tally.convicted >= 5_000);
@@ -193,6 +195,7 @@ fn lists_agree_with_brute_force_in_real_time() {
 /// Most orders of registers are hidden, and to try them all takes exponential time. What is inferred without that suffices for
 /// nearly all small histories.
 #[test]
+#[ignore = "long"]
 fn registers_agree_with_brute_force() {
     for realtime in [false, true] {
         let Tally { explained, convicted, missed, .. } = compare(Workload::Register, realtime, 10_000);

@@ -140,6 +140,7 @@ fn possible(history: &History) -> Option<Vec<Level>> {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_level_is_ruled_out_only_if_no_order_of_versions_saves_it() {
     let (mut compared, mut agreed, mut ruled_out) = (0, 0, 0);
     for seed in 0..20_000 {
