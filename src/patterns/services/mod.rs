@@ -1,3 +1,0 @@
-//! Services that call each other.
-
-pub mod graph;
