@@ -119,25 +119,34 @@
 //! - `cli`: the command, with the default features.
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
-// The build with the unit tests lacks the upper layers, see below.
-#![cfg_attr(test, allow(dead_code, unused_imports, unused_macros, reason = "only the upper layers use it"))]
 
-pub mod actor;
-pub mod check;
-// `cargo test` compiles the library once more with its unit tests. The patterns, the importer and the command are tested from outside, in
-// `tests/`, so that this second build can leave them out: they are half of the code.
-#[cfg(all(feature = "cli", not(test)))]
+#[cfg(feature = "cli")]
 pub mod cli;
-pub mod engine;
-pub mod explore;
-#[cfg(all(feature = "cli", not(test)))]
-pub mod import;
-pub mod kit;
-#[cfg(all(feature = "patterns", not(test)))]
+#[cfg(any(
+    feature = "basics",
+    feature = "consensus",
+    feature = "data",
+    feature = "discovery",
+    feature = "operations",
+    feature = "services",
+    feature = "transactions"
+))]
 pub mod patterns;
-pub mod policy;
 pub mod prelude;
 pub mod report;
-pub mod scenario;
-pub mod sim;
-pub mod testing;
+
+#[doc(inline)]
+pub use faultlab_check as check;
+#[doc(inline)]
+pub use faultlab_core::{actor, engine, protocol, sim};
+#[cfg(feature = "cli")]
+#[doc(inline)]
+pub use faultlab_import as import;
+#[doc(inline)]
+pub use faultlab_kit::{self as kit, counters, planted_bugs, settings};
+#[doc(inline)]
+pub use faultlab_policy as policy;
+#[doc(inline)]
+pub use faultlab_scenario as scenario;
+#[doc(inline)]
+pub use faultlab_search::{explore, testing};

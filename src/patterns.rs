@@ -1,83 +1,81 @@
-//! The patterns, in groups: one folder each, and one place in [`GROUPS`].
+//! The patterns. Each group is a crate, and has a feature with its name.
 //!
-//! A pattern knows the layers below and the components that it declares (a replicated registry holds
-//! [`raft::Core`]); nothing below knows a pattern by name. A pattern is reached as `patterns::raft`, whatever its group.
+//! A pattern is reached as `patterns::raft`, whatever its group. It uses the layers below and the components that it declares; a
+//! replicated registry, for example, holds the core of Raft. Nothing below the groups knows a pattern by name.
 
-pub mod basics;
-pub mod consensus;
-pub mod data;
-pub mod discovery;
-pub mod operations;
+#[cfg(feature = "basics")]
+#[doc(inline)]
+pub use faultlab_basics::{self as basics, echo};
+#[cfg(feature = "consensus")]
+#[doc(inline)]
+pub use faultlab_consensus::{self as consensus, lock, raft};
+#[cfg(feature = "data")]
+#[doc(inline)]
+pub use faultlab_data::{self as data, crdt, failover, keyspace, log, quorum, replication, shards};
+#[cfg(feature = "discovery")]
+#[doc(inline)]
+pub use faultlab_discovery::{self as discovery, gossip, registry};
+#[cfg(feature = "operations")]
+#[doc(inline)]
+pub use faultlab_operations::{self as operations, configuration, operator};
 #[cfg(feature = "process")]
-pub mod programs;
-pub mod services;
-pub mod transactions;
-
-pub use basics::echo;
-pub use consensus::{lock, raft};
-pub use data::{crdt, failover, keyspace, log, quorum, replication, shards};
-pub use discovery::{gossip, registry};
-pub use operations::{configuration, operator};
-pub use services::graph;
-pub use transactions::{barrier, business, outbox, saga, tcc, two_phase_commit};
+#[doc(inline)]
+pub use faultlab_programs as programs;
+#[doc(inline)]
+pub use faultlab_scenario::Group;
+#[cfg(feature = "services")]
+#[doc(inline)]
+pub use faultlab_services as services;
+#[cfg(feature = "transactions")]
+#[doc(inline)]
+pub use faultlab_transactions::{self as transactions, barrier, business, outbox, saga, tcc, two_phase_commit};
+// The name in version 0.1.0.
+#[cfg(feature = "services")]
+#[doc(hidden)]
+pub use faultlab_services as graph;
 
 use crate::scenario::AnyPattern;
 
-/// Patterns about one subject.
-#[non_exhaustive]
-pub struct Group {
-    /// Its name, which is that of its folder.
-    pub name: &'static str,
-    /// Its subject, in a few words.
-    pub about: &'static str,
-    /// Its patterns, the simplest first.
-    pub patterns: &'static [&'static dyn AnyPattern],
-}
-
 /// Every pattern by its group, in the order in which a newcomer should meet them.
 pub static GROUPS: &[Group] = &[
-    Group { name: "basics", about: "requests and replies", patterns: &[&echo::Echo] },
-    Group { name: "consensus", about: "servers that agree", patterns: &[&raft::Raft, &lock::Lock] },
-    Group {
-        name: "data",
-        about: "stores with several copies",
-        patterns: &[&failover::Failover, &shards::Shards, &quorum::Quorum, &crdt::Crdt, &log::Log],
-    },
-    Group {
-        name: "discovery",
-        about: "how services find each other",
-        patterns: &[&registry::Registry, &gossip::Gossip],
-    },
-    Group {
-        name: "operations",
-        about: "running a system, and changing it while it runs",
-        patterns: &[&configuration::Configuration, &operator::ControlPlane],
-    },
-    Group { name: "services", about: "services that call each other", patterns: &[&graph::Services] },
-    Group {
-        name: "transactions",
-        about: "changes in several databases that belong together",
-        patterns: &[&two_phase_commit::TwoPhaseCommit, &tcc::Tcc, &saga::Saga, &outbox::Outbox],
-    },
+    #[cfg(feature = "basics")]
+    basics::GROUP,
+    #[cfg(feature = "consensus")]
+    consensus::GROUP,
+    #[cfg(feature = "data")]
+    data::GROUP,
+    #[cfg(feature = "discovery")]
+    discovery::GROUP,
+    #[cfg(feature = "operations")]
+    operations::GROUP,
+    #[cfg(feature = "services")]
+    services::GROUP,
+    #[cfg(feature = "transactions")]
+    transactions::GROUP,
 ];
 
 /// Every pattern, in the order of the groups.
-pub static ALL: &[&dyn AnyPattern] = &[
-    &echo::Echo,
-    &raft::Raft,
-    &lock::Lock,
-    &failover::Failover,
-    &shards::Shards,
-    &quorum::Quorum,
-    &crdt::Crdt,
-    &log::Log,
-    &registry::Registry,
-    &gossip::Gossip,
-    &configuration::Configuration,
-    &operator::ControlPlane,
-    &graph::Services,
-    &two_phase_commit::TwoPhaseCommit,
-    &tcc::Tcc,
-    &saga::Saga,
-    &outbox::Outbox,
-];
+pub static ALL: &[&dyn AnyPattern] = &{
+    // A `static` cannot use iterators.
+    let mut all = [entry(GROUPS, 0); count(GROUPS)];
+    let mut index = 0;
+    while index < all.len() {
+        all[index] = entry(GROUPS, index);
+        index += 1;
+    }
+    all
+};
+
+/// How many patterns these groups have.
+const fn count(groups: &[Group]) -> usize {
+    match groups {
+        [] => 0,
+        [first, rest @ ..] => first.patterns.len() + count(rest),
+    }
+}
+
+/// A reference to an entry of a group. A copy of the entry would make this crate compile the pattern's simulator again.
+const fn entry(groups: &'static [Group], index: usize) -> &'static dyn AnyPattern {
+    let (first, rest) = groups.split_first().expect("the index is below the count");
+    if index < first.patterns.len() { &first.patterns[index] } else { entry(rest, index - first.patterns.len()) }
+}

@@ -1,3 +1,8 @@
 //! What every other pattern is built from: requests, replies, and the uncertainty between them.
 
 pub mod echo;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new("basics", "requests and replies", &[&echo::Echo]);

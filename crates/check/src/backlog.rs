@@ -5,9 +5,9 @@
 //! compares two such lists. A task that has had its chance in between, while nothing went wrong, must have got further.
 
 use super::{Claim, Findings, Interest, Memory, Monitor};
-use crate::actor::Protocol;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// Servers finish their work.
 const FINISHED: Claim = Claim::always(

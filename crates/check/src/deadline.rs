@@ -3,10 +3,10 @@
 //! This is the one promise about time that needs no calm. It is measured on the client's own clock.
 
 use super::{Claim, Findings, Interest, Memory, Monitor};
-use crate::actor::{OpId, Protocol};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, Span, Time};
-use crate::sim::World;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, Span, Time};
+use faultlab_core::sim::World;
 
 const IN_TIME: Claim = Claim::always(
     "clients-give-up-in-time",

@@ -5,9 +5,9 @@
 //! that could come now, and shows what the node does. The run itself does not change.
 
 use super::Claim;
-use crate::actor::{Actor, Counter, Effect, FirstChoice, Input, Node, Protocol};
-use crate::engine::{NodeId, Span, SpanRange};
-use crate::sim::World;
+use faultlab_core::actor::{Actor, Counter, Effect, FirstChoice, Input, Node, Protocol};
+use faultlab_core::engine::{NodeId, Span, SpanRange};
+use faultlab_core::sim::World;
 use std::collections::VecDeque;
 use std::rc::Rc;
 

@@ -5,9 +5,9 @@
 //! if the timeout was long enough for the slowest messages and disk writes so far.
 
 use super::{Claim, Findings, Interest, Memory, Monitor};
-use crate::actor::{Counter, Protocol};
-use crate::engine::{LocalTime, Span, Time};
-use crate::sim::{Stats, World};
+use faultlab_core::actor::{Counter, Protocol};
+use faultlab_core::engine::{LocalTime, Span, Time};
+use faultlab_core::sim::{Stats, World};
 
 const DIRECT: Claim = Claim::always(
     "no-retry-without-a-fault",
@@ -126,17 +126,17 @@ impl<P: Protocol> Monitor<P> for GoodPath {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::{Actor, Context, OpId};
-    use crate::check::{Deadline, Judge, Standing};
-    use crate::engine::NodeId;
-    use crate::engine::law::Law;
-    use crate::sim::{Cluster, Setup};
+    use crate::{Deadline, Judge, Standing};
+    use faultlab_core::actor::{Actor, Context, OpId};
+    use faultlab_core::engine::NodeId;
+    use faultlab_core::engine::law::Law;
+    use faultlab_core::sim::{Cluster, Setup};
 
     const TIMEOUT: Span = Span::from_millis(100);
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Ask;
-    crate::protocol!(Ask);
+    faultlab_core::protocol!(Ask);
 
     /// Asks again and again, and never answers.
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]

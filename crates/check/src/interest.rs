@@ -4,9 +4,9 @@
 //! that returns at once still costs as much as a small handler. So a monitor can say what it waits for, and the [`Judge`](super::Judge)
 //! leaves it alone until then.
 
-use crate::actor::Protocol;
-use crate::engine::Time;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::Time;
+use faultlab_core::sim::World;
 
 /// The events that a monitor waits for: see [`Monitor::interest`](super::Monitor::interest).
 ///
@@ -63,14 +63,14 @@ impl Interest {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::{Actor, Context, OpId};
-    use crate::check::{Claim, Findings, Judge, Monitor};
-    use crate::engine::{NodeId, Span};
-    use crate::sim::{Cluster, Setup};
+    use crate::{Claim, Findings, Judge, Monitor};
+    use faultlab_core::actor::{Actor, Context, OpId};
+    use faultlab_core::engine::{NodeId, Span};
+    use faultlab_core::sim::{Cluster, Setup};
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Silence;
-    crate::protocol!(Silence);
+    faultlab_core::protocol!(Silence);
 
     /// Has an event in every millisecond, and answers at once.
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]

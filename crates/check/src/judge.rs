@@ -2,34 +2,10 @@
 
 use super::history::History;
 use super::{Claim, Finding, Findings, Interest, Kind, Monitor, Remark};
-use crate::actor::Protocol;
-use crate::engine::Time;
-use crate::engine::trace::RecordId;
-use crate::sim::{End, World};
-use serde::{Deserialize, Serialize};
-
-/// The judgement of a run. None is ever reported as another.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Verdict {
-    /// Everything that was demanded was checked and holds.
-    Pass,
-    /// Something demanded does not hold.
-    Fail,
-    /// A budget ran out before everything was checked.
-    Unknown,
-}
-
-impl Verdict {
-    /// The verdict as a word.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Pass => "pass",
-            Self::Fail => "fail",
-            Self::Unknown => "unknown",
-        }
-    }
-}
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::{End, World};
 
 /// How a claim broke first.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,14 +66,16 @@ struct Watch<P: Protocol> {
 struct Ledger(Vec<(Claim, Option<Standing>)>);
 
 /// The claims of these monitors, in their order.
-pub(crate) fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
+#[doc(hidden)]
+pub fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
     let mut claims = Vec::new();
     monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
     claims
 }
 
 /// The claim that every run is judged by: no handler panics.
-pub(crate) const NO_PANIC: Claim = Claim {
+#[doc(hidden)]
+pub const NO_PANIC: Claim = Claim {
     name: "no-panic",
     claim: "No handler panics",
     why: "A panic takes a node down with everything that it had not yet written; in production it is a crash loop.",

@@ -10,41 +10,34 @@
 //! event is what makes checked simulations slow. One that needs only some events says so by its [`Interest`].
 
 mod backlog;
-pub mod convergence;
 mod deadline;
-mod edn;
 pub mod exhaustive;
 mod fork;
 mod good_path;
-pub mod history;
 mod interest;
 mod judge;
-pub mod judgement;
-pub mod linearizability;
 mod linearizable;
 mod lookahead;
 mod memory;
-pub mod models;
 mod progress;
 mod prompt;
-pub mod sequential;
 mod service;
-pub mod sessions;
 mod settling;
-pub mod story;
-pub mod transactions;
 pub mod violation;
-pub mod workloads;
 
-pub use crate::sim::Remark;
 pub use backlog::{Backlog, Task};
 pub use deadline::Deadline;
+pub use faultlab_core::sim::Remark;
+pub use faultlab_history::{
+    Verdict, convergence, history, judgement, linearizability, models, sequential, sessions, story, transactions,
+    workloads,
+};
 pub use fork::{Fork, Output, Packet, Ruling};
 pub use good_path::GoodPath;
 pub use interest::Interest;
-pub use judge::{Judge, Judged, Standing, Verdict, Violation};
-#[cfg(feature = "cli")]
-pub(crate) use linearizable::NAME as LINEARIZABLE;
+pub use judge::{Judge, Judged, Standing, Violation};
+#[doc(hidden)]
+pub use linearizable::NAME as LINEARIZABLE;
 pub use linearizable::{Calls, Linearizable, Words};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
@@ -52,13 +45,16 @@ pub use progress::Progress;
 pub use service::Service;
 pub use settling::Settling;
 
-pub(crate) use judge::{NO_PANIC, claims_of};
-pub(crate) use progress::CLAIM as PROGRESS;
-pub(crate) use settling::CLAIM as SETTLING;
+#[doc(hidden)]
+pub use judge::{NO_PANIC, claims_of};
+#[doc(hidden)]
+pub use progress::CLAIM as PROGRESS;
+#[doc(hidden)]
+pub use settling::CLAIM as SETTLING;
 
-use crate::actor::Protocol;
-use crate::engine::trace::RecordId;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::World;
 
 /// When a claim must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -9,13 +9,14 @@ use super::judgement::linearizable;
 use super::linearizability::Limits;
 use super::models::Model;
 use super::{Claim, Findings, Interest, Kind, Memory, Monitor, Verdict};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{OpId, Protocol};
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::sim::World;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
-pub(crate) const NAME: &str = "linearizable";
+#[doc(hidden)]
+pub const NAME: &str = "linearizable";
 
 /// An operation in the words of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,9 @@
 //! Tries rules on copies of nodes, at a few moments of each run.
 
 use super::{Claim, Findings, Fork, Interest, Memory, Monitor, Ruling};
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 /// The event after which the first node is tried. Each further one comes after half as many events again, because copies are costly.
 const FIRST: u64 = 40;
@@ -16,7 +16,6 @@ type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
 /// says what the node *would* do, and the trace does not show these steps. The model checker leaves this monitor out.
 ///
 /// ```
-/// # #[cfg(feature = "patterns")] {
 /// use faultlab::check::{Claim, Lookahead};
 /// use faultlab::patterns::lock::{Lock, message::{Msg, STORAGE}};
 /// use faultlab::testing::Test;
@@ -30,7 +29,6 @@ type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
 ///     })
 /// };
 /// Test::of(&Lock).also(rules).seeds(10).check();
-/// # }
 /// ```
 pub struct Lookahead<P: Protocol> {
     claims: Vec<Claim>,

@@ -1,8 +1,8 @@
 //! What a monitor remembers, as a model checker needs to know it.
 
 use super::Monitor;
-use crate::actor::Protocol;
-use crate::engine::digest::Digest;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::digest::Digest;
 use std::hash::Hash;
 
 /// What a [`Monitor`] remembers of a run.
@@ -36,7 +36,7 @@ impl<P: Protocol, M: Monitor<P> + Clone + Hash + 'static> Remembering<P> for M {
 }
 
 impl<'a, P: Protocol> Memory<'a, P> {
-    /// The monitor is its own memory, and becomes part of the state. It must not read [`World::stats`](crate::sim::World::stats),
+    /// The monitor is its own memory, and becomes part of the state. It must not read [`World::stats`](faultlab_core::sim::World::stats),
     /// which is no part of a state.
     pub fn of(monitor: &'a (impl Monitor<P> + Clone + Hash + 'static)) -> Self {
         Self(Recall::Value(monitor))

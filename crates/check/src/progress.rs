@@ -5,16 +5,17 @@
 //! [`Service`](super::Service) and [`Backlog`](super::Backlog).
 
 use super::{Claim, Findings, Interest, Kind, Monitor};
-use crate::actor::Protocol;
-use crate::actor::history::HistoryEvent;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, Time};
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
 
 const NAME: &str = "progress-after-faults";
 
 /// The claim, for catalogues.
-pub(crate) const CLAIM: Claim = Claim {
+#[doc(hidden)]
+pub const CLAIM: Claim = Claim {
     name: NAME,
     claim: "Operations complete again within a bound once no fault begins or ends any more",
     why: "An inert cluster breaks no safety property; this is what tells it from a healthy one.",

@@ -7,9 +7,9 @@
 //! The first operation of a client in such a calm is not judged: the client may first have to find out whom to ask.
 
 use super::Claim;
-use crate::actor::OpId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
 use std::fmt;
 
 pub(super) const PROMPT: Claim = Claim::always(

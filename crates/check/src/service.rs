@@ -6,12 +6,12 @@
 
 use super::prompt::{PROMPT, Prompt};
 use super::{Claim, Findings, Interest, Memory, Monitor};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{OpId, Protocol};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const SERVED: Claim = Claim::always(
     "served-in-the-calm",
@@ -204,16 +204,16 @@ impl<P: Protocol> Monitor<P> for Service<P> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::{Actor, Context};
-    use crate::check::{Judge, Standing};
-    use crate::engine::random::Stream;
-    use crate::sim::fault::{Action, Fault, Who};
-    use crate::sim::workload::{Load, Pace, Workload};
-    use crate::sim::{Cluster, Setup};
+    use crate::{Judge, Standing};
+    use faultlab_core::actor::{Actor, Context};
+    use faultlab_core::engine::random::Stream;
+    use faultlab_core::sim::fault::{Action, Fault, Who};
+    use faultlab_core::sim::workload::{Load, Pace, Workload};
+    use faultlab_core::sim::{Cluster, Setup};
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Word(OpId);
-    crate::protocol!(Word);
+    faultlab_core::protocol!(Word);
 
     /// Answers all but one client.
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,18 +1,19 @@
 //! Liveness in two phases: a healed core of servers converges, whatever happens around it.
 //!
-//! While faults last, no progress can be demanded. When a run [settles](crate::sim::Settle), a core of servers gets all that
+//! While faults last, no progress can be demanded. When a run [settles](faultlab_core::sim::Settle), a core of servers gets all that
 //! a pattern may require. Then every operation must end before the run does, and the servers of the core must agree. If not,
 //! the failure lists the nodes that wait, and what they wait for.
 
 use super::{Claim, Findings, Kind, Monitor};
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 const NAME: &str = "core-settles";
 
 /// The claim, for catalogues.
-pub(crate) const CLAIM: Claim = Claim {
+#[doc(hidden)]
+pub const CLAIM: Claim = Claim {
     name: NAME,
     claim: "Once a core of servers is healed and all else stays as it is, the core converges within a bound",
     why: "A cluster that recovers only when all servers work again is not fault tolerant.",

@@ -5,11 +5,11 @@
 //! to the event in question and looked at there. A run without violations, or one that need not be explained, has no
 //! extra cost.
 
-use crate::actor::Protocol;
-use crate::actor::line::{self, Line};
-use crate::engine::NodeId;
-use crate::engine::trace::RecordId;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::actor::line::{self, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::World;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -104,7 +104,7 @@ impl Scene {
                 state: now.worth_telling(begin),
             }
         };
-        let open = |(client, op): (NodeId, crate::actor::OpId)| OpenOperation {
+        let open = |(client, op): (NodeId, faultlab_core::actor::OpId)| OpenOperation {
             op: op.0,
             client: world.info(client).name.clone(),
         };

@@ -1,50 +1,64 @@
-//! The patterns that the command knows: those of Faultlab, and before them those of a program that [has the command](super::main_with).
+//! The patterns that the command knows. It receives them, so that this crate compiles beside the patterns and not after them.
 
-use crate::patterns::{self, Group, programs};
-use crate::scenario::AnyPattern;
+use faultlab_scenario::{AnyPattern, Catalogue, Group};
 use std::sync::OnceLock;
 
+/// What a program with the command was built from.
+#[derive(Clone, Copy)]
+pub struct Build {
+    /// The patterns of Faultlab.
+    pub groups: &'static [Group],
+    /// The program's own patterns. One that has the name of a pattern of Faultlab takes its place.
+    pub own: Option<&'static Catalogue>,
+    /// The folder in which the package `faultlab` was compiled.
+    pub source: &'static str,
+}
+
 struct Known {
+    build: Build,
     patterns: Vec<&'static dyn AnyPattern>,
     groups: Vec<Group>,
-    has_own: bool,
 }
 
 static KNOWN: OnceLock<Known> = OnceLock::new();
 
 /// The command runs once in a process, so the first call decides.
-fn known(own: Option<&'static [&'static dyn AnyPattern]>) -> &'static Known {
+pub(super) fn set(build: Build) {
     KNOWN.get_or_init(|| {
-        let group = own.map(|patterns| Group { name: "own", about: "patterns of this program", patterns });
-        let others = patterns::GROUPS.iter().chain([&programs::GROUP]).map(|group| Group { ..*group });
-        let (has_own, own) = (own.is_some(), own.unwrap_or_default());
+        let own = build.own.unwrap_or_default();
+        let own_group = build.own.map(|patterns| Group::new("own", "patterns of this program", patterns));
+        let others = || build.groups.iter().chain([&faultlab_programs::GROUP]);
         let is_free = |pattern: &&&dyn AnyPattern| own.iter().all(|own| own.name() != pattern.name());
-        let free = patterns::ALL.iter().chain(programs::GROUP.patterns).filter(is_free);
+        let free = others().flat_map(|group| group.patterns).filter(is_free);
         Known {
+            build,
             patterns: own.iter().chain(free).copied().collect(),
-            groups: group.into_iter().chain(others).collect(),
-            has_own,
+            groups: own_group.into_iter().chain(others().copied()).collect(),
         }
-    })
+    });
 }
 
-/// Adds a program's patterns. One that has the name of a pattern here takes its place.
-pub(super) fn add(own: &'static [&'static dyn AnyPattern]) {
-    known(Some(own));
+fn known() -> &'static Known {
+    KNOWN.get().expect("`main` has set the catalogue")
+}
+
+/// What the program was built from.
+pub(super) fn build() -> Build {
+    known().build
 }
 
 /// Every pattern.
-pub(super) fn all() -> &'static [&'static dyn AnyPattern] {
-    &known(None).patterns
+pub(super) fn all() -> &'static Catalogue {
+    &known().patterns
 }
 
 /// Every pattern by its group.
 pub(super) fn groups() -> &'static [Group] {
-    &known(None).groups
+    &known().groups
 }
 
 /// The command as its user calls it.
 pub(super) fn program() -> String {
     let called = || std::env::args().next().filter(|name| !name.is_empty());
-    called().filter(|_| known(None).has_own).unwrap_or_else(|| "faultlab".into())
+    called().filter(|_| build().own.is_some()).unwrap_or_else(|| "faultlab".into())
 }

@@ -5,9 +5,9 @@ use super::files::{self, Batch};
 use super::numbers::{count, moment};
 use super::output::{self, BOLD, Failure, styled};
 use super::{Exit, catalogue, text};
-use crate::engine::trace::Trace;
-use crate::report::timeline::Interval;
-use crate::scenario::{self, AnyScenario, RunOptions, RunReport};
+use faultlab_core::engine::trace::Trace;
+use faultlab_report::timeline::Interval;
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -93,7 +93,7 @@ impl Side {
 }
 
 fn page(one: &Side, other: &Side, window: Option<Interval>) -> String {
-    crate::report::explorer::compare(&one.ready(window).shown(), &other.ready(window).shown())
+    faultlab_render::explorer::compare(&one.ready(window).shown(), &other.ready(window).shown())
 }
 
 /// The scenario with some of its settings changed.
@@ -109,7 +109,7 @@ fn load_changed(path: &Path, changes: &[String]) -> super::Result<Box<dyn AnySce
     tell(&mut table, changes);
     let name = format!("{} with {}", path.display(), changes.join(", "));
     let text = toml::to_string(&table).expect("what was read can be written");
-    scenario::load(catalogue::all(), &name, &text).map_err(|error| Failure::Scenario(Box::new(error)))
+    faultlab_scenario::load(catalogue::all(), &name, &text).map_err(|error| Failure::Scenario(Box::new(error)))
 }
 
 /// Says in the title what was changed, so that the runs can be told apart. What breaks as the file stands need not break any more, so it

@@ -2,8 +2,8 @@
 
 use super::Exit;
 use super::output::{self, BAD, BOLD, DIM, Failure, GOOD, styled};
-use crate::report::diff::{Difference, diff};
-use crate::report::jsonl;
+use faultlab_report::diff::{Difference, diff};
+use faultlab_report::jsonl;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};

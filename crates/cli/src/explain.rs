@@ -5,8 +5,8 @@ use super::layout::wrapped;
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::text::replay;
 use super::{Exit, catalogue, faults, format, lab, limits, list};
-use crate::check::{Claim, NO_PANIC, PROGRESS, SETTLING};
-use crate::scenario::{self, AnyPattern, EVERY_FAULT, SettingInfo, SettingTable, nearest};
+use faultlab_check::{Claim, NO_PANIC, PROGRESS, SETTLING};
+use faultlab_scenario::{AnyPattern, EVERY_FAULT, SettingInfo, SettingTable, nearest};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
@@ -112,7 +112,7 @@ fn claims() -> impl Iterator<Item = (&'static str, Claim)> {
 
 fn unknown(name: &str) -> Failure {
     let names: Vec<&str> = catalogue::all().iter().map(|pattern| pattern.name()).collect();
-    let faults: Vec<String> = scenario::faults().into_iter().map(|fault| fault.name).collect();
+    let faults: Vec<String> = faultlab_scenario::faults().into_iter().map(|fault| fault.name).collect();
     let known = names.iter().copied().chain(claims().map(|(_, claim)| claim.name));
     let help = match nearest(
         name,

@@ -2,12 +2,12 @@
 
 use super::files::Sibling;
 use super::output::{self, Failure};
-use crate::engine::trace::RecordId;
-use crate::engine::{SpanRange, Time};
-use crate::report::explorer::{self, Extent, Shown};
-use crate::report::states::States;
-use crate::report::timeline::Interval;
-use crate::scenario::{AnyScenario, RunOptions, RunReport, Summary};
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::engine::{SpanRange, Time};
+use faultlab_render::explorer::{self, Extent, Shown};
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport, Summary};
 use std::cell::LazyCell;
 use std::path::Path;
 use std::process::{Command, Stdio};

@@ -5,12 +5,12 @@ use super::explorer::window;
 use super::numbers::thousands;
 use super::output::{self, Failure};
 use super::{Exit, files};
-use crate::engine::NodeId;
-use crate::engine::trace::Trace;
-use crate::report::export::{self, Excerpt, Part};
-use crate::report::jsonl;
-use crate::report::timeline::Interval;
-use crate::scenario::nearest;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Trace;
+use faultlab_render::export::{self, Excerpt, Part};
+use faultlab_report::jsonl;
+use faultlab_report::timeline::Interval;
+use faultlab_scenario::nearest;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 

@@ -4,14 +4,14 @@ use super::layout::wrapped;
 use super::list::{self, ScenarioRow};
 use super::output::{BOLD, DIM, styled};
 use super::text::replay;
-use crate::engine::ordered::Sorting;
-use crate::scenario::{self, FaultInfo, FaultSetting};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_scenario::{FaultInfo, FaultSetting};
 use std::fmt::Write as _;
 use std::path::Path;
 
 /// The faults of this name: all for `faults`, none if there is no such fault.
 pub(super) fn named(name: &str) -> Option<Vec<FaultInfo>> {
-    let all = scenario::faults();
+    let all = faultlab_scenario::faults();
     match name {
         "faults" => Some(all),
         _ => all.into_iter().find(|fault| fault.name == name).map(|fault| vec![fault]),
@@ -26,8 +26,8 @@ pub(super) fn text(faults: &[FaultInfo], scenarios: &Path) -> String {
         one(&mut out, fault, &examples(fault, &known, if faults.len() == 1 { usize::MAX } else { 1 }));
     }
     let _ = writeln!(out, "{}", styled(BOLD, "When: beside every fault"));
-    settings(&mut out, &scenario::timetable());
-    let _ = writeln!(out, "\n{}\n    {}", styled(BOLD, "Whom"), wrapped(&scenario::whom(), "    "));
+    settings(&mut out, &faultlab_scenario::timetable());
+    let _ = writeln!(out, "\n{}\n    {}", styled(BOLD, "Whom"), wrapped(&faultlab_scenario::whom(), "    "));
     let about = "Whom a fault strikes is decided at the moment when it begins. Roles, \"random\", \"minority\", \"majority\" and \"all\" \
         choose among servers; names, globs and regions among all nodes.";
     let _ = writeln!(out, "    {}", styled(DIM, &wrapped(about, "    ")));
@@ -38,14 +38,14 @@ pub(super) fn text(faults: &[FaultInfo], scenarios: &Path) -> String {
 pub(super) fn nemesis(scenarios: &Path) -> String {
     let about = "Random faults, drawn from the seed before the run begins. `faultlab run FILE --write-explicit OUT` writes the \
         same run down with every fault at its moment.";
-    section(("[nemesis]", about, "Kinds"), scenario::nemesis_info(), "\n[nemesis]", scenarios)
+    section(("[nemesis]", about, "Kinds"), faultlab_scenario::nemesis_info(), "\n[nemesis]", scenarios)
 }
 
 /// The order of messages for people: the settings of `[network] order` and its rules.
 pub(super) fn order(scenarios: &Path) -> String {
     let about = "Messages are held back so that they come in orders that latency alone seldom leads to. `faultlab sweep FILE --order \
         ORDER` draws it for each seed, and `faultlab bugs PATTERN --compare random pct pos` measures whether that finds bugs sooner.";
-    section(("[network] order", about, "Rules"), scenario::order_info(), "\norder ", scenarios)
+    section(("[network] order", about, "Rules"), faultlab_scenario::order_info(), "\norder ", scenarios)
 }
 
 type Info = (Vec<FaultSetting>, Vec<(String, String)>);
@@ -116,8 +116,8 @@ pub(super) fn json(faults: &[FaultInfo], scenarios: &Path) -> String {
     };
     let all = serde_json::json!({
         "faults": faults.iter().map(value).collect::<Vec<_>>(),
-        "timetable": scenario::timetable(),
-        "whom": scenario::whom(),
+        "timetable": faultlab_scenario::timetable(),
+        "whom": faultlab_scenario::whom(),
     });
     serde_json::to_string_pretty(&all).expect("an explanation is plain data") + "\n"
 }

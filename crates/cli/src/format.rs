@@ -1,8 +1,8 @@
 //! `faultlab explain scenario`: what can stand in a scenario file, from the schema of the types that read it.
 
+use super::catalogue;
 use super::layout::wrapped;
 use super::output::{BOLD, DIM, styled};
-use crate::patterns;
 use serde_json::Value;
 use std::fmt::Write as _;
 
@@ -16,7 +16,9 @@ const ELSEWHERE: [(&str, &str); 4] = [
 
 /// The whole format for people: first what stands at the top, then section by section.
 pub(super) fn text() -> String {
-    let schema = patterns::ALL[0].schema().to_value();
+    // The tables that are explained here are the same for all patterns.
+    let pattern = catalogue::build().groups[0].patterns[0];
+    let schema = pattern.schema().to_value();
     let mut out = format!("{}\n", styled(BOLD, "At the top"));
     let all = properties(&schema);
     for (name, property) in all.iter().filter(|(_, property)| table(&schema, property).is_none()) {
@@ -32,7 +34,7 @@ pub(super) fn text() -> String {
             continue;
         }
         // A pattern's own counters can be bounded as well; `explain` names them with the pattern.
-        let own = |name: &str| patterns::ALL[0].counters().iter().any(|counter| counter.name == name);
+        let own = |name: &str| pattern.counters().iter().any(|counter| counter.name == name);
         for (name, property) in properties(section).into_iter().filter(|(name, _)| !own(name)) {
             setting(&mut out, &schema, name, property);
         }

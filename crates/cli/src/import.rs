@@ -3,7 +3,7 @@
 use super::judge::bytes;
 use super::output::{self, Failure};
 use super::{Exit, files};
-use crate::import::{Importer, Kind, Refusal};
+use faultlab_import::{Importer, Kind, Refusal};
 use std::io;
 use std::path::{Path, PathBuf};
 

@@ -2,8 +2,8 @@
 
 use super::files::{Batch, lock, said, unreadable};
 use super::output::Failure;
-use crate::explore::journal::{BadJournal, Header, Reader};
-use crate::explore::outcome::Outcome;
+use faultlab_search::explore::journal::{BadJournal, Header, Reader};
+use faultlab_search::explore::outcome::Outcome;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::ops::Range;

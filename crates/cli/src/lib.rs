@@ -45,10 +45,11 @@ mod sweep_report;
 mod text;
 mod verify;
 
-use crate::scenario::AnyPattern;
 use clap::{Parser, Subcommand};
 use output::Failure;
 use std::process::ExitCode;
+
+pub use catalogue::Build;
 
 /// Simulate distributed systems, find what breaks, and see why.
 ///
@@ -125,32 +126,17 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Runs the command for a program that has patterns of its own, beside those of Faultlab.
-///
-/// ```no_run
-/// # use faultlab::patterns::echo::Echo as MyStore;
-/// fn main() -> std::process::ExitCode {
-///     faultlab::cli::main_with(&[&MyStore])
-/// }
-/// ```
-///
-/// `cargo run -- run FILE` then runs a scenario of `MyStore`, and `sweep`, `shrink`, `explain` and all other commands know it too.
-/// `faultlab new` writes a crate that has this.
-pub fn main_with(patterns: &'static [&'static dyn AnyPattern]) -> ExitCode {
-    catalogue::add(patterns);
-    main()
-}
-
 /// Gives the program scenarios that it knows without their files: names such as `raft/leader_isolated.toml`, and their texts.
 ///
-/// It is called before [`main`] or [`main_with`]. A file on disk with the same name comes first.
+/// It is called before the command runs. A file on disk with the same name comes first.
 pub fn carry(scenarios: impl IntoIterator<Item = (String, &'static str)>) {
     files::carried::add(scenarios);
 }
 
 /// Runs the command with the arguments of this process.
-pub fn main() -> ExitCode {
-    crate::patterns::programs::init();
+pub fn main(build: Build) -> ExitCode {
+    catalogue::set(build);
+    faultlab_programs::init();
     crash::guard(|| {
         let arguments = Arguments::parse();
         let result = match arguments.command {

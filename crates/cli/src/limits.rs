@@ -5,8 +5,8 @@
 use super::judge::inputs as judge;
 use super::numbers::thousands;
 use super::output::{BOLD, styled};
-use crate::engine::Span;
-use crate::scenario::{
+use faultlab_core::engine::Span;
+use faultlab_scenario::{
     LimitsTable, MAX_CLIENTS, MAX_SERVERS, MOST_BYTES, MOST_FAULTS, MOST_LEVELS, MOST_PROBLEMS, NetworkTable,
 };
 use std::fmt::Write as _;

@@ -2,8 +2,8 @@
 
 use super::output::{self, BOLD, DIM, styled};
 use super::{Exit, catalogue, files, numbers};
-use crate::patterns::Group;
-use crate::scenario::AnyPattern;
+use faultlab_scenario::AnyPattern;
+use faultlab_scenario::Group;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 

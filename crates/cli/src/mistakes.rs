@@ -2,7 +2,7 @@
 
 use super::layout::broken;
 use super::output::{BAD, BOLD, DIM, styled};
-use crate::scenario::{Excerpt, Problem, ScenarioError};
+use faultlab_scenario::{Excerpt, Problem, ScenarioError};
 use std::fmt::Write as _;
 use unicode_width::UnicodeWidthStr as _;
 

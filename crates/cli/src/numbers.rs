@@ -1,6 +1,6 @@
 //! Numbers as a person reads them.
 
-use crate::engine::{Span, Time};
+use faultlab_core::engine::{Span, Time};
 
 /// A number with commas: 12,345.
 pub(super) fn thousands(number: u64) -> String {

@@ -5,9 +5,9 @@
 //! escape codes only there.
 
 use super::{Exit, mistakes};
-use crate::engine::printable::printable;
-use crate::scenario::{Excerpt, Problem, ScenarioError};
 use anstyle::{AnsiColor, Style};
+use faultlab_core::engine::printable::printable;
+use faultlab_scenario::{Excerpt, Problem, ScenarioError};
 use std::io::{self, IsTerminal, Write};
 
 pub(super) const BOLD: Style = Style::new().bold();

@@ -3,9 +3,9 @@
 use super::files::{self, Batch};
 use super::output::{self, BAD, BOLD, DIM, Failure, styled};
 use super::{Exit, Result};
-use crate::engine::ordered::OrderedSet;
-use crate::patterns::programs::{Cause, Scenario, Stop};
-use crate::scenario::{AnyScenario, Document, ScenarioError};
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_programs::{Cause, Scenario, Stop};
+use faultlab_scenario::{AnyScenario, Document, ScenarioError};
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, IsTerminal};
 use std::path::{Path, PathBuf};

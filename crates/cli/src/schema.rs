@@ -1,7 +1,6 @@
 //! `faultlab schema`: the JSON Schema of scenario files.
 
 use super::{Exit, catalogue, output};
-use crate::scenario;
 
 /// Print the JSON Schema of scenario files, for editors
 ///
@@ -11,7 +10,7 @@ use crate::scenario;
 pub(super) struct Arguments {}
 
 pub(super) fn run(_: &Arguments) -> super::Result {
-    let schema = scenario::catalogue_schema(catalogue::all());
+    let schema = faultlab_scenario::catalogue_schema(catalogue::all());
     let text = serde_json::to_string_pretty(&schema).expect("a schema is plain data");
     output::data(&(text + "\n"))?;
     Ok(Exit::Passed)

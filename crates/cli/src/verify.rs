@@ -7,8 +7,8 @@
 use super::files::{self, Scratch};
 use super::output::{self, Failure, GOOD, styled};
 use super::{Exit, diff};
-use crate::patterns::programs::Scenario;
-use crate::scenario::{Class, Orders};
+use faultlab_programs::Scenario;
+use faultlab_scenario::{Class, Orders};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 

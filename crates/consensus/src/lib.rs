@@ -2,3 +2,8 @@
 
 pub mod lock;
 pub mod raft;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new("consensus", "servers that agree", &[&raft::Raft, &lock::Lock]);

@@ -10,3 +10,12 @@ pub mod log;
 pub mod quorum;
 pub mod replication;
 pub mod shards;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new(
+    "data",
+    "stores with several copies",
+    &[&failover::Failover, &shards::Shards, &quorum::Quorum, &crdt::Crdt, &log::Log],
+);

@@ -2,3 +2,9 @@
 
 pub mod gossip;
 pub mod registry;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group =
+    Group::new("discovery", "how services find each other", &[&registry::Registry, &gossip::Gossip]);

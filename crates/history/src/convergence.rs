@@ -10,7 +10,7 @@ use super::judgement::Judgement;
 use super::models::Model;
 use super::models::reading::{Part, parts};
 use super::story::{Picture, Story};
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// Judges whether the clients of each key agree in the end.
 ///

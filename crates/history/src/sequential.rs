@@ -12,8 +12,8 @@ use super::judgement::Judgement;
 use super::linearizability::{Call, Limits, NEVER};
 use super::models::Model;
 use super::models::reading::parts;
-use crate::engine::digest::Digest;
-use crate::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
 /// A client's operations, or one of unknown outcome that waits for its client's earlier ones.
 struct Thread<'a, O> {

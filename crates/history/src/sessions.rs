@@ -22,7 +22,7 @@ use super::judgement::Judgement;
 use super::models::Model;
 use super::models::reading::{Part, parts};
 use super::story::{Picture, Story};
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 use std::collections::VecDeque;

@@ -4,7 +4,7 @@
 //! Calls are taken up one after the other, the most frequent first. One that would close a circle is left out, and the file says which.
 
 use super::graph::{Graph, Row};
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use std::cmp::Reverse;

@@ -7,7 +7,7 @@ use super::graph::{ALWAYS, Call, Graph, Pace, Service, Target};
 use super::json::{self, Many, Word};
 use super::names::{distinct, valid};
 use super::numbers::count;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use serde::Deserialize;
 
 /// The answer of an API, or one edge.

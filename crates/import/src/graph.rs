@@ -1,7 +1,7 @@
 //! The graph that every notation becomes, before it is written as a scenario.
 
-use crate::engine::Span;
-use crate::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
 /// Services, who asks them, and what the reader of the file should know.
 #[derive(Debug, Default)]

@@ -8,8 +8,8 @@ use super::graph::{ALWAYS, Call, Graph, Pace, Service, Takes, Target, Work};
 use super::names::{distinct, valid};
 use super::numbers::count;
 use super::yaml::Node;
-use crate::engine::Span;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
 /// The graph of a topology.
@@ -101,7 +101,7 @@ fn whole(node: &Node, what: &str) -> Result<u64, Refusal> {
 
 /// A share as isotope writes it: `0.01%`, or a number up to 1.
 fn share(node: &Rc<Node>) -> Result<u64, Refusal> {
-    let share = node.text().and_then(|text| text.parse::<crate::engine::Share>().ok());
+    let share = node.text().and_then(|text| text.parse::<faultlab_core::engine::Share>().ok());
     let share =
         share.ok_or_else(|| Refusal::at(node.line, "this is no rate of errors", "write it as in `errorRate: 0.1%`"))?;
     Ok(u64::from(share.as_ppm()))

@@ -168,7 +168,7 @@ struct Keys<'t> {
 
 impl<'t> Keys<'t> {
     fn of(text: &'t str) -> Self {
-        Self { text: &text[..crate::engine::printable::floor_boundary(text, SEARCHED)], at: 0, depth: 0 }
+        Self { text: &text[..faultlab_core::engine::printable::floor_boundary(text, SEARCHED)], at: 0, depth: 0 }
     }
 
     /// Where the text that begins at `at` ends.

@@ -30,7 +30,7 @@ mod yaml;
 pub use kind::{Kind, recognised};
 pub use refusal::Refusal;
 
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 use graph::Graph;
 use kind::Found;
 

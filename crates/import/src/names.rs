@@ -1,7 +1,7 @@
 //! Names that a scenario may have, as near as possible to those of the file.
 
 use super::graph::Graph;
-use crate::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedSet;
 
 /// A name of letters, digits, `-` and `_`. Whatever else there is becomes one `-`; a name without any letter becomes `other`.
 pub(super) fn valid(name: &str, other: &str) -> String {

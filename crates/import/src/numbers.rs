@@ -1,6 +1,6 @@
 //! Numbers as a reader of the file wants them: with three digits that matter.
 
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// A number with at most three digits that are not zero.
 pub(super) fn rounded(number: u64) -> u64 {

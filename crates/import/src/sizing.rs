@@ -5,7 +5,7 @@
 //! of ten is enough for most.
 
 use super::graph::{ALWAYS, Call, Graph, Row, Takes, Target, Work};
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// The defaults of the pattern.
 const WORKERS: f64 = 10.0;

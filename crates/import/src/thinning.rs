@@ -22,7 +22,7 @@ pub(super) fn thin(graph: &mut Graph) {
         graph.keep_calls(|_, call| call.share >= share);
     }
     if least > 0 {
-        let percent = crate::engine::Share::from_ppm(least as u32);
+        let percent = faultlab_core::engine::Share::from_ppm(least as u32);
         graph.about.push(format!(
             "Calls that fewer than {percent} of a service's requests make are left out: there were too many."
         ));

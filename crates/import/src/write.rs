@@ -3,8 +3,8 @@
 use super::graph::{ALWAYS, Call, Graph, Service, Takes, Target, Work};
 use super::numbers::{rate, rounded};
 use super::sizing::{self, Sizes};
-use crate::engine::Share;
-use crate::engine::printable::printable;
+use faultlab_core::engine::Share;
+use faultlab_core::engine::printable::printable;
 use std::fmt::Write as _;
 
 /// How long a line may be before its calls get lines of their own.

@@ -4,7 +4,7 @@
 //! their map ends: what the map says itself counts more.
 
 use super::Refusal;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use saphyr_parser::{Event, Parser, ScalarStyle};
 use std::rc::Rc;
 

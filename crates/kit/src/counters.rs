@@ -17,10 +17,10 @@ macro_rules! counters {
     ($($(#[doc = $about:literal])+ $counter:ident = $name:literal;)*) => {
         $(
             $(#[doc = $about])+
-            pub const $counter: $crate::actor::Counter =
-                $crate::actor::Counter::new($name, concat!($($about),+).trim_ascii());
+            pub const $counter: $crate::__private::actor::Counter =
+                $crate::__private::actor::Counter::new($name, concat!($($about),+).trim_ascii());
         )*
         /// All counters, in the order in which people read them.
-        pub const COUNTERS: &[$crate::actor::Counter] = &[$($counter),*];
+        pub const COUNTERS: &[$crate::__private::actor::Counter] = &[$($counter),*];
     };
 }

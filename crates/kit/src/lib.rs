@@ -10,6 +10,15 @@
 
 pub mod client;
 mod counters;
+mod planted;
+mod profiles;
 mod settings;
 
 pub use settings::{problem, vary};
+
+/// What the macros name in the crates that use them.
+#[doc(hidden)]
+pub mod __private {
+    pub use faultlab_core::{actor, engine};
+    pub use faultlab_scenario as scenario;
+}

@@ -1,6 +1,6 @@
 //! One text for each planted bug, of which the setting, its documentation and the table for people are made.
 
-/// Makes a pattern's `Bug`: an enum for `[config] bug = ".."` and a table of [`Bug`](crate::scenario::Bug)s.
+/// Makes a pattern's `Bug`: an enum for `[config] bug = ".."` and a table of [`Bug`](faultlab_scenario::Bug)s.
 ///
 /// Each entry reads `Variant = "setting's-name", caught by "property" in "scenario": "what is wrong"; "where it happened";` and the first
 /// line names the pattern, in whose folder `bugs` the scenario lies.
@@ -28,8 +28,8 @@ macro_rules! planted_bugs {
             pub const ALL: &'static [Self] = &[$(Self::$variant),*];
 
             /// All of them, for people.
-            pub const TABLE: &'static [$crate::scenario::Bug] = &[
-                $($crate::scenario::Bug {
+            pub const TABLE: &'static [$crate::__private::scenario::Bug] = &[
+                $($crate::__private::scenario::Bug {
                     name: $name,
                     about: $about,
                     history: $history,

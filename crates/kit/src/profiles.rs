@@ -4,6 +4,8 @@
 ///
 /// The struct has a field `profile: Option<Profile>` and a function `of(Option<Profile>) -> Self`; the struct's file uses
 /// `serde::Deserialize`.
+#[doc(hidden)]
+#[macro_export]
 macro_rules! with_profiles {
     (
         $(#[$about:meta])*
@@ -26,4 +28,3 @@ macro_rules! with_profiles {
         }
     };
 }
-pub(crate) use with_profiles;

@@ -1,7 +1,7 @@
 //! One text for each setting.
 
-use crate::engine::random::Stream;
-use crate::scenario::{Class, SettingProblem};
+use faultlab_core::engine::random::Stream;
+use faultlab_scenario::{Class, SettingProblem};
 use std::fmt::Display;
 
 /// Makes a table of settings: the struct, its defaults, `problems` for values out of range, and `vary` for sweeps.
@@ -50,7 +50,7 @@ macro_rules! settings {
 
         impl $name {
             /// The settings that are out of range.
-            pub fn problems(&self) -> Vec<$crate::scenario::SettingProblem> {
+            pub fn problems(&self) -> Vec<$crate::__private::scenario::SettingProblem> {
                 let found = [$(
                     $crate::settings!(
                         @range [$table, stringify!($field)], self.$field, ($($floor)?), ($($least)?), ($($most)?)
@@ -60,15 +60,15 @@ macro_rules! settings {
             }
 
             /// Draws other values, where a sweep tries some.
-            pub fn vary(&mut self, class: $crate::scenario::Class, chance: &mut $crate::engine::random::Stream) {
+            pub fn vary(&mut self, class: $crate::__private::scenario::Class, chance: &mut $crate::__private::engine::random::Stream) {
                 let _ = (&class, &chance);
-                $($($crate::kit::vary(&mut self.$field, &$values, class, chance);)?)*
+                $($($crate::vary(&mut self.$field, &$values, class, chance);)?)*
             }
         }
     };
-    (@range $path:expr, $value:expr, (), (), ()) => { None::<$crate::scenario::SettingProblem> };
+    (@range $path:expr, $value:expr, (), (), ()) => { None::<$crate::__private::scenario::SettingProblem> };
     (@range $path:expr, $value:expr, ($($floor:expr)?), ($($least:expr)?), ($($most:expr)?)) => {
-        $crate::kit::problem($path, &$value, &[$($floor)?], &[$($least)?], &[$($most)?])
+        $crate::problem($path, &$value, &[$($floor)?], &[$($least)?], &[$($most)?])
     };
 }
 

@@ -2,3 +2,12 @@
 
 pub mod configuration;
 pub mod operator;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new(
+    "operations",
+    "running a system, and changing it while it runs",
+    &[&configuration::Configuration, &operator::ControlPlane],
+);

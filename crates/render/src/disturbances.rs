@@ -3,24 +3,24 @@
 //! Jepsen writes each step of a nemesis twice, when it is asked for and when it is done; both are one step here. What ends which step is
 //! told by its name. A step that nothing ends, such as a jump of a clock, is a moment.
 
-use crate::check::history::{Datum, Incident, Moment};
+use faultlab_history::history::{Datum, Incident, Moment};
 
 /// Something that was wrong with the system.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::report) struct Disturbance {
+pub(crate) struct Disturbance {
     /// What, in a few words.
-    pub(in crate::report) text: String,
+    pub(crate) text: String,
     /// Since when.
-    pub(in crate::report) from: Moment,
+    pub(crate) from: Moment,
     /// Until when; the same for a moment, and `None` if nothing ended it.
-    pub(in crate::report) to: Option<Moment>,
+    pub(crate) to: Option<Moment>,
 }
 
 /// A longer text says no more in a picture.
 const LONGEST: usize = 120;
 
 /// What was wrong, in the order of the beginnings.
-pub(in crate::report) fn disturbances(nemesis: &[Incident]) -> Vec<Disturbance> {
+pub(crate) fn disturbances(nemesis: &[Incident]) -> Vec<Disturbance> {
     // The function that each began with, and where it stands.
     let mut open: Vec<(&str, usize)> = Vec::new();
     let mut found: Vec<Disturbance> = Vec::new();
@@ -61,7 +61,7 @@ fn ends(begun: &str, function: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::history::Recording;
+    use faultlab_history::history::Recording;
 
     #[test]
     fn a_partition_lasts_until_it_is_stopped() {

@@ -1,8 +1,9 @@
-//! Traces made by hand, for tests.
+//! Traces made by hand, for the tests of this crate and of `faultlab-render`.
+#![allow(dead_code, reason = "each crate uses a part")]
 
-use crate::engine::ordered::Sorting;
-use crate::engine::trace::{Header, NodeInfo, Outcome, Passage, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Span, Time};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::trace::{Header, NodeInfo, Outcome, Passage, Record, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Span, Time};
 
 /// Builds a trace by hand, with times in microseconds.
 pub(super) struct Fabric {
@@ -36,10 +37,14 @@ impl Fabric {
     }
 
     /// A gauge of a node; the nodes of one gauge must follow one another.
-    #[cfg(feature = "cli")]
     pub(super) fn gauge(&mut self, gauge: &'static str, node: u32, points: &[(u64, u64)]) {
         let points = points.iter().map(|(micros, value)| (Time::from_nanos(micros * 1_000), *value)).collect();
-        self.trace.gauges.push(crate::engine::trace::Track { gauge, about: "a number", node: NodeId(node), points });
+        self.trace.gauges.push(faultlab_core::engine::trace::Track {
+            gauge,
+            about: "a number",
+            node: NodeId(node),
+            points,
+        });
     }
 
     pub(super) fn operation(&mut self, op: u64, client: u32, from: u64, to: u64, outcome: Outcome) {

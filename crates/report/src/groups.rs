@@ -3,12 +3,12 @@
 //! A [`Track`] names one node. Where a gauge is added up over the instances of a service, only the first instance has a
 //! track. Otherwise all of them have one, if need be an empty one. So the tracks themselves tell one case from the other.
 
-use crate::engine::NodeId;
-use crate::engine::trace::{NodeInfo, Track};
-use crate::sim::names::family;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::{NodeInfo, Track};
+use faultlab_core::sim::names::family;
 
 /// The name of the group whose values this track adds up; `None` if it is the track of a single node.
-pub(crate) fn summed<'n>(nodes: &'n [NodeInfo], tracks: &[Track], track: &Track) -> Option<&'n str> {
+pub fn summed<'n>(nodes: &'n [NodeInfo], tracks: &[Track], track: &Track) -> Option<&'n str> {
     let group = family(&nodes.get(track.node.index())?.name)?;
     let is_other = |node: NodeId| node != track.node && family(&nodes[node.index()].name) == Some(group);
     let mut others = (0..nodes.len() as u32).map(NodeId).filter(|node| is_other(*node)).peekable();

@@ -14,8 +14,8 @@ pub(super) use values::Values;
 
 use std::io::{self, Write};
 
-use crate::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
-use crate::engine::{NodeId, Time};
+use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
 
 /// The `format_version` of what [`write()`] writes.
 pub const FORMAT_VERSION: u64 = 1;
@@ -251,8 +251,8 @@ impl Lines {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::trace::{Header, Impairment, NodeInfo, RecordId};
-    use crate::engine::{SignedSpan, Span};
+    use faultlab_core::engine::trace::{Header, Impairment, NodeInfo, RecordId};
+    use faultlab_core::engine::{SignedSpan, Span};
 
     fn every_variant() -> Vec<What> {
         let at = Time::from_nanos(2_000);

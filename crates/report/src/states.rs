@@ -2,7 +2,7 @@
 //!
 //! A trace tells what happened, not what it made of the nodes. A run is a function of its scenario and its seed, so it is run
 //! once more, and after each event a watcher looks at the nodes that it touched: memory and disk in
-//! [lines](crate::actor::line), what of the disk a crash would take back, timers, the inbox. Only what changed since the last look at
+//! [lines](faultlab_core::actor::line), what of the disk a crash would take back, timers, the inbox. Only what changed since the last look at
 //! the same node is kept, and every text once, so twenty seconds of a cluster take about a megabyte.
 //!
 //! Looking takes longer than running, and can be done beside the run itself. It is done within a window of time, which the caller
@@ -12,11 +12,11 @@ mod watcher;
 
 use super::texts::Texts;
 use super::timeline::Interval;
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::RecordId;
-use crate::sim::World;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::World;
 use watcher::Watcher;
 
 /// What a line is about.
@@ -128,12 +128,12 @@ impl States {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::line::{Line, State};
-    use crate::actor::{Actor, Context, Durable, Protocol};
-    use crate::engine::law::Law;
-    use crate::engine::{Span, SpanRange, Time};
-    use crate::sim::fault::{Action, Fault, Who};
-    use crate::sim::{Cluster, Setup};
+    use faultlab_core::actor::line::{Line, State};
+    use faultlab_core::actor::{Actor, Context, Durable, Protocol};
+    use faultlab_core::engine::law::Law;
+    use faultlab_core::engine::{Span, SpanRange, Time};
+    use faultlab_core::sim::fault::{Action, Fault, Who};
+    use faultlab_core::sim::{Cluster, Setup};
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Count(u64);

@@ -7,10 +7,10 @@
 //!
 //! Texts and names are borrowed from the trace.
 
-use crate::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
-use crate::engine::trace::{DropReason, Impairment, Outcome, Passage, Record, Trace, What};
-use crate::engine::{NodeId, Span, Time};
+use faultlab_core::engine::trace::{DropReason, Impairment, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::{NodeId, Span, Time};
 
 #[cfg(test)]
 mod tests;
@@ -243,7 +243,7 @@ struct OpenLine {
 
 impl<'t> Pairing<'t> {
     fn of(trace: &'t Trace) -> Self {
-        let line = |node: &'t crate::engine::trace::NodeInfo| NodeLine {
+        let line = |node: &'t faultlab_core::engine::trace::NodeInfo| NodeLine {
             name: &node.name,
             client: node.client,
             roles: Vec::new(),

@@ -1,36 +1,36 @@
 //! Records in words, and texts that fit a page.
 
-use crate::check::violation::named;
-use crate::engine::trace::{NodeInfo, Outcome, Record, What};
-use crate::engine::{NodeId, Time};
+use faultlab_check::violation::named;
+use faultlab_core::engine::trace::{NodeInfo, Outcome, Record, What};
+use faultlab_core::engine::{NodeId, Time};
 
 /// No line of a card is longer than this, in characters.
-pub(super) const WIDTH: usize = 100;
+pub const WIDTH: usize = 100;
 
 /// The name of a node.
-pub(super) fn name(nodes: &[NodeInfo], id: NodeId) -> String {
+pub fn name(nodes: &[NodeInfo], id: NodeId) -> String {
     nodes.get(id.index()).map_or_else(|| id.to_string(), |node| node.name.clone())
 }
 
 /// A text in which nodes have their names: `#3` becomes `n4`.
-pub(super) fn with_names(text: &str, nodes: &[NodeInfo]) -> String {
+pub fn with_names(text: &str, nodes: &[NodeInfo]) -> String {
     named(text, |id| nodes.get(id.index()).map(|node| node.name.clone()))
 }
 
 /// A moment to the microsecond: `9.903682`.
-pub(super) fn clock(time: Time) -> String {
+pub fn clock(time: Time) -> String {
     format!("{}.{:06}", time.as_nanos() / 1_000_000_000, time.as_nanos() % 1_000_000_000 / 1_000)
 }
 
 /// A record as a line: when, where, what.
-pub(super) fn line(record: &Record, nodes: &[NodeInfo]) -> String {
+pub fn line(record: &Record, nodes: &[NodeInfo]) -> String {
     let who = record.node.map_or_else(|| "world".into(), |node| name(nodes, node));
     let words = with_names(&words(&record.what, |id| name(nodes, id)), nodes);
     format!("{:>11}s  {who:<6} {words}", clock(record.time))
 }
 
 /// What a record says.
-pub(super) fn words(what: &What, name: impl Fn(NodeId) -> String) -> String {
+pub fn words(what: &What, name: impl Fn(NodeId) -> String) -> String {
     match what {
         What::Start { incarnation: 0 } => "starts".into(),
         What::Start { .. } => "starts again".into(),
@@ -68,7 +68,7 @@ pub(super) fn words(what: &What, name: impl Fn(NodeId) -> String) -> String {
 }
 
 /// The beginning of a text of which no more than `most` characters fit.
-pub(super) fn clip(text: &str, most: usize) -> String {
+pub fn clip(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
     }
@@ -78,7 +78,7 @@ pub(super) fn clip(text: &str, most: usize) -> String {
 }
 
 /// Breaks a text between words into at most `most` lines that fit the page, each behind an indent.
-pub(super) fn wrap(text: &str, indent: &str, most: usize) -> String {
+pub fn wrap(text: &str, indent: &str, most: usize) -> String {
     let room = WIDTH - indent.chars().count();
     let mut lines = vec![String::new()];
     for word in text.split(' ') {

@@ -12,13 +12,25 @@ use super::plans::order::Orders;
 use super::reading::diagnostic::{Problem, ScenarioError};
 use super::running::checking::{CheckError, CheckReport};
 use super::running::run::{RunOptions, RunReport};
-use crate::check::Claim;
-use crate::check::exhaustive::{Options, Progress};
-use crate::engine::Span;
-use crate::engine::trace::RecordId;
-use crate::report::states::States;
-use crate::report::timeline::Interval;
+use faultlab_check::Claim;
+use faultlab_check::exhaustive::{Options, Progress};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
 use std::any::Any;
+
+/// Methods without arguments that another value answers.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! forward {
+    (|$this:pat_param| $to:expr; $($method:ident: $result:ty),*) => {
+        $(fn $method(&self) -> $result {
+            let $this = self;
+            $to.$method()
+        })*
+    };
+}
 
 /// A pattern whose types are hidden.
 pub trait AnyPattern: Sync {
@@ -70,6 +82,24 @@ pub trait AnyPattern: Sync {
     }
 }
 
+/// A list that holds references to the entries of other lists does not compile their patterns once more.
+impl AnyPattern for &dyn AnyPattern {
+    crate::forward! { |pattern| **pattern;
+        name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str], kinds: Vec<&'static str>,
+        claims: Vec<Claim>, bugs: &'static [Bug], studies: &'static [Study], models: &'static [Model], counters: &'static [Counter],
+        gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>,
+        tables: Vec<SettingTable>, schema: schemars::Schema
+    }
+
+    fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
+        (**self).load(name, text)
+    }
+
+    fn load_with(&self, name: &str, text: &str, added: &Added) -> Result<Box<dyn AnyScenario>, ScenarioError> {
+        (**self).load_with(name, text, added)
+    }
+}
+
 /// A scenario whose types are hidden.
 pub trait AnyScenario: Send + Sync {
     /// Its claim.
@@ -113,7 +143,7 @@ pub trait AnyScenario: Send + Sync {
     fn variant(&self, _name: &str) -> Option<Box<dyn AnyScenario>> {
         None
     }
-    /// The [`World`](crate::sim::World) of this scenario under a seed, at its beginning; its protocol is that of the pattern.
+    /// The [`World`](faultlab_core::sim::World) of this scenario under a seed, at its beginning; its protocol is that of the pattern.
     fn world(&self, _seed: u64) -> Option<Box<dyn Any>> {
         None
     }
@@ -128,3 +158,25 @@ pub trait AnyScenario: Send + Sync {
 
 /// The patterns that scenarios can name.
 pub type Catalogue = [&'static dyn AnyPattern];
+
+/// Patterns about one subject.
+///
+/// The simulator is compiled for a pattern in the crate that first names it as an [`AnyPattern`]. So each crate of patterns has its own
+/// group, and the crates compile side by side.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Group {
+    /// Its name, which is that of its folder.
+    pub name: &'static str,
+    /// Its subject, in a few words.
+    pub about: &'static str,
+    /// Its patterns, the simplest first.
+    pub patterns: &'static Catalogue,
+}
+
+impl Group {
+    /// A group of these patterns.
+    pub const fn new(name: &'static str, about: &'static str, patterns: &'static Catalogue) -> Self {
+        Self { name, about, patterns }
+    }
+}

@@ -28,48 +28,47 @@ mod schema;
 mod tables;
 mod validate;
 
-pub use catalogue::{AnyPattern, AnyScenario, Catalogue};
+pub use catalogue::{AnyPattern, AnyScenario, Catalogue, Group};
 pub use faults::info::{
     FaultInfo, FaultSetting, faults, nemesis as nemesis_info, order as order_info, timetable, whom,
 };
 pub use faults::nemesis::{Kind as NemesisKind, NemesisTable, PhaseTable, Spread};
 pub use faults::table::FaultTable;
-#[cfg(feature = "cli")]
-pub(crate) use faults::times::MOST_FAULTS;
+#[doc(hidden)]
+pub use faults::times::MOST_FAULTS;
 pub use file::write::Document;
 pub use file::{LimitsTable, Scenario};
 pub use load::load;
-#[cfg(feature = "process")]
-pub(crate) use load::locate;
+#[doc(hidden)]
+pub use load::locate;
 pub use pattern::added::Added;
 pub use pattern::class::Class;
 pub use pattern::gauge::{Gauge, GaugeReport};
 pub use pattern::notation::read_debug;
 pub use pattern::pace::Pace;
-#[cfg(feature = "patterns")]
-pub(crate) use pattern::profiles::with_profiles;
 pub use pattern::settings::{
     MAX_CLIENTS, MAX_SERVERS, Mistake, NoSettings, SettingInfo, SettingProblem, SettingTable, Settings, settings_of,
 };
 pub use pattern::system::{System, SystemPattern};
 pub use pattern::{Bug, Counter, Pattern, Tolerance, study};
 pub use plans::order::Orders;
-#[cfg(feature = "patterns")]
-pub(crate) use reading::diagnostic::help_for;
-#[cfg(feature = "cli")]
-pub(crate) use reading::diagnostic::{MOST_PROBLEMS, nearest};
+#[doc(hidden)]
+pub use reading::diagnostic::help_for;
+#[doc(hidden)]
+pub use reading::diagnostic::{MOST_PROBLEMS, nearest};
 pub use reading::diagnostic::{Problem, ScenarioError};
-#[cfg(feature = "cli")]
-pub(crate) use reading::encoding::{MOST_BYTES, text_of};
-#[cfg(feature = "cli")]
-pub(crate) use reading::excerpt::Excerpt;
-pub(crate) use reading::reader::made;
-#[cfg(feature = "cli")]
-pub(crate) use reading::syntax::MOST_LEVELS;
+#[doc(hidden)]
+pub use reading::encoding::{MOST_BYTES, text_of};
+#[doc(hidden)]
+pub use reading::excerpt::Excerpt;
+#[doc(hidden)]
+pub use reading::reader::made;
+#[doc(hidden)]
+pub use reading::syntax::MOST_LEVELS;
 pub use running::checking::{CheckError, CheckReport, Counterexample};
 pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
-#[cfg(feature = "cli")]
-pub(crate) use running::struck::EVERY_FAULT;
+#[doc(hidden)]
+pub use running::struck::EVERY_FAULT;
 pub use running::struck::{DrawnFault, FaultReport};
 pub use running::summary::{MachineSummary, Summary};
 pub use running::troubles;

@@ -11,8 +11,8 @@ use super::context::{Aside, Spent};
 use super::deeds::Deed;
 use super::fixed::Fixed;
 use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
-use crate::actor::{Actor, Context, Sheet};
-use crate::engine::{LocalTime, NodeId, Span};
+use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 
 /// What an activator is, for the whole run.

@@ -3,8 +3,8 @@
 use super::calls::{Calls, Need, Split};
 use super::fixed::Fixed;
 use super::message::{Alarm, Asked, Installed, Msg, Status, Visit};
-use crate::actor::{Actor, Context, OpId, Sheet};
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// What clients ask: a route, and the endpoint at its end.
 pub type Targets = Vec<(u32, u32)>;

@@ -3,7 +3,7 @@
 //! In reality this stands in headers. Here it is an [`Aside`]: no node acts on it, so a run is the same with and without tracing. It
 //! is there in every run, because spans are made of messages that are sent anyway.
 
-use crate::engine::{NodeId, Span};
+use faultlab_core::engine::{NodeId, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -6,8 +6,8 @@ use super::context::{Aside, SpanContext};
 use super::healing::settings::Action;
 use super::message::{Alarm, Asked, Attempt, Msg, Status};
 use super::places::Ticket;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Share, Span};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 /// What caused the last event of a node, and what the node sent. Requests and replies are left out: they are many, and [`Deed`]s describe them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -3,10 +3,10 @@
 use super::client::Client;
 use super::instance::Instance;
 use super::message::Msg;
-use crate::engine::NodeId;
-use crate::policy::calling::State;
-use crate::scenario::Gauge;
-use crate::sim::World;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_policy::calling::State;
+use faultlab_scenario::Gauge;
 
 /// The gauges, as charts and summaries show them.
 pub(super) const GAUGES: &[Gauge<Msg>] = &[

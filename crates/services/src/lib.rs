@@ -14,7 +14,7 @@
 //! | [`mesh`] | proxies that make the calls of services |
 //! | [`properties`] | what must hold in every run, judged by what nodes [did](deeds) |
 //!
-//! The policies themselves are in [`policy`](crate::policy).
+//! The policies themselves are in [`policy`](faultlab_policy).
 
 pub mod activator;
 pub mod bugs;
@@ -37,17 +37,25 @@ mod studies;
 pub mod topology;
 mod visits;
 
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{Rate, Share, Span, SpanRange};
-use crate::scenario::{self, Class, Counter, Gauge, Latency, Mistake, Pattern, SettingProblem, Tolerance, read_debug};
-use crate::sim::{Cluster, workload};
+/// The path of this crate in version 0.1.0: `patterns::services::graph`.
+#[doc(hidden)]
+pub mod graph {
+    pub use crate::*;
+}
+
 use config::{Config, Load};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Rate, Share, Span, SpanRange};
+use faultlab_core::sim::{Cluster, workload};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Group, Latency, Mistake, Pattern, SettingProblem, Tolerance, read_debug,
+};
 use message::{Msg, Visit};
 use properties::{Nodes, OnCall, Traces};
 use topology::Topology;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Calls that clients and services made, retries not counted
     CALLS = "calls";
     /// Requests that were sent after a failed attempt
@@ -97,6 +105,9 @@ crate::counters! {
     /// Releases that a canary turned back
     ROLLED_BACK = "rolled_back";
 }
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new("services", "services that call each other", &[&Services]);
 
 /// The pattern.
 pub struct Services;
@@ -183,11 +194,11 @@ impl Pattern for Services {
         true
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         bugs::Bug::TABLE
     }
 
-    fn models() -> &'static [scenario::study::Model] {
+    fn models() -> &'static [faultlab_scenario::study::Model] {
         studies::ALL
     }
 

@@ -3,8 +3,8 @@
 use super::context::{Aside, SpanContext, Spent};
 use super::healing::Talk;
 use super::places::Ticket;
-use crate::actor::{Durable, Protocol};
-use crate::engine::{Share, Span};
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::{Share, Span};
 use serde::Deserialize;
 use std::sync::Arc;
 

@@ -5,9 +5,9 @@ use super::calls::{Calls, Route};
 use super::client::Client;
 use super::controller::{Controller, Known};
 use super::instance::Instance;
-use crate::actor::Sheet;
-use crate::actor::line::Words;
-use crate::policy::calling::State;
+use faultlab_core::actor::Sheet;
+use faultlab_core::actor::line::Words;
+use faultlab_policy::calling::State;
 
 /// The routes that have something to say: open calls, or a breaker that is not closed.
 fn routes<T: Copy>(calls: &Calls<T>, sheet: &mut Sheet) {

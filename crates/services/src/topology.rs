@@ -22,10 +22,10 @@ use super::instance::{self, Admission, Answers, Flaw, Instance, Step};
 use super::mesh;
 use super::mesh::control::ControlPlane;
 use super::message::Msg;
-use crate::engine::{NodeId, Share, Span};
-use crate::policy::scaling::Kpa;
-use crate::policy::serving::{self, Queue};
-use crate::sim::Cluster;
+use faultlab_core::engine::{NodeId, Share, Span};
+use faultlab_core::sim::Cluster;
+use faultlab_policy::scaling::Kpa;
+use faultlab_policy::serving::{self, Queue};
 use ways::Ways;
 
 /// What a name in the file stands for: a service and one of its endpoints.

@@ -2,9 +2,9 @@
 
 use super::config::{Load, Popularity};
 use super::message::{Msg, Status, Visit};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::sim::workload::Workload;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::Workload;
 
 /// Visits without end.
 pub(super) struct Visits {

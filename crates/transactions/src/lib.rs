@@ -9,3 +9,12 @@ pub mod outbox;
 pub mod saga;
 pub mod tcc;
 pub mod two_phase_commit;
+
+use faultlab_scenario::Group;
+
+/// The patterns of this crate.
+pub static GROUP: Group = Group::new(
+    "transactions",
+    "changes in several databases that belong together",
+    &[&two_phase_commit::TwoPhaseCommit, &tcc::Tcc, &saga::Saga, &outbox::Outbox],
+);

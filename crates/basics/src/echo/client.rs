@@ -6,9 +6,9 @@
 use super::bugs::Bug;
 use super::message::{Alarm, Answer, Echo, Memory, Msg, RequestId, Write};
 use super::{Config, Delivery, Numbering, RETRIES};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,9 +1,9 @@
 //! The messages between clients and the server, and what both keep on their disks.
 
-use crate::actor::{Durable, Protocol};
-use crate::engine::NodeId;
-use crate::engine::random::Stream;
-use crate::kit::client;
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::random::Stream;
+use faultlab_kit::client;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;

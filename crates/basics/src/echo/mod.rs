@@ -7,15 +7,15 @@ pub mod message;
 pub mod properties;
 pub mod server;
 
-use crate::actor::Counter;
-use crate::check::{GoodPath, Monitor, Service};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Share, Span};
-use crate::scenario::{self, Class, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, workload};
 use bugs::Bug;
 use client::Client;
+use faultlab_check::{GoodPath, Monitor, Service};
+use faultlab_core::actor::Counter;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Share, Span};
+use faultlab_core::sim::{Cluster, workload};
+use faultlab_scenario::{Class, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance};
 use message::{Answer, Msg};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ pub enum Numbering {
     Clock,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of an echo scenario.
     pub struct Config in "config" {
         /// The delivery guarantee: "at-most-once", "at-least-once" or "exactly-once".
@@ -59,7 +59,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of an echo scenario.
     pub struct Load in "workload" {
         /// How many clients there are.
@@ -78,7 +78,7 @@ fn thinking(least: u64, most: u64) -> Pace {
 
 /// The bugs that can be planted, each a single `if` at the place whose rule it breaks.
 pub mod bugs {
-    crate::planted_bugs! {
+    faultlab_kit::planted_bugs! {
         "echo";
         RememberOneClient = "remember-one-client", caught by "no-request-is-executed-twice" in "remember_one_client":
             "The server remembers only the last request of the client that asked last: a request that is repeated after another client's request is executed twice. Needs two clients and a lost reply.";
@@ -92,7 +92,7 @@ pub mod bugs {
     }
 }
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Requests that a client repeated because no reply arrived in time
     RETRIES = "retries";
     /// Requests that the server executed
@@ -190,7 +190,7 @@ impl Pattern for Echo {
         monitors
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -1,12 +1,12 @@
 //! What the three delivery guarantees promise.
 
 use super::message::{Answer, Echo, Msg, RequestId, Write};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
 
 const NO_REPEAT: Claim = Claim::always(
     "no-request-is-executed-twice",

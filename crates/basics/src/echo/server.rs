@@ -3,8 +3,8 @@
 use super::bugs::Bug;
 use super::message::{Memory, Msg, RequestId, Write};
 use super::{Config, DUPLICATES_ANSWERED, Delivery, EXECUTIONS};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 
 /// The server's memory: its guarantee, and how many requests it has executed since it started.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,15 +1,18 @@
 //! What may happen in a run, and how often.
 
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 
 /// A set of nodes is one word.
-pub(crate) const MOST_NODES: usize = 32;
+#[doc(hidden)]
+pub const MOST_NODES: usize = 32;
 
 /// So many timers can have a bound of their own.
-pub(crate) const MOST_NAMED: usize = BUDGETS - NAMED;
+#[doc(hidden)]
+pub const MOST_NAMED: usize = BUDGETS - NAMED;
 
 /// Every permutation of servers that are alike is tried, and 7 have 5,040.
-pub(crate) const MOST_ALIKE: usize = 7;
+#[doc(hidden)]
+pub const MOST_ALIKE: usize = 7;
 
 /// The places of what a state counts.
 pub(super) const CRASHES: usize = 0;
@@ -21,32 +24,51 @@ pub(super) const NAMED: usize = 5;
 pub(super) const BUDGETS: usize = 16;
 
 /// The bounds of a search. `None` is any number.
-pub(crate) struct Bounds {
-    pub(crate) names: Vec<String>,
-    pub(crate) is_client: Vec<bool>,
-    pub(crate) crashes: u8,
-    pub(crate) may_crash: Vec<bool>,
+#[doc(hidden)]
+pub struct Bounds {
+    #[doc(hidden)]
+    pub names: Vec<String>,
+    #[doc(hidden)]
+    pub is_client: Vec<bool>,
+    #[doc(hidden)]
+    pub crashes: u8,
+    #[doc(hidden)]
+    pub may_crash: Vec<bool>,
     /// Losses that are steps of their own. Elsewhere a lost message is one that has not arrived yet.
-    pub(crate) losses: u8,
-    pub(crate) duplicates: Option<u8>,
+    #[doc(hidden)]
+    pub losses: u8,
+    #[doc(hidden)]
+    pub duplicates: Option<u8>,
     /// For all timers that are not named.
-    pub(crate) timers: Option<u8>,
-    pub(crate) named_timers: Vec<(String, Option<u8>)>,
+    #[doc(hidden)]
+    pub timers: Option<u8>,
+    #[doc(hidden)]
+    pub named_timers: Vec<(String, Option<u8>)>,
     /// Messages in flight on one link.
-    pub(crate) messages: Option<u8>,
+    #[doc(hidden)]
+    pub messages: Option<u8>,
     /// Whether messages stay in flight when a timer fires.
-    pub(crate) late_messages: bool,
+    #[doc(hidden)]
+    pub late_messages: bool,
     /// For each receiver the set of senders whose messages keep their order.
-    pub(crate) fifo: Vec<u32>,
+    #[doc(hidden)]
+    pub fifo: Vec<u32>,
     /// How many values of one choice are tried.
-    pub(crate) choices: u64,
-    pub(crate) clocks_run: bool,
-    pub(crate) syncs_at_once: bool,
-    pub(crate) asks_at_once: bool,
-    pub(crate) alike: Vec<NodeId>,
-    pub(crate) liveness: bool,
+    #[doc(hidden)]
+    pub choices: u64,
+    #[doc(hidden)]
+    pub clocks_run: bool,
+    #[doc(hidden)]
+    pub syncs_at_once: bool,
+    #[doc(hidden)]
+    pub asks_at_once: bool,
+    #[doc(hidden)]
+    pub alike: Vec<NodeId>,
+    #[doc(hidden)]
+    pub liveness: bool,
     /// The properties that do not count.
-    pub(crate) ignored: Vec<String>,
+    #[doc(hidden)]
+    pub ignored: Vec<String>,
 }
 
 impl Bounds {

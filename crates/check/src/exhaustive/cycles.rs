@@ -10,7 +10,7 @@
 use super::state::Edge;
 use super::successors::{Source, Successors, Worker};
 use super::tables::{Input, Local, Map, Packet};
-use crate::engine::digest::Digest;
+use faultlab_core::engine::digest::Digest;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::{EdgeRef, NodeFiltered};

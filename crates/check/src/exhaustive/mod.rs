@@ -24,20 +24,25 @@
 //!
 //! A scenario starts a search with `AnyScenario::check`, and a test with `Test::exhaustive`.
 
-pub(crate) mod bounds;
+#[doc(hidden)]
+pub mod bounds;
 mod cycles;
 mod moves;
 mod observer;
 mod outcome;
-pub(crate) mod replay;
+#[doc(hidden)]
+pub mod replay;
 mod round;
-pub(crate) mod search;
+#[doc(hidden)]
+pub mod search;
 mod state;
-pub(crate) mod subject;
+#[doc(hidden)]
+pub mod subject;
 mod successors;
 mod symmetry;
 mod tables;
 mod transitions;
-pub(crate) mod witness;
+#[doc(hidden)]
+pub mod witness;
 
 pub use outcome::{Coverage, Ending, Explored, Options, Progress, Strategy};

@@ -7,8 +7,8 @@ use super::bounds::Bounds;
 use super::state::{self, Edge};
 use super::subject::{Group, Subject, Value};
 use super::tables::{Cache, Map};
-use crate::check::{Finding, Findings};
-use crate::engine::Time;
+use crate::{Finding, Findings};
+use faultlab_core::engine::Time;
 
 /// A cache with more steps than this is emptied.
 const MOST_CACHED: usize = 3_500_000;

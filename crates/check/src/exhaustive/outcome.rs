@@ -1,6 +1,6 @@
 //! How to search, and what a search covered.
 
-use crate::check::Claim;
+use crate::Claim;
 
 /// Which states a search continues first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub enum Ending {
 pub enum Coverage {
     /// It holds in every run.
     EveryRun,
-    /// It holds for every step of the nodes, after one of the runs that lead there. Its monitor has no [`Memory`](crate::check::Memory).
+    /// It holds for every step of the nodes, after one of the runs that lead there. Its monitor has no [`Memory`](crate::Memory).
     EveryStep,
     /// It holds in each state in which nothing more can happen, after one of the runs that lead there.
     FinalStates,

@@ -1,18 +1,20 @@
 //! The properties of a run that follows a schedule. They confirm a cycle without help from the search that found it.
 
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::engine::digest::Digest;
-use crate::sim::World;
+use crate::{Claim, Findings, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::sim::World;
 
-pub(crate) const FOLLOWED: Claim = Claim::always(
+#[doc(hidden)]
+pub const FOLLOWED: Claim = Claim::always(
     "every-step-is-possible",
     "Every step of the schedule can be taken",
     "A schedule fits the settings and the code that it was found with. After a change, check again.",
 );
 
-pub(crate) const LIVE: Claim = Claim::at_end(
+#[doc(hidden)]
+pub const LIVE: Claim = Claim::at_end(
     "no-node-waits-for-ever",
     "No node waits for ever in a run in which every message arrives and every timer fires",
     "A cluster that goes round in circles, or stands still, breaks no safety property.",
@@ -32,7 +34,8 @@ pub(super) fn waiting<P: Protocol>(world: &World<P>, unsettled: Unsettled<P>) ->
 }
 
 /// Watches a world that follows a schedule.
-pub(crate) struct Replay<P: Protocol> {
+#[doc(hidden)]
+pub struct Replay<P: Protocol> {
     repeats_after: Option<usize>,
     unsettled: Unsettled<P>,
     cycle: Option<Cycle>,
@@ -68,7 +71,8 @@ impl Cycle {
 }
 
 impl<P: Protocol> Replay<P> {
-    pub(crate) fn new(repeats_after: Option<usize>, unsettled: Unsettled<P>) -> Self {
+    #[doc(hidden)]
+    pub fn new(repeats_after: Option<usize>, unsettled: Unsettled<P>) -> Self {
         Self { repeats_after, unsettled, cycle: None }
     }
 }
@@ -89,7 +93,7 @@ impl<P: Protocol> Monitor<P> for Replay<P> {
         }
         let node = |id| {
             let mut disk = world.node(id).disk().clone();
-            crate::actor::Durable::observed(&mut disk);
+            faultlab_core::actor::Durable::observed(&mut disk);
             Digest::of(&(id, world.node(id).actor().fingerprint(), disk))
         };
         let neglected = world.obligations();

@@ -9,7 +9,7 @@ use super::state::{self, Block, Edge};
 use super::subject::Group;
 use super::successors::{Source, Successors, Worker};
 use super::tables::Set;
-use crate::engine::digest::Digest;
+use faultlab_core::engine::digest::Digest;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 

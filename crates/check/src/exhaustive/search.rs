@@ -13,8 +13,8 @@ use super::successors::{Rules, Worker};
 use super::symmetry::Symmetry;
 use super::tables::{Cache, Input, Set, Store};
 use super::witness::Witness;
-use crate::check::{Claim, Kind, NO_PANIC};
-use crate::engine::ordered::OrderedMap;
+use crate::{Claim, Kind, NO_PANIC};
+use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
@@ -28,7 +28,8 @@ const VALUE_BYTES: usize = 1_500;
 const TRANSITION_BYTES: usize = 400;
 
 /// Why a search has no result.
-pub(crate) enum Refusal {
+#[doc(hidden)]
+pub enum Refusal {
     /// This node, or else a property, treats servers differently that were said to be alike.
     NotAlike(Option<String>),
     /// No timer matches this key. These are the timers.
@@ -36,7 +37,8 @@ pub(crate) enum Refusal {
 }
 
 /// Searches the states of the worlds that `subject` makes, as long as `watch` agrees.
-pub(crate) fn search<'a>(
+#[doc(hidden)]
+pub fn search<'a>(
     subject: &dyn Fn() -> Box<dyn Subject + 'a>,
     bounds: &'a Bounds,
     options: &Options,

@@ -6,8 +6,8 @@
 use super::bounds::{BUDGETS, Bounds};
 use super::subject::Mark;
 use super::tables::{Packet, fold};
-use crate::engine::Time;
-use crate::engine::digest::Digest;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::digest::Digest;
 
 /// A step from a state.
 #[derive(Clone, Copy, Default)]

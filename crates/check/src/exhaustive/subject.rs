@@ -4,22 +4,23 @@
 //! search stores and gives back.
 
 use super::replay::{Unsettled, waiting};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{Choices, Protocol};
-use crate::check::memory::Recall;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::digest::Digest;
-use crate::engine::{NodeId, Time};
-use crate::sim::World;
-use crate::sim::steered::{Prospects, Snapshot, Stimulus};
+use crate::memory::Recall;
+use crate::{Claim, Findings, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Choices, Protocol};
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
+use faultlab_core::sim::steered::{Prospects, Snapshot, Stimulus};
 use std::any::Any;
 
 /// A snapshot of a node, a message, or a list of monitors.
 pub(crate) type Value = Box<dyn Any + Send>;
 
-/// Monitors by their [`Memory`](crate::check::Memory).
+/// Monitors by their [`Memory`](crate::Memory).
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Group {
+#[doc(hidden)]
+pub enum Group {
     Stateless,
     Remembering,
     History,
@@ -28,7 +29,8 @@ pub(crate) enum Group {
 }
 
 /// A message that an event sent.
-pub(crate) struct Sent {
+#[doc(hidden)]
+pub struct Sent {
     pub(super) to: NodeId,
     pub(super) fingerprint: u128,
     pub(super) value: Value,
@@ -36,13 +38,15 @@ pub(crate) struct Sent {
 
 /// One end of an operation, as a number that tells it from others.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Mark {
+#[doc(hidden)]
+pub enum Mark {
     Invoke(u64),
     Return(u64),
 }
 
 /// What is checked. The methods of a [`World`] with the same names say more.
-pub(crate) trait Subject: Send {
+#[doc(hidden)]
+pub trait Subject: Send {
     /// How many operations the clients have.
     fn operations(&self) -> usize;
     fn set_operations(&mut self, begun: u64);
@@ -76,14 +80,20 @@ type Monitors<P> = Vec<Box<dyn Monitor<P>>>;
 type ReadGauge<P> = fn(&World<P>, NodeId) -> Option<u64>;
 
 /// The [`Subject`] of one protocol.
-pub(crate) struct Typed<'a, P: Protocol> {
+#[doc(hidden)]
+pub struct Typed<'a, P: Protocol> {
     /// A world that is steered.
-    pub(crate) world: World<P>,
-    pub(crate) operations: usize,
-    pub(crate) monitors: Box<dyn Fn() -> Monitors<P> + Send + 'a>,
+    #[doc(hidden)]
+    pub world: World<P>,
+    #[doc(hidden)]
+    pub operations: usize,
+    #[doc(hidden)]
+    pub monitors: Box<dyn Fn() -> Monitors<P> + Send + 'a>,
     /// Gauges, each with its highest value.
-    pub(crate) ceilings: Vec<(ReadGauge<P>, u64)>,
-    pub(crate) unsettled: Unsettled<P>,
+    #[doc(hidden)]
+    pub ceilings: Vec<(ReadGauge<P>, u64)>,
+    #[doc(hidden)]
+    pub unsettled: Unsettled<P>,
 }
 
 fn typed<T: 'static>(value: &Value) -> &T {

@@ -14,8 +14,8 @@ use super::observer::{Judged, Observer};
 use super::state::{self, Block, Edge, Head};
 use super::symmetry::{Part, Symmetry};
 use super::tables::{Cache, Packet, Transition};
-use crate::check::NO_PANIC;
-use crate::engine::digest::Digest;
+use crate::NO_PANIC;
+use faultlab_core::engine::digest::Digest;
 
 /// Bits of a footprint above those of the nodes: every step has the first, and a step whose order monitors see has the second.
 const ANY: u64 = 1 << 32;

@@ -6,7 +6,7 @@
 //! ends with an error instead of a wrong verdict.
 
 use super::tables::{Cache, Input, Map, Moment, Packet, Store, Transition};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::ops::Range;
 
 /// Something that has an image under each permutation.

@@ -7,8 +7,8 @@
 use super::bounds::Bounds;
 use super::subject::{Mark, Subject, Value};
 use super::symmetry::Symmetry;
-use crate::engine::{NodeId, Time};
-use crate::sim::steered::Prospects;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::steered::Prospects;
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::Range;

@@ -4,10 +4,10 @@
 //! crashes restarts in the same step: the others cannot tell a node that is down from one whose messages are late.
 
 use super::tables::{Event, Input, Moment, Packet, Store, Transition, fold};
-use crate::actor::Choices;
-use crate::engine::NodeId;
-use crate::engine::trace::RecordId;
-use crate::sim::steered::Stimulus;
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::steered::Stimulus;
 use std::ops::Range;
 use std::sync::Arc;
 

@@ -2,19 +2,24 @@
 
 use super::state::Edge;
 use super::tables::{Event, Input, Packet, Store};
-use crate::check::violation::named;
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::schedule::{Cue, Label, Labels, Schedule, Scheduled};
+use crate::violation::named;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::schedule::{Cue, Label, Labels, Schedule, Scheduled};
 
 /// A run that breaks a property.
-pub(crate) struct Witness {
-    pub(crate) property: &'static str,
+#[doc(hidden)]
+pub struct Witness {
+    #[doc(hidden)]
+    pub property: &'static str,
     /// Each step after the start of the nodes, in words.
-    pub(crate) steps: Vec<String>,
+    #[doc(hidden)]
+    pub steps: Vec<String>,
     /// The steps after so many repeat for ever.
-    pub(crate) repeats_after: Option<usize>,
+    #[doc(hidden)]
+    pub repeats_after: Option<usize>,
     /// With the moments of the search, at which only timers take time.
-    pub(crate) schedule: Schedule,
+    #[doc(hidden)]
+    pub schedule: Schedule,
     /// For each event the length of its timer, if the clocks were stopped.
     waits: Vec<Span>,
 }
@@ -60,7 +65,8 @@ impl Witness {
     }
 
     /// The schedule with a gap between any two events, and with time for every timer.
-    pub(crate) fn spread(&self, gap: Span) -> Schedule {
+    #[doc(hidden)]
+    pub fn spread(&self, gap: Span) -> Schedule {
         let (mut schedule, mut delay) = (self.schedule.clone(), Span::ZERO);
         for (step, wait) in schedule.steps.iter_mut().zip(&self.waits) {
             step.at = step.at + delay + *wait;

@@ -2,18 +2,18 @@
 
 use super::table::{said, table, tell};
 use super::{Arguments, Line, Story, line, our_fault};
-use crate::cli::files::Batch;
-use crate::cli::numbers::count;
-use crate::cli::output::{self, BOLD, styled};
-use crate::cli::sweep_report::undrawable;
-use crate::cli::{Exit, interrupt};
-use crate::report::charts::{self, Format, Rate, Rates};
-use crate::scenario::{AnyPattern, Bug};
+use crate::files::Batch;
+use crate::numbers::count;
+use crate::output::{self, BOLD, styled};
+use crate::sweep_report::undrawable;
+use crate::{Exit, interrupt};
+use faultlab_render::charts::{self, Format, Rate, Rates};
+use faultlab_scenario::{AnyPattern, Bug};
 use serde_json::{Value, json};
 use std::io::Write as _;
 
 /// Measures one row after the other, and shows them.
-pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::cli::Result {
+pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
     let folder = arguments.out.join(pattern.name()).join("bugs");
     // Made before hours of work, not after them.
     let batch = Batch::new(&folder)?;
@@ -92,7 +92,7 @@ fn write(
     pattern: &dyn AnyPattern,
     lines: &[Line],
     board: &Value,
-) -> crate::cli::Result<()> {
+) -> crate::Result<()> {
     let text = serde_json::to_string_pretty(board).expect("a scoreboard is plain data") + "\n";
     batch.add("bugs.json", |file| file.write_all(text.as_bytes()))?;
     let rates = rates(arguments, pattern, lines);

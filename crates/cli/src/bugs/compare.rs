@@ -2,11 +2,11 @@
 
 use super::table::{aligned, facts};
 use super::{Arguments, our_fault, row, scenario};
-use crate::cli::numbers::thousands;
-use crate::cli::output::{self, BOLD, DIM, styled};
-use crate::cli::{Exit, interrupt};
-use crate::explore::scoreboard::{Row, Standing, Standings};
-use crate::scenario::{AnyPattern, Bug};
+use crate::numbers::thousands;
+use crate::output::{self, BOLD, DIM, styled};
+use crate::{Exit, interrupt};
+use faultlab_scenario::{AnyPattern, Bug};
+use faultlab_search::explore::scoreboard::{Row, Standing, Standings};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
 
@@ -17,7 +17,7 @@ struct Line {
 }
 
 /// Measures each bug under each order, and shows how they compare with the first.
-pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::cli::Result {
+pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
     let mut lines = Vec::new();
     for bug in planted.iter().flatten() {
         let scenario = scenario(pattern, Some(bug))?;

@@ -9,12 +9,12 @@ use super::numbers::{how_many, jobs};
 use super::output::{self, Failure};
 use super::sweep::{bar, seeds, threads};
 use super::{Exit, catalogue, interrupt};
-use crate::engine::trace::What;
-use crate::explore::mix::Mix;
-use crate::explore::scoreboard::{self, ENOUGH, Effort, Row};
-use crate::explore::shrink::{self, Budget};
-use crate::explore::tally::OurFault;
-use crate::scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
+use faultlab_core::engine::trace::What;
+use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::scoreboard::{self, ENOUGH, Effort, Row};
+use faultlab_search::explore::shrink::{self, Budget};
+use faultlab_search::explore::tally::OurFault;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 

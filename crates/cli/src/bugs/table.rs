@@ -1,11 +1,11 @@
 //! The scoreboard as a table.
 
 use super::{Arguments, Line, Shrunk, Story};
-use crate::cli::numbers::{count, thousands};
-use crate::cli::output::{BAD, BOLD, DIM, GOOD, styled};
-use crate::cli::sweep_report::percent;
-use crate::explore::scoreboard::Row;
-use crate::scenario::AnyPattern;
+use crate::numbers::{count, thousands};
+use crate::output::{BAD, BOLD, DIM, GOOD, styled};
+use crate::sweep_report::percent;
+use faultlab_scenario::AnyPattern;
+use faultlab_search::explore::scoreboard::Row;
 use std::fmt::Write as _;
 
 const HEAD: [&str; 7] = ["Planted", "found", "share of seeds", "first", "expected", "breaks first", "time"];

@@ -3,7 +3,7 @@
 //! Time is divided into slots. In each slot every client begins one operation, and gives it up before the next slot. So a store that
 //! does not answer gets as many requests as one that does.
 
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 use std::ops::Range;
 
 /// The conditions of a comparison.
@@ -30,7 +30,7 @@ pub(super) struct Experiment {
     pub(super) detection: Span,
 
     /// The seed of all runs
-    #[arg(long, value_name = "N", default_value_t = Self::USUAL.seed, value_parser = crate::cli::run::seed, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", default_value_t = Self::USUAL.seed, value_parser = crate::run::seed, allow_negative_numbers = true)]
     pub(super) seed: u64,
 }
 
@@ -63,8 +63,8 @@ impl Experiment {
     /// What is wrong with the conditions, and the cure.
     pub(super) fn problem(&self) -> Option<(String, String)> {
         let (millis, secs) = (Span::from_millis, Span::from_secs);
-        let number = |name, value: u32, least, most| crate::kit::problem(["", name], &value, &[], &[least], &[most]);
-        let time = |name, value: Span, least, most| crate::kit::problem(["", name], &value, &[], &[least], &[most]);
+        let number = |name, value: u32, least, most| faultlab_kit::problem(["", name], &value, &[], &[least], &[most]);
+        let time = |name, value: Span, least, most| faultlab_kit::problem(["", name], &value, &[], &[least], &[most]);
         let range = number("sites", self.sites, 3, 9)
             .or_else(|| number("minority", self.cut(), 1, (self.sites - 1) / 2))
             .or_else(|| time("partition", self.partition, millis(250), secs(120)))

@@ -1,9 +1,9 @@
 //! What became of each operation. Only the history is read, so all stores are judged by what their clients saw.
 
-use crate::check::history::{Datum, History, Operation};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, Time};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, Time};
+use faultlab_history::history::{Datum, History, Operation};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fate {

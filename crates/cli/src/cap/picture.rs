@@ -4,7 +4,7 @@ use super::experiment::Experiment;
 use super::fates::{Fate, Mark};
 use super::stores::Run;
 use super::table::{Availability, latencies, millis};
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 use std::fmt::Write as _;
 
 const WIDTH: u64 = 1_100;

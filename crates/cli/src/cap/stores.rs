@@ -2,10 +2,10 @@
 
 use super::experiment::{Experiment, Request};
 use super::fates::{self, Fate, Mark};
-use crate::cli::output::Failure;
-use crate::cli::{Result, catalogue};
-use crate::engine::Span;
-use crate::scenario::{self, AnyScenario, RunOptions, RunReport};
+use crate::output::Failure;
+use crate::{Result, catalogue};
+use faultlab_core::engine::Span;
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
 
 /// A pattern with settings.
 pub(super) struct Store {
@@ -164,7 +164,7 @@ impl Run {
 impl Store {
     pub(super) fn run(&'static self, experiment: &Experiment, requests: &[Request]) -> Result<Run> {
         let text = self.scenario(experiment, requests);
-        let scenario = scenario::load(catalogue::all(), &format!("{}.toml", self.name), &text);
+        let scenario = faultlab_scenario::load(catalogue::all(), &format!("{}.toml", self.name), &text);
         let scenario = scenario.map_err(|error| Failure::Scenario(Box::new(error)))?;
         let report = scenario.run(&TRACED);
         let marks = report.history.as_ref().map(|history| fates::judge(history, experiment.end())).unwrap_or_default();

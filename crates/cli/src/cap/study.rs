@@ -4,11 +4,11 @@ use super::experiment::{Experiment, Request};
 use super::fates::Fate;
 use super::stores::{CRDT, LOCAL, RAFT, Run, Store, anti_entropy};
 use super::table::Availability;
-use crate::engine::Span;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::Span;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// It belongs to no single pattern.
-pub(in crate::cli) static MODEL: Model = Model::new(
+pub(crate) static MODEL: Model = Model::new(
     "cap",
     "What Raft and a CRDT answer during a partition, and what a majority costs without one",
     |values| CASES.iter().map(|case| case.prediction(&experiment(values, 0))).collect(),

@@ -3,8 +3,8 @@
 use super::experiment::Experiment;
 use super::fates::{Fate, Mark};
 use super::stores::{Run, give_up};
-use crate::cli::output::{BOLD, DIM, styled};
-use crate::engine::Span;
+use crate::output::{BOLD, DIM, styled};
+use faultlab_core::engine::Span;
 use serde_json::json;
 use std::fmt::Write as _;
 

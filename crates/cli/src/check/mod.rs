@@ -6,10 +6,10 @@ use super::files::{self, Batch};
 use super::numbers::{self, thousands};
 use super::output::{self, Failure};
 use super::{Exit, catalogue, interrupt};
-use crate::check::Verdict;
-use crate::check::exhaustive::{Options, Progress, Strategy};
-use crate::engine::{Bytes, Span};
-use crate::scenario::{self, Counterexample};
+use faultlab_check::Verdict;
+use faultlab_check::exhaustive::{Options, Progress, Strategy};
+use faultlab_core::engine::{Bytes, Span};
+use faultlab_scenario::Counterexample;
 use indicatif::{ProgressBar, ProgressStyle};
 use report::Checked;
 use std::path::{Path, PathBuf};
@@ -76,13 +76,13 @@ pub(super) struct Arguments {
 
 impl Arguments {
     fn options(&self) -> Options {
-        Options {
-            strategy: if self.depth_first { Strategy::DepthFirst } else { Strategy::BreadthFirst },
-            depth: self.depth,
-            jobs: self.jobs.map_or(Options::default().jobs, |jobs| jobs as usize),
-            reduce: !self.no_reduction,
-            only: self.property.clone(),
-        }
+        let mut options = Options::default();
+        options.strategy = if self.depth_first { Strategy::DepthFirst } else { Strategy::BreadthFirst };
+        options.depth = self.depth;
+        options.jobs = self.jobs.map_or(options.jobs, |jobs| jobs as usize);
+        options.reduce = !self.no_reduction;
+        options.only = self.property.clone();
+        options
     }
 
     /// What stops the search now.
@@ -157,7 +157,7 @@ fn write(found: &Counterexample, path: &Path, folder: &Path) -> super::Result<(P
     let place = folder.join(COUNTEREXAMPLE);
     let text = found.document.text(&[format!("Found by a check of {}:", path.display()), found.to_string()]);
     files::write(&place, &text)?;
-    let scenario = scenario::load(catalogue::all(), &place.display().to_string(), &text);
+    let scenario = faultlab_scenario::load(catalogue::all(), &place.display().to_string(), &text);
     let page = super::run::record(&*scenario.map_err(|error| Failure::Scenario(Box::new(error)))?, &place, folder)?;
     Ok((place, page))
 }

@@ -1,12 +1,12 @@
 //! What a check found and covered, for people and for programs.
 
-use crate::check::Verdict;
-use crate::check::exhaustive::{Coverage, Ending};
-use crate::cli::layout::{FACT, fact, wrapped};
-use crate::cli::numbers::{count, thousands};
-use crate::cli::output::{BOLD, styled};
-use crate::cli::text;
-use crate::scenario::{AnyScenario, CheckReport, Counterexample};
+use crate::layout::{FACT, fact, wrapped};
+use crate::numbers::{count, thousands};
+use crate::output::{BOLD, styled};
+use crate::text;
+use faultlab_check::Verdict;
+use faultlab_check::exhaustive::{Coverage, Ending};
+use faultlab_scenario::{AnyScenario, CheckReport, Counterexample};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -61,7 +61,7 @@ impl Checked<'_> {
     fn violation(&self, found: &Counterexample) -> String {
         let mut out = format!("{}\n{found}", paragraph("Broken", &format!("{}: {}", found.property, found.seen)));
         if let Some((place, page)) = self.files {
-            let card = place.with_file_name(crate::cli::run::CARDS);
+            let card = place.with_file_name(crate::run::CARDS);
             out += &format!("\n{}{}", fact("Why", &card.display().to_string()), fact("Details", page));
             out += &fact("Replay", &text::replay(place, ""));
         }
@@ -118,7 +118,7 @@ impl Checked<'_> {
     }
 
     pub(super) fn json(&self) -> String {
-        let CheckReport { verdict, explored, bounds, counterexample } = self.report;
+        let CheckReport { verdict, explored, bounds, counterexample, .. } = self.report;
         let properties =
             explored.properties.iter().map(|(claim, how)| json!({ "name": claim.name, "coverage": how.word() }));
         let timers = explored.timers.iter().map(|(name, fired)| json!({ "name": name, "fired": fired }));

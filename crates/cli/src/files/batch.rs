@@ -6,7 +6,7 @@
 //! lives, so one that can be locked is a leftover. Ctrl-C waits for renames and removes temporary files at once.
 
 use super::{lock, unwritable};
-use crate::cli::{Result, interrupt};
+use crate::{Result, interrupt};
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io;
@@ -21,7 +21,7 @@ fn pending() -> MutexGuard<'static, Vec<PathBuf>> {
 }
 
 /// Ends the process as Ctrl-C does, without temporary files.
-pub(in crate::cli) fn quit() -> ! {
+pub(crate) fn quit() -> ! {
     let mut pending = pending();
     remove(pending.drain(..));
     // The others cannot make new ones: they wait for the list, which is not released.
@@ -36,7 +36,7 @@ fn remove(paths: impl DoubleEndedIterator<Item = PathBuf>) {
 }
 
 /// Files of one folder that appear together.
-pub(in crate::cli) struct Batch {
+pub(crate) struct Batch {
     folder: PathBuf,
     /// Each file under its temporary name, which is locked, and its place.
     written: Vec<(PathBuf, File, PathBuf)>,
@@ -48,7 +48,7 @@ pub(in crate::cli) struct Batch {
 
 impl Batch {
     /// A batch of files in `folder`, which is made if it is missing.
-    pub(in crate::cli) fn new(folder: &Path) -> Result<Self> {
+    pub(crate) fn new(folder: &Path) -> Result<Self> {
         interrupt::listen_for_files();
         let mut batch = Self { folder: folder.to_path_buf(), written: Vec::new(), owned: Vec::new(), made: Vec::new() };
         batch.make(folder)?;
@@ -65,7 +65,7 @@ impl Batch {
     }
 
     /// Writes one file of the batch; `write` fills it.
-    pub(in crate::cli) fn add(&mut self, name: &str, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<()> {
+    pub(crate) fn add(&mut self, name: &str, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<()> {
         let place = self.folder.join(name);
         self.make(place.parent().unwrap_or(Path::new("")))?;
         if place.is_dir() {
@@ -79,12 +79,12 @@ impl Batch {
     }
 
     /// Removes what an earlier batch may have left under this name, unless this one writes it.
-    pub(in crate::cli) fn without(&mut self, name: &str) {
+    pub(crate) fn without(&mut self, name: &str) {
         self.owned.push(self.folder.join(name));
     }
 
     /// Puts every file in its place.
-    pub(in crate::cli) fn finish(mut self) -> Result<()> {
+    pub(crate) fn finish(mut self) -> Result<()> {
         // Two processes that write the same names do so one after the other, and Ctrl-C waits.
         let _folder = lock::wait(&self.folder);
         let mut pending = pending();

@@ -12,7 +12,7 @@ const FOLDER: &str = "scenarios";
 static CARRIED: OnceLock<Vec<(String, &'static str)>> = OnceLock::new();
 
 /// Says once, before the command begins, what the program carries.
-pub(in crate::cli) fn add(scenarios: impl IntoIterator<Item = (String, &'static str)>) {
+pub(crate) fn add(scenarios: impl IntoIterator<Item = (String, &'static str)>) {
     let mut scenarios: Vec<_> = scenarios.into_iter().collect();
     scenarios.sort_unstable();
     let _ = CARRIED.set(scenarios);
@@ -56,7 +56,7 @@ pub(super) fn text(path: &Path) -> Option<&'static str> {
 }
 
 /// The scenarios of a folder that is not on disk; none if the program carries none of it.
-pub(in crate::cli) fn below(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn below(folder: &Path) -> Vec<PathBuf> {
     let Some(name) = name(folder).filter(|_| !folder.exists()) else { return Vec::new() };
     let inside = |known: &&str| name.is_empty() || known.strip_prefix(&name).is_some_and(|rest| rest.starts_with('/'));
     names().filter(inside).map(PathBuf::from).collect()

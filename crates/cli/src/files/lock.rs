@@ -5,7 +5,7 @@ use std::io;
 
 /// Locks a file for as long as it is open; `false` if another process has it. An error means that the file system has no locks.
 #[cfg(unix)]
-pub(in crate::cli) fn take(file: &File) -> io::Result<bool> {
+pub(crate) fn take(file: &File) -> io::Result<bool> {
     use rustix::fs::{FlockOperation, flock};
     match flock(file, FlockOperation::NonBlockingLockExclusive) {
         Ok(()) => Ok(true),
@@ -30,7 +30,7 @@ pub(super) fn wait(folder: &std::path::Path) -> Option<File> {
 }
 
 #[cfg(not(unix))]
-pub(in crate::cli) fn take(_: &File) -> io::Result<bool> {
+pub(crate) fn take(_: &File) -> io::Result<bool> {
     Err(io::ErrorKind::Unsupported.into())
 }
 

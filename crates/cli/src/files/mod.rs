@@ -14,9 +14,8 @@ pub(super) use variant::{Sibling, results_of, siblings, with_variants};
 use super::catalogue;
 use super::judge::bytes;
 use super::output::Failure;
-use crate::engine::ordered::Sorting;
-use crate::import;
-use crate::scenario::{self, AnyScenario, nearest};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_scenario::{AnyScenario, nearest};
 use std::fs;
 use std::io::{self, Read, Write as _};
 use std::path::{Path, PathBuf};
@@ -92,15 +91,15 @@ fn read(path: &Path) -> super::Result<(Box<dyn AnyScenario>, String)> {
     let mut bytes = Vec::new();
     let file = fs::File::open(&place);
     match (
-        file.and_then(|file| file.take(scenario::MOST_BYTES as u64 + 1).read_to_end(&mut bytes)),
+        file.and_then(|file| file.take(faultlab_scenario::MOST_BYTES as u64 + 1).read_to_end(&mut bytes)),
         carried::text(path),
     ) {
         (Err(error), Some(text)) if error.kind() == io::ErrorKind::NotFound => bytes.extend_from_slice(text.as_bytes()),
         (read, _) => drop(read.map_err(|error| unreadable(path, &error))?),
     }
-    let text = scenario::text_of(&name, &bytes)
+    let text = faultlab_scenario::text_of(&name, &bytes)
         .map_err(|wrong| importable(path).unwrap_or_else(|| Failure::input(wrong.message, wrong.help)))?;
-    let scenario = scenario::load(catalogue::all(), &name, &text)
+    let scenario = faultlab_scenario::load(catalogue::all(), &name, &text)
         .map_err(|error| importable(path).unwrap_or_else(|| Failure::Scenario(Box::new(error))))?;
     Ok((scenario, text))
 }
@@ -110,7 +109,7 @@ fn importable(path: &Path) -> Option<Failure> {
     // A pipe has been read already, and TOML is what scenarios are written in.
     let is_toml = path.extension().is_some_and(|extension| extension == "toml");
     let text = if path.is_file() && !is_toml { bytes::text(path, "").ok()? } else { return None };
-    let (what, name) = (import::recognised(&text)?, path.display());
+    let (what, name) = (faultlab_import::recognised(&text)?, path.display());
     let help = format!("make a scenario of it: `faultlab import {name} --out shop.toml`");
     Some(Failure::input(format!("{name}: this is {what}, not a scenario"), help))
 }

@@ -11,14 +11,14 @@ const NAME: (&str, &str) = (".scratch.", ".tmp");
 /// A file in the folder that is locked while the process lives.
 const LOCK: &str = "lock";
 
-pub(in crate::cli) struct Scratch {
+pub(crate) struct Scratch {
     path: PathBuf,
     _lock: File,
 }
 
 impl Scratch {
     /// Makes a folder below `parent`.
-    pub(in crate::cli) fn new(parent: &Path) -> io::Result<Self> {
+    pub(crate) fn new(parent: &Path) -> io::Result<Self> {
         let path = parent.join(format!("{}{}{}", NAME.0, std::process::id(), NAME.1));
         fs::create_dir_all(&path)?;
         let file = File::create(path.join(LOCK))?;
@@ -26,12 +26,12 @@ impl Scratch {
         Ok(Self { path, _lock: file })
     }
 
-    pub(in crate::cli) fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 
     /// Removes the folders of processes that were killed.
-    pub(in crate::cli) fn remove_leftovers(parent: &Path) {
+    pub(crate) fn remove_leftovers(parent: &Path) {
         for entry in fs::read_dir(parent).into_iter().flatten().flatten() {
             let name = entry.file_name();
             let name = name.to_string_lossy();

@@ -4,7 +4,7 @@
 //! Nothing after the `#` means the file without its variants.
 
 use super::super::output::Failure;
-use crate::scenario::{AnyScenario, nearest};
+use faultlab_scenario::{AnyScenario, nearest};
 use std::path::{Path, PathBuf};
 
 /// The file, and what follows the `#`. A file may have this sign in its name.
@@ -31,7 +31,7 @@ pub(super) fn choose(path: &Path, scenario: Box<dyn AnyScenario>) -> super::supe
 }
 
 /// Each path, and after each file the variants in it. What cannot be read is reported when it is its turn.
-pub(in crate::cli) fn with_variants(paths: Vec<PathBuf>) -> Vec<PathBuf> {
+pub(crate) fn with_variants(paths: Vec<PathBuf>) -> Vec<PathBuf> {
     let each = |path: PathBuf| {
         let scenario = split(&path).1.is_none().then(|| super::load(&path).ok()).flatten();
         let named = |name: &str| PathBuf::from(format!("{}#{name}", path.display()));
@@ -43,14 +43,14 @@ pub(in crate::cli) fn with_variants(paths: Vec<PathBuf>) -> Vec<PathBuf> {
 
 /// Another run of the same file, and the way to its page from the page of this one.
 #[derive(serde::Serialize)]
-pub(in crate::cli) struct Sibling {
+pub(crate) struct Sibling {
     /// Empty for the file without its variants.
     name: String,
     page: String,
 }
 
 /// The other runs of the file that has this place among the paths of a command. They stand next to it.
-pub(in crate::cli) fn siblings(paths: &[PathBuf], place: usize) -> Vec<Sibling> {
+pub(crate) fn siblings(paths: &[PathBuf], place: usize) -> Vec<Sibling> {
     let (file, own) = split(&paths[place]);
     let is_near = |path: &&PathBuf| split(path).0 == file;
     let before = paths[..place].iter().rev().take_while(is_near).collect::<Vec<_>>().into_iter().rev();
@@ -66,7 +66,7 @@ pub(in crate::cli) fn siblings(paths: &[PathBuf], place: usize) -> Vec<Sibling> 
 }
 
 /// The folder for the results of a scenario below that of its pattern: `storm`, or `storm/variants/a-short-queue`.
-pub(in crate::cli) fn results_of(path: &Path) -> PathBuf {
+pub(crate) fn results_of(path: &Path) -> PathBuf {
     let (file, variant) = split(path);
     let folder = PathBuf::from(file.file_stem().unwrap_or_default());
     let Some(name) = variant.filter(|name| !name.is_empty()) else { return folder };

@@ -6,9 +6,9 @@ mod scenario;
 
 use super::output::{self, Failure};
 use super::{Exit, files, run};
-use crate::patterns::programs::{Process, Scenario};
-use crate::scenario::{AnyPattern, Problem, help_for};
 use clap::Parser;
+use faultlab_programs::{Process, Scenario};
+use faultlab_scenario::{AnyPattern, Problem, help_for};
 use levels::{LEVELS, Level};
 use options::{Options, WORKLOADS};
 use std::path::{Path, PathBuf};

@@ -1,6 +1,6 @@
 //! Maelstrom's options.
 
-use crate::engine::{Share, Span};
+use faultlab_core::engine::{Share, Span};
 
 pub(super) const WORKLOADS: [&str; 10] = [
     "echo",

@@ -3,9 +3,9 @@
 use super::Arguments;
 use super::levels::Level;
 use super::options::Options;
-use crate::engine::{Span, SpanRange};
-use crate::patterns::programs::Kind;
-use crate::scenario::Document;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_programs::Kind;
+use faultlab_scenario::Document;
 use std::path::Path;
 use toml::{Table, Value};
 

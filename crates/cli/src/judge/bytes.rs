@@ -1,8 +1,8 @@
 //! From the bytes of a file to its text: unpacked, decoded, and refused by name if it is something else.
 
 use super::inputs::MOST_BYTES;
-use crate::cli::output::Failure;
-use crate::cli::{Result, files};
+use crate::output::Failure;
+use crate::{Result, files};
 use flate2::read::MultiGzDecoder;
 use ruzstd::decoding::StreamingDecoder;
 use std::fs;
@@ -15,7 +15,7 @@ pub(super) fn read(path: &Path) -> Result<String> {
 }
 
 /// The text of any file; the help is for one that is too large.
-pub(in crate::cli) fn text(path: &Path, help: &str) -> Result<String> {
+pub(crate) fn text(path: &Path, help: &str) -> Result<String> {
     // A file tells its size, a pipe does not.
     if fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() > MOST_BYTES) {
         return Err(too_large(path, help));
@@ -29,7 +29,7 @@ fn too_large(path: &Path, help: &str) -> Failure {
 }
 
 /// The text of what an open file or a pipe has; the path is its name.
-pub(in crate::cli) fn text_of(path: &Path, file: impl Read, help: &str) -> Result<String> {
+pub(crate) fn text_of(path: &Path, file: impl Read, help: &str) -> Result<String> {
     let mut bytes = Vec::new();
     file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(|error| files::unreadable(path, &error))?;
     let bytes = unpacked(bytes).map_err(|error| {

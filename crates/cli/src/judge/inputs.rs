@@ -1,14 +1,14 @@
 //! What is judged: a file as it is, or the history in the folder of a run.
 
 use super::{bytes, run_folder};
-use crate::check::history::{BadHistory, History};
-use crate::check::judgement::{self, MODELS, NotJudged};
-use crate::cli::Result;
-use crate::cli::output::Failure;
+use crate::Result;
+use crate::output::Failure;
+use faultlab_history::history::{BadHistory, History};
+use faultlab_history::judgement::{self, MODELS, NotJudged};
 use std::path::{Path, PathBuf};
 
 /// The largest history, unpacked. An operation takes some 200 bytes of text, and as much again while it is judged.
-pub(in crate::cli) const MOST_BYTES: u64 = 256 << 20;
+pub(crate) const MOST_BYTES: u64 = 256 << 20;
 
 /// The history that a path means: a file as it is, a folder with the history in it.
 pub(super) fn find(path: &Path) -> Result<PathBuf> {

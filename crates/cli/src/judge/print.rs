@@ -1,9 +1,9 @@
 //! What `faultlab judge` prints: a verdict and its reasons for each file, a table for several, or lines of JSON.
 
-use crate::check::Verdict;
-use crate::check::judgement::{Assessment, Criterion, Judged, Request, Subject};
-use crate::cli::Exit;
-use crate::cli::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
+use crate::Exit;
+use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
+use faultlab_check::Verdict;
+use faultlab_history::judgement::{Assessment, Criterion, Judged, Request, Subject};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
 use std::path::Path;

@@ -1,11 +1,11 @@
 //! `--report`: the page of a history.
 
 use super::{Result, write};
-use crate::check::Verdict;
-use crate::check::history::{History, Incident};
-use crate::check::judgement::{Assessment, Judged, Request, Subject};
-use crate::cli::output;
-use crate::report::history_page::{self, MOST_OPERATIONS, Shown};
+use crate::output;
+use faultlab_check::Verdict;
+use faultlab_history::history::{History, Incident};
+use faultlab_history::judgement::{Assessment, Judged, Request, Subject};
+use faultlab_render::history_page::{self, MOST_OPERATIONS, Shown};
 use std::path::Path;
 
 /// The page to be written, and the history that it shows: the first one in violation, or else the first one in doubt, or else the

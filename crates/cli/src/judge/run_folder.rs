@@ -1,7 +1,7 @@
 //! The folder that a Jepsen run leaves: which of its files is the history, and which model its test was judged by.
 
-use crate::check::history::Datum;
-use crate::check::judgement::Subject;
+use faultlab_history::history::Datum;
+use faultlab_history::judgement::Subject;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};

@@ -20,7 +20,7 @@ impl Dependency {
     /// The source that this command was built from; `None` if it cannot be found any more.
     pub(super) fn own() -> Option<Self> {
         // Cargo may take its copy of a repository away again, so the repository comes first.
-        let source = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let source = Path::new(crate::catalogue::build().source);
         installed().or_else(|| is_source(source).then(|| Self::Folder(source.to_owned())))
     }
 
@@ -45,7 +45,7 @@ impl Dependency {
 fn is_source(folder: &Path) -> bool {
     let manifest = fs::read_to_string(folder.join("Cargo.toml")).ok().and_then(|text| text.parse::<Table>().ok());
     let name = manifest.as_ref().and_then(|manifest| manifest.get("package")?.get("name")?.as_str());
-    name == Some(env!("CARGO_PKG_NAME")) && folder.join("src/lib.rs").is_file()
+    name == Some("faultlab") && folder.join("src/lib.rs").is_file()
 }
 
 /// What cargo noted when it installed this command from a repository.
@@ -58,7 +58,7 @@ fn installed() -> Option<Dependency> {
 /// The repository of Faultlab in a list such as `"faultlab 0.1.0 (git+https://host/faultlab?branch=main#0123abc)" = ["faultlab"]`.
 fn noted(list: &str) -> Option<Dependency> {
     let list: Table = list.parse().ok()?;
-    let prefix = concat!(env!("CARGO_PKG_NAME"), " ", env!("CARGO_PKG_VERSION"), " (git+");
+    let prefix = concat!("faultlab ", env!("CARGO_PKG_VERSION"), " (git+");
     let source = list.get("v1")?.as_table()?.keys().find_map(|key| key.strip_prefix(prefix)?.strip_suffix(')'))?;
     let (url, commit) = source.rsplit_once('#')?;
     let url = url.split_once('?').map_or(url, |(url, _)| url);

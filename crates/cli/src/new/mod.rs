@@ -95,7 +95,7 @@ fn dependency(arguments: &Arguments) -> super::Result<Dependency> {
             Failure::input(message, "name the folder of a clone: the one with Faultlab's Cargo.toml and src/")
         }),
         (None, None) => Dependency::own().ok_or_else(|| {
-            let place = env!("CARGO_MANIFEST_DIR");
+            let place = super::catalogue::build().source;
             let message = format!("the source that this command was built from is gone: it was in {place}");
             let help = "say where Faultlab is: --path FOLDER for a clone, or --git URL for its repository; nothing was written";
             Failure::input(message, help)

@@ -1,22 +1,22 @@
 //! The charts of a study.
 
 use super::sheet::Sheet;
-use crate::cli::files::Batch;
-use crate::cli::numbers::count;
-use crate::cli::output::{self, BOLD, Failure, styled};
-use crate::engine::Span;
-use crate::explore::study::{Comparison, Measured};
-use crate::report::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
-use crate::scenario::study::{By, Figure, Law, Line, Published, Statistic};
+use crate::files::Batch;
+use crate::numbers::count;
+use crate::output::{self, BOLD, Failure, styled};
+use faultlab_core::engine::Span;
+use faultlab_render::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
+use faultlab_scenario::study::{By, Figure, Law, Line, Published, Statistic};
+use faultlab_search::explore::study::{Comparison, Measured};
 use std::io::Write as _;
 use std::path::Path;
 
 /// Draws and writes every figure of the study.
-pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::cli::Result<()> {
+pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
     let folder = out.join("studies");
     let mut batch = Batch::new(&folder)?;
     let mut written = Vec::new();
-    let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::cli::Result<()> {
+    let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::Result<()> {
         for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
             let chart = draw(format)
                 .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;

@@ -7,12 +7,12 @@ mod sheet;
 
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::{Exit, cap, catalogue, sweep};
-use crate::cli::layout::wrapped;
-use crate::cli::numbers::jobs;
-use crate::engine::ordered::OrderedSet;
-use crate::explore::study::measure;
-use crate::scenario::nearest;
-use crate::scenario::study::{Model, Study, Values};
+use crate::layout::wrapped;
+use crate::numbers::jobs;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_scenario::nearest;
+use faultlab_scenario::study::{Model, Study, Values};
+use faultlab_search::explore::study::measure;
 use sheet::Sheet;
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -93,7 +93,7 @@ fn models() -> impl Iterator<Item = &'static Model> {
 
 /// Every result once, in the order of the patterns.
 fn all() -> Vec<Known> {
-    let of_pattern = |pattern: &&'static dyn crate::scenario::AnyPattern| {
+    let of_pattern = |pattern: &&'static dyn faultlab_scenario::AnyPattern| {
         let studies = pattern.studies().iter().map(Known::Study);
         studies.chain(pattern.models().iter().map(Known::Model)).collect::<Vec<_>>()
     };
@@ -171,10 +171,10 @@ fn measure_study(study: &'static Study, arguments: &Arguments) -> Sheet {
 
 fn measure_model(model: &'static Model, values: &Values, arguments: &Arguments) -> Sheet {
     let (jobs, trials) = (sweep::threads(arguments.jobs), arguments.trials.unwrap_or(model.trials));
-    let part = |(case, expected): (usize, crate::scenario::study::Prediction)| sheet::Part {
+    let part = |(case, expected): (usize, faultlab_scenario::study::Prediction)| sheet::Part {
         measures: expected.measures,
         remark: expected.remark,
-        measured: crate::explore::study::measure_at(model, values, case, trials, jobs),
+        measured: faultlab_search::explore::study::measure_at(model, values, case, trials, jobs),
     };
     Sheet {
         name: model.name,
@@ -193,7 +193,7 @@ fn defaults(name: &str) -> Vec<String> {
     let model = models().find(|model| model.name == name);
     let values = model.map(|model| Values::of(model.parameters));
     let write =
-        |(parameter, value): (&crate::scenario::study::Parameter, String)| format!("{}={value}", parameter.name);
+        |(parameter, value): (&faultlab_scenario::study::Parameter, String)| format!("{}={value}", parameter.name);
     values.iter().flat_map(Values::written).map(write).collect()
 }
 

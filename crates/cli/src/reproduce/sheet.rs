@@ -1,10 +1,10 @@
 //! What was expected and what was measured, as a table and as JSON.
 
-use crate::cli::layout::wrapped;
-use crate::cli::numbers::{count, thousands};
-use crate::cli::output::{BAD, BOLD, DIM, GOOD, styled};
-use crate::explore::study::{Comparison, Estimate, Measured, estimate, written_as};
-use crate::scenario::study::{Figure, Law, Measurement, Statistic, Values};
+use crate::layout::wrapped;
+use crate::numbers::{count, thousands};
+use crate::output::{BAD, BOLD, DIM, GOOD, styled};
+use faultlab_scenario::study::{Figure, Law, Measurement, Statistic, Values};
+use faultlab_search::explore::study::{Comparison, Estimate, Measured, estimate, written_as};
 use std::fmt::Write as _;
 
 /// A published result, measured.

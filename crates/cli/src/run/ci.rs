@@ -2,11 +2,11 @@
 //!
 //! Both say what did not come out as the scenario expects. The file has no times, so the same runs give the same bytes.
 
-use crate::cli::files;
-use crate::cli::output::{self, Failure};
-use crate::cli::text;
-use crate::report::export::escaped;
-use crate::scenario::RunReport;
+use crate::files;
+use crate::output::{self, Failure};
+use crate::text;
+use faultlab_render::export::escaped;
+use faultlab_scenario::RunReport;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
@@ -37,7 +37,7 @@ impl Outcome {
                     Complaint { line, about, message }
                 };
                 let complaints = text::complaints(report).into_iter().map(complaint).collect();
-                let is_unknown = report.verdict == crate::check::Verdict::Unknown;
+                let is_unknown = report.verdict == faultlab_check::Verdict::Unknown;
                 Self::Ran { title: report.title.clone(), pattern: report.pattern, is_unknown, complaints }
             }
             Err(failure) => {

@@ -11,11 +11,11 @@ use super::layout::fact;
 use super::output::{self, BOLD, Failure, styled};
 use super::text::Table;
 use super::{Exit, programs, text, verify};
-use crate::check::Verdict;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::trace::{Record, What};
-use crate::report::timeline::Interval;
-use crate::scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Summary};
+use faultlab_check::Verdict;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::trace::{Record, What};
+use faultlab_report::timeline::Interval;
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Summary};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 

@@ -1,10 +1,11 @@
 //! The files that a run leaves. They belong together: what an earlier run left under these names never stays beside them.
 
-use crate::check::history;
-use crate::cli::files::{Batch, Scratch};
-use crate::cli::{Result, programs, sweep_report};
-use crate::report::{charts, jsonl};
-use crate::scenario::{AnyScenario, RunReport, Summary};
+use crate::files::{Batch, Scratch};
+use crate::{Result, programs, sweep_report};
+use faultlab_history::history;
+use faultlab_render::charts;
+use faultlab_report::jsonl;
+use faultlab_scenario::{AnyScenario, RunReport, Summary};
 use std::io::Write;
 use std::path::Path;
 
@@ -12,7 +13,7 @@ use std::path::Path;
 pub(super) const PAGE: &str = "report.html";
 
 /// The file that tells how each property broke.
-pub(in crate::cli) const CARDS: &str = "failure.txt";
+pub(crate) const CARDS: &str = "failure.txt";
 
 /// Every file that a run may leave.
 const NAMES: [&str; 13] = [

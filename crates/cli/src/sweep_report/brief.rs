@@ -1,14 +1,14 @@
 //! A sweep on one screen: what broke and which seed shows it best, then the numbers, and the verdict last.
 
 use super::{Shown, head, measure, share};
-use crate::check::Verdict;
-use crate::cli::layout::{FACT, fact, wrapped};
-use crate::cli::numbers::{count, thousands};
-use crate::cli::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
-use crate::cli::run::CARDS;
-use crate::cli::text::{command, plan_options, verdict};
-use crate::engine::ordered::Sorting;
-use crate::explore::tally::{OurFault, Property, Tally, Verdicts};
+use crate::layout::{FACT, fact, wrapped};
+use crate::numbers::{count, thousands};
+use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
+use crate::run::CARDS;
+use crate::text::{command, plan_options, verdict};
+use faultlab_check::Verdict;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_search::explore::tally::{OurFault, Property, Tally, Verdicts};
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 

@@ -1,14 +1,14 @@
 //! A sweep with all its numbers: every class, property, example and distribution.
 
 use super::{MEASURES, Shown, head, is_nothing, measure, measures, share};
-use crate::cli::layout::wrapped;
-use crate::cli::numbers::{count, moment, thousands};
-use crate::cli::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
-use crate::cli::run::CARDS;
-use crate::cli::text::{command, plan_options, verdict};
-use crate::engine::Time;
-use crate::engine::ordered::Sorting;
-use crate::explore::tally::{Example, Measured, OurFault, Property, Tally, Verdicts};
+use crate::layout::wrapped;
+use crate::numbers::{count, moment, thousands};
+use crate::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
+use crate::run::CARDS;
+use crate::text::{command, plan_options, verdict};
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_search::explore::tally::{Example, Measured, OurFault, Property, Tally, Verdicts};
 use std::fmt::Write as _;
 
 /// The whole report.

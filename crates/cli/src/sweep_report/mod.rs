@@ -9,13 +9,13 @@ use super::numbers::{count, short, thousands};
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::run::CARDS;
 use super::text::verdict;
-use crate::check::Verdict;
-use crate::engine::Span;
-use crate::engine::metrics::Histogram;
-use crate::explore::statistics::wilson;
-use crate::explore::tally::{Measured, Subject, Tally, Verdicts};
-use crate::report::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
-use crate::scenario::Class;
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::metrics::Histogram;
+use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
+use faultlab_scenario::Class;
+use faultlab_search::explore::statistics::wilson;
+use faultlab_search::explore::tally::{Measured, Subject, Tally, Verdicts};
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::Path;
@@ -171,10 +171,11 @@ fn json(shown: &Shown<'_>) -> String {
     struct Line<'a> {
         file: String,
         #[serde(flatten)]
-        summary: &'a crate::explore::tally::Summary,
+        summary: &'a faultlab_search::explore::tally::Summary,
     }
 
-    let summary = crate::explore::tally::Summary { verdict: shown.verdict(), ..shown.tally.summary(shown.subject) };
+    let summary =
+        faultlab_search::explore::tally::Summary { verdict: shown.verdict(), ..shown.tally.summary(shown.subject) };
     let line = Line { file: shown.file.display().to_string(), summary: &summary };
     serde_json::to_string(&line).expect("a summary is plain data") + "\n"
 }

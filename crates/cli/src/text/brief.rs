@@ -2,19 +2,19 @@
 //! the command ends.
 
 use super::{availability, head, mark, quantile, reason, remark, replay, rounded, throughput, verdict};
-use crate::check::Standing;
-use crate::cli::layout::{FACT, fact, wrapped};
-use crate::cli::numbers::{count, properties_of, thousands};
-use crate::cli::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
-use crate::engine::Time;
-use crate::engine::ordered::Sorting;
-use crate::scenario::{PropertyReport, RunReport, Status};
-use crate::sim::KindCounts;
+use crate::layout::{FACT, fact, wrapped};
+use crate::numbers::{count, properties_of, thousands};
+use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
+use faultlab_check::Standing;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::sim::KindCounts;
+use faultlab_scenario::{PropertyReport, RunReport, Status};
 use std::fmt::Write as _;
 use std::path::Path;
 
 /// The summary; `options` are those that replay the run, `details` is the page or folder that shows more.
-pub(in crate::cli) fn brief(path: &Path, report: &RunReport, options: &str, details: Option<&str>) -> String {
+pub(crate) fn brief(path: &Path, report: &RunReport, options: &str, details: Option<&str>) -> String {
     let mut out = head(report) + "\n";
     properties(&mut out, report);
     expectations(&mut out, report);

@@ -1,19 +1,19 @@
 //! A run with all its numbers: every property, bound, kind of message and counter.
 
 use super::{availability, head, mark, quantile, reason, remark, replay, rounded, throughput, verdict};
-use crate::check::Standing;
-use crate::cli::layout::{self, wrapped};
-use crate::cli::numbers::{count, moment, thousands};
-use crate::cli::output::{BOLD, DIM, styled};
-use crate::engine::ordered::OrderedMap;
-use crate::scenario::{Expectation, FaultReport, RunReport, Status};
-use crate::sim::KindCounts;
+use crate::layout::{self, wrapped};
+use crate::numbers::{count, moment, thousands};
+use crate::output::{BOLD, DIM, styled};
+use faultlab_check::Standing;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::KindCounts;
+use faultlab_scenario::{Expectation, FaultReport, RunReport, Status};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
 /// The whole summary; `options` are those that replay the run.
-pub(in crate::cli) fn full(path: &Path, report: &RunReport, options: &str) -> String {
+pub(crate) fn full(path: &Path, report: &RunReport, options: &str) -> String {
     let mut out = head(report) + "\n";
     let _ = writeln!(out, "{}{}\n", verdict(report.verdict), reason(report));
     properties(&mut out, report);
@@ -202,7 +202,7 @@ fn counters(out: &mut String, report: &RunReport) {
 }
 
 /// How fast the run was on this machine: a note, because no two runs agree.
-pub(in crate::cli) fn speed(report: &RunReport, took: Duration) -> String {
+pub(crate) fn speed(report: &RunReport, took: Duration) -> String {
     let seconds = took.as_secs_f64().max(1e-9);
     let simulated = report.ended.as_nanos() as f64 / 1e9;
     let text = format!(

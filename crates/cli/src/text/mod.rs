@@ -15,11 +15,11 @@ use super::catalogue::program;
 use super::layout::wrapped;
 use super::numbers::{count, first_of, moment, short, thousands};
 use super::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
-use crate::check::{LINEARIZABLE, Standing, Verdict, Violation};
-use crate::engine::{Span, Time};
-use crate::explore::tally::Example;
-use crate::scenario::{EVERY_FAULT, Expectation, Orders, PropertyReport, RunReport, Status};
-use crate::sim::End;
+use faultlab_check::{LINEARIZABLE, Standing, Verdict, Violation};
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::End;
+use faultlab_scenario::{EVERY_FAULT, Expectation, Orders, PropertyReport, RunReport, Status};
+use faultlab_search::explore::tally::Example;
 use std::path::Path;
 
 /// A command for a file, as a shell takes it.

@@ -1,16 +1,16 @@
 //! Several runs, a line each.
 
 use super::{availability, causes, quantile, verdict};
-use crate::check::Verdict;
-use crate::cli::layout::{self, wrapped};
-use crate::cli::numbers::{count, thousands};
-use crate::cli::output::{BAD, BOLD, DIM, styled};
-use crate::scenario::RunReport;
+use crate::layout::{self, wrapped};
+use crate::numbers::{count, thousands};
+use crate::output::{BAD, BOLD, DIM, styled};
+use faultlab_check::Verdict;
+use faultlab_scenario::RunReport;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 /// One line for a run.
-pub(in crate::cli) fn line(path: &Path, report: &RunReport) -> String {
+pub(crate) fn line(path: &Path, report: &RunReport) -> String {
     let why = causes(report);
     let why = if why.is_empty() { String::new() } else { format!("  ({})", why.join(", ")) };
     format!("{}{}{why}\n", padded(report.verdict), path.display())
@@ -25,7 +25,7 @@ fn padded(of: Verdict) -> String {
 const COLUMNS: [(&str, usize); 4] = [("ok", 10), ("p50", 10), ("p99", 10), ("availability", 14)];
 
 /// A table of runs, which can be printed while they run.
-pub(in crate::cli) struct Table {
+pub(crate) struct Table {
     /// The width of the column of scenarios.
     width: usize,
     /// How many of the other columns there is room for.
@@ -34,7 +34,7 @@ pub(in crate::cli) struct Table {
 
 impl Table {
     /// A table for the runs of these scenarios.
-    pub(in crate::cli) fn of(paths: &[PathBuf]) -> Self {
+    pub(crate) fn of(paths: &[PathBuf]) -> Self {
         let width = paths.iter().map(|path| path.display().to_string().chars().count()).max();
         let width = width.unwrap_or(0).max("Scenario".len());
         let mut room = layout::width().saturating_sub(8 + width);
@@ -42,13 +42,13 @@ impl Table {
         Self { width, columns: COLUMNS.iter().take_while(fits).count() }
     }
 
-    pub(in crate::cli) fn head(&self) -> String {
+    pub(crate) fn head(&self) -> String {
         let names = COLUMNS.map(|(name, _)| name.to_owned());
         format!("{}\n", styled(BOLD, &format!("{:8}{}", "Verdict", self.cells("Scenario", &names))))
     }
 
     /// A run, or a scenario that could not be read.
-    pub(in crate::cli) fn row(&self, path: &Path, report: Option<&RunReport>) -> String {
+    pub(crate) fn row(&self, path: &Path, report: Option<&RunReport>) -> String {
         let path = path.display().to_string();
         let Some(report) = report else { return format!("{}   {path}\n", styled(BAD, "ERROR")) };
         let ok = thousands(report.stats.ok);
@@ -64,7 +64,7 @@ impl Table {
     }
 
     /// Why a run did not pass; nothing if it did.
-    pub(in crate::cli) fn reason(report: &RunReport) -> String {
+    pub(crate) fn reason(report: &RunReport) -> String {
         match causes(report) {
             causes if causes.is_empty() || report.verdict == Verdict::Pass => String::new(),
             causes => format!("{:8}{}\n", "", styled(DIM, &wrapped(&causes.join(", "), "        "))),
@@ -72,7 +72,7 @@ impl Table {
     }
 
     /// How many runs came to which verdict; `None` is a scenario that could not be read.
-    pub(in crate::cli) fn total(verdicts: &[Option<Verdict>]) -> String {
+    pub(crate) fn total(verdicts: &[Option<Verdict>]) -> String {
         let with = |wanted: Option<Verdict>| verdicts.iter().filter(|verdict| **verdict == wanted).count();
         let mut out = format!("\n{}: ", count(verdicts.len() as u64, "scenario"));
         let [passed, failed, unknown] = [Verdict::Pass, Verdict::Fail, Verdict::Unknown].map(|v| with(Some(v)));

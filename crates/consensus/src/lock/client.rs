@@ -2,8 +2,8 @@
 
 use super::message::{Add, Answer, Disk, LOCK, Msg, STORAGE, Timer, Token};
 use super::{Bug, Config, LOST, RETRIES};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

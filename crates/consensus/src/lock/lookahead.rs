@@ -4,9 +4,9 @@ use super::Config;
 use super::client::Client;
 use super::message::{Add, Answer, LOCK, Msg, STORAGE, Timer, Token};
 use super::server::LockService;
-use crate::actor::{Input, OpId};
-use crate::check::{Claim, Fork, Lookahead, Ruling};
-use crate::engine::{LocalTime, NodeId, Span};
+use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_core::actor::{Input, OpId};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 const KEEPS: Claim = Claim::always(
     "clients-keep-to-their-leases",

@@ -1,7 +1,7 @@
 //! What clients say to the lock service and to the storage, and what both keep on their disks.
 
-use crate::actor::{Durable, OpId, Protocol};
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Durable, OpId, Protocol};
+use faultlab_core::engine::{LocalTime, NodeId};
 use serde::Deserialize;
 
 /// The number of a grant, larger than all before.

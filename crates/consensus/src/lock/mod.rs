@@ -9,20 +9,20 @@ pub mod properties;
 pub mod server;
 mod study;
 
-use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{LocalTime, Share, Span, SpanRange};
-use crate::scenario::study::{Model, Study};
-use crate::scenario::{self, Class, Counter, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug};
-use crate::sim::{Cluster, Stats, workload};
+use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{LocalTime, Share, Span, SpanRange};
+use faultlab_core::sim::{Cluster, Stats, workload};
+use faultlab_scenario::study::{Model, Study};
+use faultlab_scenario::{Class, Counter, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug};
 use message::{Add, Answer, Msg};
 
 /// How long clients of a sweep work: less than the shortest lease, or more, so that they have to renew it.
 const SHORT_WORK: SpanRange = SpanRange { min: Span::from_millis(5), max: Span::from_millis(50) };
 const LONG_WORK: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::from_millis(300) };
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of a lock scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -47,7 +47,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a lock scenario.
     pub struct Load in "workload" {
         /// How many clients add to the number.
@@ -57,7 +57,7 @@ crate::settings! {
     }
 }
 
-crate::planted_bugs! {
+faultlab_kit::planted_bugs! {
     "lock";
     ReadsUnchecked = "reads-unchecked", caught by "no-addition-is-lost" in "reads_unchecked":
         "The storage checks the tokens of writes, but not of reads. The client with the newer token has read already when a late write with the older one is accepted. Needs a write that is delayed for longer than a lease.";
@@ -79,7 +79,7 @@ crate::planted_bugs! {
         "Redlock's description asks for delayed restarts: a server that has crashed stays away for as long as a lease lasts.";
 }
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Times the lock was granted, renewals not counted
     GRANTS = "grants";
     /// Requests that a client repeated, attempts to get the lock included
@@ -211,7 +211,7 @@ impl Pattern for Lock {
         ]
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -3,12 +3,12 @@
 use super::client::Client;
 use super::message::{Answer, Change, LOCK, Msg, STORAGE, Token};
 use super::server::LockService;
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor, Task};
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Memory, Monitor, Task};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
 
 const NOTHING_LOST: Claim = Claim::always(
     "no-addition-is-lost",

@@ -2,8 +2,8 @@
 
 use super::message::{Change, Disk, Msg, Timer, Token};
 use super::{Bug, Config, GRANTS, REJECTIONS};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::{LocalTime, NodeId, Span};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// Grants the lock to one client at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -2,14 +2,14 @@
 
 use super::message::{Add, Msg};
 use super::{Config, GRANTS, Load, Lock};
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Measurement, Model, Parameter, Prediction, Published, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Setup, World};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Measurement, Model, Parameter, Prediction, Published, Statistic, Study};
 
 /// What a pause of the holder does without fencing tokens.
 pub(super) const WITHOUT_FENCING: Study = Study {

@@ -1,9 +1,9 @@
 //! How golden conversations speak about the pattern.
 
 use super::{Client, Config, Msg, Op, Server};
-use crate::actor::{Actor, Node};
-use crate::engine::NodeId;
-use crate::sim::script::{Script, Stage};
+use faultlab_core::actor::{Actor, Node};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::script::{Script, Stage};
 
 /// Servers `n1`, `n2`, ... and clients `c1`, `c2`, ...
 #[derive(Clone, Copy, Debug)]

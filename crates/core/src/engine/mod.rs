@@ -10,7 +10,8 @@ pub mod disk;
 pub mod law;
 pub mod metrics;
 pub mod network;
-pub(crate) mod ordered;
+#[doc(hidden)]
+pub mod ordered;
 pub mod printable;
 pub mod queue;
 pub mod random;
@@ -49,6 +50,8 @@ impl fmt::Display for NodeId {
 }
 
 /// Lets `{:?}` print what `{}` does. Traces show messages as `Debug` does, and people read them.
+#[doc(hidden)]
+#[macro_export]
 macro_rules! debug_as_display {
     ($($type:ty),*) => {
         $(impl std::fmt::Debug for $type {
@@ -58,6 +61,5 @@ macro_rules! debug_as_display {
         })*
     };
 }
-pub(crate) use debug_as_display;
 
 debug_as_display!(NodeId);

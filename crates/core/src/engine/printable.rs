@@ -22,12 +22,14 @@ pub fn printable(text: &str) -> Cow<'_, str> {
 }
 
 /// The last place up to `at` that does not lie within a letter. The standard library has this from Rust 1.91 on.
-pub(crate) fn floor_boundary(text: &str, at: usize) -> usize {
+#[doc(hidden)]
+pub fn floor_boundary(text: &str, at: usize) -> usize {
     (0..=at.min(text.len())).rev().find(|place| text.is_char_boundary(*place)).unwrap_or(0)
 }
 
 /// The first place from `at` on that does not lie within a letter.
-pub(crate) fn ceil_boundary(text: &str, at: usize) -> usize {
+#[doc(hidden)]
+pub fn ceil_boundary(text: &str, at: usize) -> usize {
     (at..text.len()).find(|place| text.is_char_boundary(*place)).unwrap_or(text.len())
 }
 

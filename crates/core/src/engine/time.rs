@@ -7,7 +7,7 @@
 //! A `u64` of nanoseconds lasts 584 years, so additions saturate instead of wrapping: a timer armed "for ever" is
 //! simply never reached.
 
-use super::debug_as_display;
+use crate::debug_as_display;
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Range, RangeInclusive, Sub};
 

@@ -41,15 +41,19 @@ mod host;
 mod links;
 mod machine;
 pub mod moment;
-pub(crate) mod names;
+#[doc(hidden)]
+pub mod names;
 mod operations;
 mod pace;
 mod remark;
-pub(crate) mod schedule;
+#[doc(hidden)]
+pub mod schedule;
 pub mod script;
-pub(crate) mod some_of;
+#[doc(hidden)]
+pub mod some_of;
 mod stats;
-pub(crate) mod steered;
+#[doc(hidden)]
+pub mod steered;
 mod targets;
 mod timers;
 pub mod workload;

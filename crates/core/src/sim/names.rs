@@ -7,7 +7,8 @@ use crate::engine::ordered::{OrderedMap, OrderedSet};
 use wildmatch::WildMatch;
 
 /// A name without its number: `shop` for `shop-12`, `n` for `n3`. `None` if it has no number, or is nothing else.
-pub(crate) fn family(name: &str) -> Option<&str> {
+#[doc(hidden)]
+pub fn family(name: &str) -> Option<&str> {
     let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let family = stem.strip_suffix('-').unwrap_or(stem);
     (stem.len() < name.len() && !family.is_empty()).then_some(family)
@@ -19,7 +20,8 @@ pub(super) fn may_mean(written: &str, name: &str) -> bool {
 }
 
 /// For each of all nodes whether one of these names or globs means it.
-pub(crate) fn meant<'a>(written: &[String], nodes: impl Iterator<Item = &'a str> + Clone) -> Vec<bool> {
+#[doc(hidden)]
+pub fn meant<'a>(written: &[String], nodes: impl Iterator<Item = &'a str> + Clone) -> Vec<bool> {
     let mut meant = vec![false; nodes.clone().count()];
     for written in written {
         let glob = WildMatch::new(written);
@@ -37,7 +39,8 @@ fn service(name: &str) -> Option<&str> {
 }
 
 /// The names that help a reader who has written an unknown one. The instances of a service are told once, without their numbers.
-pub(crate) fn short<'a>(nodes: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+#[doc(hidden)]
+pub fn short<'a>(nodes: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let mut seen = OrderedSet::new();
     nodes.map(|name| service(name).unwrap_or(name)).filter(|name| seen.insert(*name)).collect()
 }

@@ -8,27 +8,27 @@ use crate::engine::{NodeId, Time};
 
 /// The steps of a run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Schedule {
-    pub(crate) steps: Vec<Scheduled>,
+pub struct Schedule {
+    pub steps: Vec<Scheduled>,
     /// The steps after so many repeat for ever. If there are none, nothing happens any more.
-    pub(crate) repeats_after: Option<usize>,
+    pub repeats_after: Option<usize>,
     /// The timers that need not fire in that cycle, each behind the name of its node.
-    pub(crate) timers_off: Vec<String>,
+    pub timers_off: Vec<String>,
 }
 
 /// One event at one node.
 #[derive(Clone, Debug)]
-pub(crate) struct Scheduled {
-    pub(crate) at: Time,
-    pub(crate) node: NodeId,
-    pub(crate) cue: Cue,
+pub struct Scheduled {
+    pub at: Time,
+    pub node: NodeId,
+    pub cue: Cue,
     /// What the handler chooses, or which writes a crash keeps. Further choices are 0.
-    pub(crate) choices: Vec<u64>,
+    pub choices: Vec<u64>,
 }
 
 /// What happens to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Cue {
+pub enum Cue {
     Start,
     /// A message arrives. If it is `duplicated`, a copy stays in flight.
     Receive {
@@ -48,19 +48,19 @@ pub(crate) enum Cue {
 
 /// Names a message for its receiver: the second `vote` from n1.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Label {
-    pub(crate) from: NodeId,
-    pub(crate) kind: String,
+pub struct Label {
+    pub from: NodeId,
+    pub kind: String,
     /// Counts from one.
-    pub(crate) number: u32,
+    pub number: u32,
 }
 
 /// Gives labels to messages in the order in which they are sent.
 #[derive(Debug, Default)]
-pub(crate) struct Labels(Vec<(NodeId, NodeId, &'static str)>);
+pub struct Labels(Vec<(NodeId, NodeId, &'static str)>);
 
 impl Labels {
-    pub(crate) fn next(&mut self, from: NodeId, to: NodeId, kind: &'static str) -> Label {
+    pub fn next(&mut self, from: NodeId, to: NodeId, kind: &'static str) -> Label {
         self.0.push((from, to, kind));
         let number = self.0.iter().filter(|sent| **sent == (from, to, kind)).count() as u32;
         Label { from, kind: kind.to_owned(), number }

@@ -32,7 +32,8 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 
 /// The first words of lines that do something.
-pub(crate) const VERBS: [&str; 16] = [
+#[doc(hidden)]
+pub const VERBS: [&str; 16] = [
     "start",
     "timeout",
     "wait",
@@ -146,7 +147,8 @@ impl<P: Protocol, S: Stage<P>> Script<P, S> {
     }
 
     /// The same, but a mistake comes with the index of its line.
-    pub(crate) fn answers(mut self, script: &str) -> Result<String, (usize, String)> {
+    #[doc(hidden)]
+    pub fn answers(mut self, script: &str) -> Result<String, (usize, String)> {
         for (index, line) in script.lines().enumerate() {
             let line = line.trim_end();
             let _ = writeln!(self.out, "{line}");

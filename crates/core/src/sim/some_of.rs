@@ -8,18 +8,23 @@ use std::fmt;
 
 /// Some of the servers in a role, in a region, or both.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct SomeOf {
+#[doc(hidden)]
+pub struct SomeOf {
     /// How many, drawn at random; `None` if the text names no number.
-    pub(crate) count: Option<u32>,
+    #[doc(hidden)]
+    pub count: Option<u32>,
     /// The role; `None` for any.
-    pub(crate) role: Option<String>,
+    #[doc(hidden)]
+    pub role: Option<String>,
     /// The region; `None` for any.
-    pub(crate) region: Option<String>,
+    #[doc(hidden)]
+    pub region: Option<String>,
 }
 
 impl SomeOf {
     /// Reads the text of a selector.
-    pub(crate) fn read(text: &str) -> Self {
+    #[doc(hidden)]
+    pub fn read(text: &str) -> Self {
         let number = text.split_once(' ').and_then(|(number, rest)| Some((number.parse().ok()?, rest)));
         let (count, rest) = number.map_or((None, text), |(count, rest)| (Some(count), rest));
         let (role, region) = rest.split_once(" in ").map_or((rest, None), |(role, region)| (role, Some(region.into())));

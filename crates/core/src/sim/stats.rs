@@ -107,7 +107,8 @@ impl Stats {
     }
 
     /// The same counts with what observers have measured.
-    pub(crate) fn with_remarks(self, remarks: Vec<Remark>) -> Self {
+    #[doc(hidden)]
+    pub fn with_remarks(self, remarks: Vec<Remark>) -> Self {
         Self { remarks, ..self }
     }
 

@@ -12,7 +12,7 @@ use crate::engine::trace::RecordId;
 use crate::engine::{NodeId, Time};
 
 /// An event for a node.
-pub(crate) enum Stimulus<M> {
+pub enum Stimulus<M> {
     Start,
     /// A message, with its sender and the record of its sending.
     Message(NodeId, M, RecordId),
@@ -52,10 +52,10 @@ pub(super) struct Following {
 
 /// A message that was sent.
 #[derive(Clone)]
-pub(crate) struct InFlight<P> {
-    pub(crate) from: NodeId,
-    pub(crate) to: NodeId,
-    pub(crate) message: P,
+pub struct InFlight<P> {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub message: P,
     pub(super) cause: RecordId,
     pub(super) label: Option<Label>,
 }
@@ -93,7 +93,7 @@ impl std::hash::Hash for Cause {
 
 /// All that a world knows of one node, and what monitors see of its last event.
 #[derive(Clone)]
-pub(crate) struct Snapshot<P: Protocol> {
+pub struct Snapshot<P: Protocol> {
     pub(super) node: Node<P>,
     pub(super) up: bool,
     pub(super) incarnation: u32,
@@ -106,13 +106,13 @@ pub(crate) struct Snapshot<P: Protocol> {
 }
 
 /// What can happen to a node next, besides messages.
-pub(crate) struct Prospects {
-    pub(crate) up: bool,
+pub struct Prospects {
+    pub up: bool,
     /// The name of each timer, and the earliest moment at which it fires.
-    pub(crate) timers: Vec<(String, Time)>,
-    pub(crate) awaits_sync: bool,
+    pub timers: Vec<(String, Time)>,
+    pub awaits_sync: bool,
     /// The number and the text of the operation that it can begin.
-    pub(crate) operation: Option<(u64, String)>,
+    pub operation: Option<(u64, String)>,
 }
 
 impl Prospects {

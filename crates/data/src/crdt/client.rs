@@ -3,9 +3,9 @@
 use super::disk::{Disk, Record};
 use super::message::{Msg, Timer};
 use super::{Answer, Config, Op, RETRIES};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
 
 /// Properties read its requests, to learn which operation a replica has carried out.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,10 +1,10 @@
 //! `[config]`: the settings of the pattern, and the values that sweeps try.
 
 use super::Bug;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Span};
-use crate::kit::problem;
-use crate::scenario::{Class, SettingProblem, with_profiles};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::problem;
+use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,7 @@ pub enum Profile {
     Akka,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of the replicas and their clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

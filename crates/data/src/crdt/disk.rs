@@ -2,9 +2,10 @@
 
 use super::message::Change;
 use super::types::{Document, Dot};
-use crate::actor::Durable;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, debug_as_display};
+use faultlab_core::actor::Durable;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::fmt;
 use std::sync::Arc;
 

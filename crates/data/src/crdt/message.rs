@@ -3,9 +3,9 @@
 use super::disk::Disk;
 use super::types::{Document, Dots, Update};
 use super::{Answer, Op};
-use crate::actor::Protocol;
-use crate::engine::debug_as_display;
-use crate::kit::client;
+use faultlab_core::actor::Protocol;
+use faultlab_core::debug_as_display;
+use faultlab_kit::client;
 use std::fmt;
 use std::sync::Arc;
 

@@ -20,7 +20,7 @@ pub use operation::{Answer, Op};
 pub use pattern::Crdt;
 pub use types::{Document, Identity, Update};
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Updates that replicas made for their clients
     UPDATES = "updates";
     /// Bytes of states, deltas and operations that replicas sent

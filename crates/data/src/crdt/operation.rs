@@ -2,11 +2,11 @@
 
 use super::Data;
 use super::message::Msg;
-use crate::engine::debug_as_display;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::patterns::keyspace::{self, Key, Value};
-use crate::sim::workload::Workload;
+use crate::keyspace::{self, Key, Value};
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::Workload;
 use std::fmt;
 use std::str::FromStr;
 

@@ -6,13 +6,13 @@ use super::operation::Operations;
 use super::properties::{Cost, Observer, Spread, behind, merged};
 use super::replica::Replica;
 use super::{Answer, Bug, COUNTERS, Config, Data, Op, Replication, study};
-use crate::check::{Monitor, Service};
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::patterns::keyspace::{self, Audit, Guarantee, Load};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, World, workload};
+use crate::keyspace::{self, Audit, Guarantee, Load};
+use faultlab_check::{Monitor, Service};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
 use std::cell::OnceCell;
 
 /// Replicas of a conflict-free replicated data type.
@@ -142,7 +142,7 @@ impl Pattern for Crdt {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -2,12 +2,12 @@
 
 use super::properties::behind;
 use super::{Config, Crdt, Data, Op};
-use crate::engine::law::Law;
-use crate::engine::{NodeId, Span};
-use crate::patterns::keyspace::Load;
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
-use crate::sim::{Setup, World};
+use crate::keyspace::Load;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 pub(super) const CONVERGENCE: Model = Model::new(
     "crdt-convergence",

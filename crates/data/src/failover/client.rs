@@ -2,12 +2,12 @@
 
 use super::Config;
 use super::message::{Disk, Msg, Timer, Write};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::{Key, Op};
-use crate::patterns::replication::client::{Calls, Router};
-use crate::patterns::replication::log::Term;
-use crate::patterns::replication::message::Call;
+use crate::keyspace::{Key, Op};
+use crate::replication::client::{Calls, Router};
+use crate::replication::log::Term;
+use crate::replication::message::Call;
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Client {

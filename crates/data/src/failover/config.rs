@@ -1,11 +1,11 @@
 //! `[config]`: the settings, the profiles of real products, and what sweeps vary.
 
 use super::Bug;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Span};
-use crate::kit::problem;
-use crate::patterns::replication::stream::Durability;
-use crate::scenario::{Class, SettingProblem, with_profiles};
+use crate::replication::stream::Durability;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::problem;
+use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +20,7 @@ pub enum Profile {
     Orchestrator,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// `[config]` of a failover scenario.
     #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

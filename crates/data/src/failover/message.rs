@@ -1,13 +1,13 @@
 //! What servers, monitors and clients send, and what they keep on their disks.
 
-use crate::actor::{Durable, Protocol};
-use crate::engine::NodeId;
-use crate::kit::client;
-use crate::patterns::keyspace::{Answer, Op};
-use crate::patterns::replication::Replicated;
-use crate::patterns::replication::log::{Log, LogWrite, Position, Term, Values};
-use crate::patterns::replication::message::{Call, Stream};
-use crate::patterns::replication::received::Received;
+use crate::keyspace::{Answer, Op};
+use crate::replication::Replicated;
+use crate::replication::log::{Log, LogWrite, Position, Term, Values};
+use crate::replication::message::{Call, Stream};
+use crate::replication::received::Received;
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client;
 use std::fmt;
 
 /// A message.

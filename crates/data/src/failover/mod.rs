@@ -1,7 +1,7 @@
 #![doc = include_str!("README.md")]
 //!
 //! Reading order: `message`, `server`, `sentinel` (a monitor), `client`, `properties`. The logs and their replication are in
-//! [`replication`](crate::patterns::replication).
+//! [`replication`](crate::replication).
 
 mod bugs;
 mod client;
@@ -14,15 +14,15 @@ mod server;
 pub use bugs::Bug;
 pub use config::{Config, Profile};
 
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::kit::client::{GIVEN_UP, RETRIES};
-use crate::patterns::keyspace::{Load, Op};
-use crate::patterns::replication::properties::lagging;
-use crate::patterns::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, World, workload};
+use crate::keyspace::{Load, Op};
+use crate::replication::properties::lagging;
+use crate::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::client::{GIVEN_UP, RETRIES};
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
 use message::Msg;
 use server::Server;
 
@@ -115,7 +115,7 @@ impl Pattern for Failover {
         ]
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

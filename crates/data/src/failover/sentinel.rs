@@ -6,10 +6,10 @@
 
 use super::message::{Disk, Msg, Timer, Write};
 use super::{Bug, CANDIDACIES, Config};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::replication::log::{Position, Term};
+use crate::replication::log::{Position, Term};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::cmp::Reverse;
 
 /// How far a monitor has come with the failover of the epoch in which it has voted for itself.

@@ -2,12 +2,12 @@
 
 use super::message::{Disk, Msg, Timer, Write};
 use super::{Bug, Config};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Op;
-use crate::patterns::replication::log::Term;
-use crate::patterns::replication::message::{Call, Reply};
-use crate::patterns::replication::stream::{Primary, follow};
+use crate::keyspace::Op;
+use crate::replication::log::Term;
+use crate::replication::message::{Call, Reply};
+use crate::replication::stream::{Primary, follow};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Server {

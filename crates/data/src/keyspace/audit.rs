@@ -2,13 +2,13 @@
 
 use super::ledger::{Anomaly, Ledger};
 use super::{Answer, Key, Load, Op, Value};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{OpId, Protocol};
-use crate::check::history::{Datum, History};
-use crate::check::models::key_value::KeyValue;
-use crate::check::{Calls, Claim, Findings, Interest, Linearizable, Monitor, Remark, Words};
-use crate::engine::ordered::OrderedMap;
-use crate::sim::World;
+use faultlab_check::{Calls, Claim, Findings, Interest, Linearizable, Monitor, Remark, Words};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
+use faultlab_history::history::{Datum, History};
+use faultlab_history::models::key_value::KeyValue;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

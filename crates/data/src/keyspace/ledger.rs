@@ -8,10 +8,10 @@
 
 use super::operation::listed;
 use super::{Key, Op, Value};
-use crate::check::history::{Datum, History, Operation};
-use crate::engine::Time;
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::Outcome;
+use faultlab_history::history::{Datum, History, Operation};
 
 /// What became of the operations of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,9 +1,9 @@
 //! What clients ask and what they answer, as scenario files and histories write it: `get k1`, `put k1=7`, `delete k1`.
 
-use crate::check::Words;
-use crate::check::history::Datum;
-use crate::engine::debug_as_display;
-use crate::engine::trace::Outcome;
+use faultlab_check::Words;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_history::history::Datum;
 use std::fmt;
 use std::str::FromStr;
 

@@ -1,12 +1,12 @@
 //! The table `[workload]`, and the operations that it generates.
 
 use super::{Answer, Guarantee, Key, Op, Value};
-use crate::actor::Protocol;
-use crate::engine::Span;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::scenario::{MAX_CLIENTS, Pace, SettingProblem};
-use crate::sim::workload::{self, Workload};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::{self, Workload};
+use faultlab_scenario::{MAX_CLIENTS, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +34,7 @@ impl Mix {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a key-value store.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -67,7 +67,7 @@ impl Load {
         Operations { mix: self.mix, keys: self.keys, inserted: 0, values: 0 }
     }
 
-    /// What [`Pattern::load`](crate::scenario::Pattern::load) returns.
+    /// What [`Pattern::load`](faultlab_scenario::Pattern::load) returns.
     pub fn build<P: Protocol<Op = Op, Ret = Answer>>(&self) -> (Box<dyn Workload<P>>, workload::Pace) {
         (Box::new(self.operations()), self.pace.build())
     }

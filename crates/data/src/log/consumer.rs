@@ -8,8 +8,8 @@ use super::protocol::metadata::Routes;
 use super::protocol::set::Set;
 use super::protocol::{Delivery, Msg, Offset, Offsets, Partition, Ticket, Timer, records, words};
 use super::{Bug, CONSUMED, Config, REVOKED, Rebalance};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

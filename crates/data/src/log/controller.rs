@@ -8,8 +8,8 @@ use super::protocol::metadata::{Incarnation, Leadership, Metadata};
 use super::protocol::set::Set;
 use super::protocol::{Msg, Partition, Timer, words};
 use super::{Config, ELECTIONS, SHRINKS, UNCLEAN};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -6,10 +6,10 @@ use super::disk::{Disk, Record};
 use super::message::{Msg, Reply, Timer};
 use super::object::{Dot, Object, Version};
 use super::{Config, RETRIES};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::numbers_after;
-use crate::patterns::keyspace::{Answer, Op, Value};
+use crate::keyspace::{Answer, Op, Value};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::numbers_after;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,10 +1,10 @@
 //! `[config]`: the settings of the pattern, and what they promise.
 
 use super::{Bug, Profile};
-use crate::engine::{NodeId, Span};
-use crate::kit::problem;
-use crate::patterns::keyspace::Guarantee;
-use crate::scenario::{SettingProblem, with_profiles};
+use crate::keyspace::Guarantee;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::problem;
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,7 @@ pub enum ReadRepair {
     Blocking,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of the servers and their clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

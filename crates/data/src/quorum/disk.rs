@@ -1,10 +1,11 @@
 //! What survives a crash.
 
 use super::object::Object;
-use crate::actor::Durable;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, debug_as_display};
-use crate::patterns::keyspace::Key;
+use crate::keyspace::Key;
+use faultlab_core::actor::Durable;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::fmt;
 
 /// The disk of a node. A client only counts its starts.

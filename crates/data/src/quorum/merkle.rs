@@ -5,9 +5,9 @@
 use super::object::Object;
 use super::ring::token;
 use super::{Bug, Config};
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::keyspace::Key;
-use crate::policy::calling::hashing;
+use crate::keyspace::Key;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_policy::calling::hashing;
 use std::fmt;
 
 const FAN_OUT: u32 = 16;

@@ -3,9 +3,10 @@
 use super::disk::Disk;
 use super::merkle::Branch;
 use super::object::Object;
-use crate::actor::Protocol;
-use crate::engine::{NodeId, debug_as_display};
-use crate::patterns::keyspace::{Answer, Key, Op};
+use crate::keyspace::{Answer, Key, Op};
+use faultlab_core::actor::Protocol;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
 use std::fmt;
 
 /// Keys with their objects.

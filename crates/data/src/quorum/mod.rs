@@ -22,7 +22,7 @@ pub use config::{Config, Conflicts, ReadRepair, Timestamps};
 pub use pattern::Quorum;
 pub use profile::Profile;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Requests that a coordinator refused because too few replicas were reachable
     UNAVAILABLE = "unavailable";
     /// Times another server was asked in place of a replica

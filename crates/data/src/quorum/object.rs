@@ -3,9 +3,10 @@
 //! The merge is commutative, associative and idempotent. So writes, hints and repairs may arrive in any order, and more than once.
 
 use super::{Bug, Config, Conflicts};
-use crate::engine::ordered::Sorting;
-use crate::engine::{LocalTime, debug_as_display};
-use crate::patterns::keyspace::{Answer, Value};
+use crate::keyspace::{Answer, Value};
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::ordered::Sorting;
 use std::fmt;
 
 /// The name of a write: its client, counted from 1, and the number of its request.

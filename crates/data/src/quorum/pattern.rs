@@ -5,13 +5,13 @@ use super::message::Msg;
 use super::properties::{self, Observer};
 use super::server::Server;
 use super::{Bug, COUNTERS, Config, studies, vary};
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::patterns::keyspace::{Audit, Guarantee, Load, Op};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, World, workload};
+use crate::keyspace::{Audit, Guarantee, Load, Op};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
 use std::sync::Arc;
 
 /// A key-value store without a leader.
@@ -107,7 +107,7 @@ impl Pattern for Quorum {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -1,7 +1,7 @@
 //! Three well-known stores. A profile fills in what a scenario leaves out. Where no source is named, the default of this pattern stays.
 
 use super::{Config, Conflicts, ReadRepair, Timestamps};
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 use serde::{Deserialize, Serialize};
 
 /// A system whose defaults apply.

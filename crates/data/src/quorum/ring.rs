@@ -1,9 +1,9 @@
 //! Where keys live. Each server owns an equal range of a ring of hashes, and the servers after it hold copies of that range.
 
 use super::Config;
-use crate::engine::NodeId;
-use crate::engine::random::{Fate, scale};
-use crate::patterns::keyspace::Key;
+use crate::keyspace::Key;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::random::{Fate, scale};
 
 /// The place of a key on the ring.
 pub(super) fn token(key: Key) -> u64 {

@@ -4,9 +4,9 @@
 //! are judged by what they promise.
 
 use super::{Config, Conflicts, ReadRepair, Timestamps};
-use crate::engine::Span;
-use crate::engine::random::Stream;
-use crate::scenario::Class;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::Stream;
+use faultlab_scenario::Class;
 
 /// Draws other settings. A profile stands for a product, so its settings stay.
 pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {

@@ -5,11 +5,11 @@
 
 use super::message::{Call, Reply};
 use super::{REFUSALS, Replicated};
-use crate::actor::{Context, Line, OpId};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span};
-use crate::kit::client::{GIVEN_UP, RETRIES, Timer, numbers_after};
-use crate::patterns::keyspace::{Answer, Key, Op};
+use crate::keyspace::{Answer, Key, Op};
+use faultlab_core::actor::{Context, Line, OpId};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::client::{GIVEN_UP, RETRIES, Timer, numbers_after};
 
 /// After so many redirections in a row a client pauses, because the servers disagree.
 const MOST_REDIRECTIONS: u32 = 5;

@@ -1,9 +1,10 @@
 //! The data of a server, and the latest changes that have led to it.
 
-use crate::actor::Data;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, debug_as_display};
-use crate::patterns::keyspace::{Key, Op, Value};
+use crate::keyspace::{Key, Op, Value};
+use faultlab_core::actor::Data;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 use std::fmt;
 use std::sync::Arc;

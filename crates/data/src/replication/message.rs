@@ -1,8 +1,8 @@
 //! What primaries, replicas and clients send.
 
 use super::log::{Contents, Entry, Log, Position};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::{Answer, Op};
+use crate::keyspace::{Answer, Op};
+use faultlab_core::engine::NodeId;
 use std::fmt;
 use std::sync::Arc;
 

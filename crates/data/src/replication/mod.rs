@@ -20,9 +20,9 @@ pub(crate) mod properties;
 pub(crate) mod received;
 pub(crate) mod stream;
 
-use crate::actor::{Durable, Protocol};
-use crate::kit::client::Timer;
-use crate::patterns::keyspace::{Answer, Op};
+use crate::keyspace::{Answer, Op};
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_kit::client::Timer;
 use log::{Contents, Log, LogWrite};
 use message::{Call, Stream};
 use received::Received;
@@ -44,7 +44,7 @@ pub(crate) trait Replicated: Protocol<Op = Op, Ret = Answer, Timer: From<Timer>>
     fn call(call: Call) -> Self;
 }
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Replicas that became primaries
     FAILOVERS = "failovers";
     /// Times a replica discarded its data for a full copy of the primary's

@@ -3,8 +3,8 @@
 //! Real stores get this from TCP: a connection delivers nothing twice, and ends with a crash. The simulated network may deliver a
 //! copy at any later time, so a server keeps the numbers of the requests on its disk.
 
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// How many requests of a client may overtake another one. After that it counts as lost.
 const WINDOW: usize = 256;

@@ -3,9 +3,9 @@
 use super::log::{Contents, Entry, LogWrite, Position, Term};
 use super::message::{Call, Reply, Stream};
 use super::{FAILOVERS, FULL_SYNCS, Replicated};
-use crate::actor::{Context, Line};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::keyspace::{Answer, Op};
+use crate::keyspace::{Answer, Op};
+use faultlab_core::actor::{Context, Line};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -4,8 +4,8 @@ use super::Config;
 use super::disk::Disk;
 use super::map::Map;
 use super::message::{Msg, Timer};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Admin {

@@ -4,11 +4,11 @@ use super::disk::{Disk, Write};
 use super::map::Map;
 use super::message::{Msg, Timer};
 use super::{Bug, Config};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::{Key, Op};
-use crate::patterns::replication::client::{Calls, Router};
-use crate::patterns::replication::message::Call;
+use crate::keyspace::{Key, Op};
+use crate::replication::client::{Calls, Router};
+use crate::replication::message::Call;
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Client {

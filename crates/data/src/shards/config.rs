@@ -2,11 +2,11 @@
 
 use super::Bug;
 use super::map::{SLOTS, Shard};
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Span};
-use crate::kit::problem;
-use crate::patterns::replication::stream::Durability;
-use crate::scenario::{Class, SettingProblem, with_profiles};
+use crate::replication::stream::Durability;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::problem;
+use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +34,7 @@ pub struct Reshard {
     pub to: u32,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// `[config]` of a scenario with shards.
     #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

@@ -7,12 +7,12 @@ use super::Config;
 use super::disk::Disk;
 use super::map::{Layout, Map, Shard};
 use super::message::{Msg, Timer};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, SpanRange};
-use crate::patterns::raft::message::{CoreOp, Message};
-use crate::patterns::raft::{Core, Settings, StateMachine};
-use crate::patterns::replication::log::{Position, Term};
+use crate::replication::log::{Position, Term};
+use faultlab_consensus::raft::message::{CoreOp, Message};
+use faultlab_consensus::raft::{Core, Settings, StateMachine};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, SpanRange};
 use std::fmt;
 use std::sync::Arc;
 

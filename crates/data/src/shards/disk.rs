@@ -1,12 +1,12 @@
 //! What survives a crash, and the part of it that a primary replicates.
 
 use super::map::Map;
-use crate::actor::Durable;
-use crate::engine::NodeId;
-use crate::patterns::keyspace::{Key, Op, Value};
-use crate::patterns::raft::disk::{RaftDisk, RaftWrite};
-use crate::patterns::replication::log::{Contents, Log, LogWrite, Position, Values};
-use crate::patterns::replication::received::Received;
+use crate::keyspace::{Key, Op, Value};
+use crate::replication::log::{Contents, Log, LogWrite, Position, Values};
+use crate::replication::received::Received;
+use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
+use faultlab_core::actor::Durable;
+use faultlab_core::engine::NodeId;
 use std::fmt;
 use std::sync::Arc;
 

@@ -3,10 +3,10 @@
 //! Each part of the map has a number that only grows. Two maps are merged part by part, so the order of the messages does not matter.
 
 use super::Reshard;
-use crate::actor::Line;
-use crate::engine::{NodeId, Span};
-use crate::patterns::keyspace::Key;
-use crate::patterns::replication::log::Term;
+use crate::keyspace::Key;
+use crate::replication::log::Term;
+use faultlab_core::actor::Line;
+use faultlab_core::engine::{NodeId, Span};
 use std::fmt;
 
 pub(super) const SLOTS: u16 = 16_384;

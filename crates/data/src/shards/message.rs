@@ -2,16 +2,16 @@
 
 use super::disk::{Batch, BatchId, Dataset, Disk, Write};
 use super::map::{Layout, Map};
-use crate::actor::{Embeds, Protocol};
-use crate::engine::{LocalTime, NodeId};
-use crate::kit::client;
-use crate::patterns::keyspace::{Answer, Op};
-use crate::patterns::raft::disk::{RaftDisk, RaftWrite};
-use crate::patterns::raft::message::{CoreTimer, Message};
-use crate::patterns::replication::Replicated;
-use crate::patterns::replication::log::{Log, LogWrite, Position, Term};
-use crate::patterns::replication::message::{Call, Stream};
-use crate::patterns::replication::received::Received;
+use crate::keyspace::{Answer, Op};
+use crate::replication::Replicated;
+use crate::replication::log::{Log, LogWrite, Position, Term};
+use crate::replication::message::{Call, Stream};
+use crate::replication::received::Received;
+use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
+use faultlab_consensus::raft::message::{CoreTimer, Message};
+use faultlab_core::actor::{Embeds, Protocol};
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_kit::client;
 use std::fmt;
 use std::sync::Arc;
 

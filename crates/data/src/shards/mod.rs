@@ -11,7 +11,7 @@
 //! | `client`, `admin` | the cached map, and the tool that moves slots |
 //! | `properties/`, `studies` | what must hold, and formulas to compare with |
 //!
-//! The logs and their replication are in [`replication`](crate::patterns::replication).
+//! The logs and their replication are in [`replication`](crate::replication).
 
 mod admin;
 mod bugs;
@@ -29,15 +29,15 @@ pub use bugs::Bug;
 pub use config::{Config, Profile, Reshard};
 pub use map::slot;
 
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::kit::client::{GIVEN_UP, RETRIES};
-use crate::patterns::keyspace::{Load, Op};
-use crate::patterns::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, World, workload};
+use crate::keyspace::{Load, Op};
+use crate::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::client::{GIVEN_UP, RETRIES};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
 use message::Msg;
 use server::Server;
 
@@ -137,7 +137,7 @@ impl Pattern for Shards {
         ]
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -3,16 +3,16 @@
 use super::map::Map;
 use super::message::Msg;
 use super::{Config, Profile, Shards};
-use crate::actor::history::HistoryEvent;
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::keyspace::{Answer, Key, Load, Op, Value};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::workload::{self, Asking};
-use crate::sim::{Setup, World};
+use crate::keyspace::{Answer, Key, Load, Op, Value};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::workload::{self, Asking};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const NODE_TIMEOUT: Parameter =
     Parameter::length("node_timeout", "The node timeout", Span::from_secs(15), Span::from_secs(1), Span::from_secs(60));

@@ -1,9 +1,9 @@
 //! `[config]`: the settings of the pattern, and the defaults of real systems.
 
 use super::bugs::Bug;
-use crate::engine::{NodeId, Span};
-use crate::kit::problem;
-use crate::scenario::{MAX_SERVERS, SettingProblem, with_profiles};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::problem;
+use faultlab_scenario::{MAX_SERVERS, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -74,7 +74,7 @@ pub enum Election {
     Ring,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of the members. The defaults are those of memberlist and Serf in a local network, unless `profile` names another system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

@@ -2,13 +2,13 @@
 
 use super::config::Config;
 use super::message::{Answer, Change, Command, Msg};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span};
-use crate::scenario::Pace;
-use crate::sim::workload::Workload;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::workload::Workload;
+use faultlab_scenario::Pace;
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a gossip scenario. Members are busy without it.
     #[non_exhaustive]
     pub struct Load in "workload" {

@@ -1,8 +1,8 @@
 //! What members send each other, what the operator asks of them, and what they keep on their disks.
 
 use super::view::{Name, Record, Status, View};
-use crate::actor::{Durable, OpId, Protocol};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Durable, OpId, Protocol};
+use faultlab_core::engine::NodeId;
 use std::fmt;
 
 /// News about a member.

@@ -20,18 +20,18 @@ pub use config::{Config, Detector, Dissemination, Election, ProbeOrder, Profile}
 pub use load::Load;
 pub use message::Msg;
 
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
-use crate::sim::{Cluster, World, workload};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance};
 use member::Member;
 use message::Command;
 use std::sync::Arc;
 use view::{Name, View};
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Probes that members began
     PROBES = "probes";
     /// Probes without a direct answer, for which a member asked others for help
@@ -145,7 +145,7 @@ impl Pattern for Gossip {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -1,9 +1,9 @@
 //! The operator: a client that tells members to join, to leave, to stop, or to change their tags.
 
 use super::message::{Answer, Command, Disk, Msg, Timer};
-use crate::actor::{Actor, Context, OpId, Sheet};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span};
 
 /// How long the operator waits for an answer, and how often it asks.
 const RETRY: Span = Span::from_millis(200);

@@ -1,8 +1,8 @@
 //! How times and counts grow with the cluster: the formulas of memberlist and Consul, in integers.
 
 use super::config::Config;
-use crate::engine::law::log2;
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::law::log2;
+use faultlab_core::engine::{Span, SpanRange};
 
 /// `span` times the logarithm of `number` to this base.
 fn times_log(span: Span, number: u32, base: u32) -> Span {

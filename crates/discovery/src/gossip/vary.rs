@@ -4,9 +4,9 @@
 //! timers together. Large clusters keep their settings, because short timers would multiply their messages.
 
 use super::config::{Config, Detector, Dissemination, ProbeOrder};
-use crate::engine::Span;
-use crate::engine::random::Stream;
-use crate::scenario::Class;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::Stream;
+use faultlab_scenario::Class;
 
 /// The largest cluster whose settings are drawn.
 const SMALL: u32 = 9;

@@ -5,7 +5,7 @@
 //! A thousand members have a million records, and nearly all are equal. A view therefore consists of pages that its copies share until
 //! one of them changes. Copying a view is free, and comparing two views skips the pages that they share.
 
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::fmt;
 use std::sync::Arc;
 

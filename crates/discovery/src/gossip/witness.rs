@@ -1,8 +1,8 @@
 //! The member whose single steps are judged. All members run the same code, so one is enough. The README names the three numbers.
 
 use super::{Config, Msg};
-use crate::actor::Transcript;
-use crate::engine::NodeId;
+use faultlab_core::actor::Transcript;
+use faultlab_core::engine::NodeId;
 
 pub(super) const WITNESS: NodeId = NodeId(1);
 

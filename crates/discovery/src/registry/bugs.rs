@@ -3,7 +3,6 @@
 //! Every bug has a scenario in `scenarios/registry/bugs/` in which the property named here catches it; without the bug the
 //! same scenario breaks nothing. A test (`zoo`) says so for all of them.
 
-use crate::scenario;
 use serde::{Deserialize, Serialize};
 
 /// Makes the enum, its documentation and the table for people out of one text each.
@@ -25,8 +24,8 @@ macro_rules! bugs {
             pub const ALL: &'static [Self] = &[$(Self::$variant),*];
 
             /// All of them, for people.
-            pub const TABLE: &'static [scenario::Bug] = &[
-                $(scenario::Bug {
+            pub const TABLE: &'static [faultlab_scenario::Bug] = &[
+                $(faultlab_scenario::Bug {
                     name: $name,
                     about: $about,
                     history: $history,

@@ -2,8 +2,8 @@
 
 use super::automation::{Plan, Version};
 use super::store::Catalog;
-use crate::actor::Durable;
-use crate::patterns::raft::disk::{RaftDisk, RaftWrite};
+use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
+use faultlab_core::actor::Durable;
 use std::collections::BTreeMap;
 
 /// What survives a crash.

@@ -4,10 +4,10 @@ use super::automation::Automated;
 use super::name::{Occupant, Service};
 use super::revision::{Event, Mark, Revision};
 use super::store::Catalog;
-use crate::actor::OpId;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span};
-use crate::patterns::raft::message::{CoreTimer, Message};
+use faultlab_consensus::raft::message::{CoreTimer, Message};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span};
 use std::fmt;
 use std::str::FromStr;
 

@@ -15,7 +15,7 @@
 //!
 //! [`message`] and [`disk`] are what all nodes send and store; `words` says how messages read, and `transcript` shows them to properties.
 //! [`Bug`] lists the bugs that can be planted. Registries that share a log embed
-//! [Raft's core](crate::patterns::raft::Core) with the catalogue as the state machine, and are checked by Raft's properties as well.
+//! [Raft's core](faultlab_consensus::raft::Core) with the catalogue as the state machine, and are checked by Raft's properties as well.
 
 pub mod automation;
 mod bugs;

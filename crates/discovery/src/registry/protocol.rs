@@ -5,9 +5,9 @@ use super::automation::Automated;
 use super::disk::{Disk, Write};
 use super::message::{Answer, Call, Msg, Timer, Wish};
 use super::store::Catalog;
-use crate::actor::{Embeds, Protocol};
-use crate::patterns::raft::disk::{RaftDisk, RaftWrite};
-use crate::patterns::raft::message::{CoreTimer, Message};
+use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
+use faultlab_consensus::raft::message::{CoreTimer, Message};
+use faultlab_core::actor::{Embeds, Protocol};
 
 impl Protocol for Msg {
     type Timer = Timer;

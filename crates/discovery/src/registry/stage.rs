@@ -8,8 +8,8 @@ use super::layout;
 use super::message::{Call, Msg};
 use super::server::Server;
 use super::workload::Load;
-use crate::actor::Node;
-use crate::sim::script::{Script, Stage};
+use faultlab_core::actor::Node;
+use faultlab_core::sim::script::{Script, Stage};
 
 /// Registries `r1`.., instances `i1`.., helpers, and a client `c1`.
 #[derive(Clone, Copy, Debug)]

@@ -4,8 +4,8 @@
 //! decision reads it, and it is no part of the node's state: all transcripts are equal.
 
 use super::message::{Answer, Msg};
-use crate::actor::{Context, Input, OpId};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Context, Input, OpId};
+use faultlab_core::engine::NodeId;
 use std::hash::{Hash, Hasher};
 
 /// The latest step of a node, without the messages of Raft's core.

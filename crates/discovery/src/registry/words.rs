@@ -6,7 +6,7 @@ use super::automation::Automated;
 use super::message::{Listed, Msg, Told, Wish};
 use super::name::{Occupant, Service};
 use super::revision::{Mark, Origin};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::fmt::{self, Formatter};
 
 impl fmt::Debug for Msg {
@@ -83,7 +83,7 @@ impl Msg {
             }
             Self::NoWatch { query } => write!(f, "answer to query {query}: no such watch"),
             Self::Elsewhere { query, leader } => write!(f, "answer to query {query}: {}", elsewhere(*leader)),
-            other => f.write_str(crate::actor::Protocol::kind(other)),
+            other => f.write_str(faultlab_core::actor::Protocol::kind(other)),
         }
     }
 }

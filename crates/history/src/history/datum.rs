@@ -1,7 +1,7 @@
 //! A value in a history: what JSON and EDN have in common.
 
 use super::BadHistory;
-use crate::check::edn::{Form, Kind, Mistake, Reader};
+use crate::edn::{Form, Kind, Mistake, Reader};
 use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use std::fmt;

@@ -11,8 +11,8 @@
 
 use super::recorder::{Event, EventKind, Recorder};
 use super::{BadHistory, Datum};
-use crate::engine::Time;
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::Outcome;
 use std::borrow::Cow;
 
 /// The entries of an event that matter. An entry that the file leaves out is nil.

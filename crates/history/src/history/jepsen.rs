@@ -13,7 +13,7 @@
 
 use super::described::Described;
 use super::{BadHistory, Datum, Recorder};
-use crate::check::edn::Reader;
+use crate::edn::Reader;
 
 const HELP: &str = "expected such as `INFO  jepsen.util - 4 :invoke :write 1`";
 

@@ -25,8 +25,8 @@
 
 use super::recorder::{Event, EventKind, Recorder};
 use super::{BadHistory, Datum, History};
-use crate::engine::Time;
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::Outcome;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::io::{self, Write};

@@ -7,7 +7,7 @@
 //! holds another pair.
 
 use super::{BadHistory, Datum, History};
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::trace::Outcome;
 
 /// A key that is a number or a name, and its value.
 fn pair(value: &Datum) -> Option<(&Datum, &Datum)> {

@@ -7,7 +7,7 @@
 
 use super::described::Described;
 use super::{BadHistory, Recorder};
-use crate::check::edn::{Form, Kind, Mistake, Reader};
+use crate::edn::{Form, Kind, Mistake, Reader};
 
 const HELP: &str = "expected such as `{:process 0, :type :invoke, :f :get, :key \"7\", :value nil}`";
 

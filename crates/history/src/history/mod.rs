@@ -37,9 +37,9 @@ pub use problem::BadHistory;
 pub use recorder::{Event, EventKind, Recorder};
 pub use recording::{Incident, Recording};
 
-use crate::engine::Time;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::trace::Outcome;
 use std::sync::Arc;
 
 /// Operations, in the order in which they began.

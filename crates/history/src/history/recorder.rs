@@ -2,9 +2,9 @@
 
 use super::recording::{Incident, Recording};
 use super::{BadHistory, Completion, Datum, History, Moment, Operation};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, Time};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, Time};
 use std::sync::Arc;
 
 /// How far times may go back where nothing else shows the order of the events.

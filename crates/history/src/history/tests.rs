@@ -69,7 +69,7 @@ fn bad_input_is_named_with_its_line() {
 
 #[test]
 fn what_a_model_does_not_know_is_named_with_its_line() {
-    use crate::check::judgement::{Options, TABLE};
+    use crate::judgement::{Options, TABLE};
     let lines = [
         ("register", "0 :invoke :pop nil"),
         ("register", "0 :invoke :write nil"),
@@ -222,7 +222,7 @@ fn what_the_nemesis_does_is_kept_and_no_operation() {
     let Recording { history, nemesis } = Recording::read(text, None).expect("a sound file");
     assert_eq!(
         (history.operations.len(), history.operations[0].outcome()),
-        (1, crate::engine::trace::Outcome::Unknown)
+        (1, faultlab_core::engine::trace::Outcome::Unknown)
     );
     let told: Vec<_> =
         nemesis.iter().map(|incident| (&*incident.function, incident.at.order, incident.at.line)).collect();

@@ -1,9 +1,9 @@
 //! The models by name: one entry for each, in the order in which `faultlab judge --help` lists them.
 
 use super::{Consistency, Judgement, Options, Request, object};
-use crate::check::history::{BadHistory, History};
-use crate::check::linearizability::Order;
-use crate::check::models::{
+use crate::history::{BadHistory, History};
+use crate::linearizability::Order;
+use crate::models::{
     Model,
     any::AnyModel,
     cas_register::CasRegister,
@@ -18,9 +18,9 @@ use crate::check::models::{
     set::Set,
     unordered_queue::UnorderedQueue,
 };
-use crate::check::transactions::{self, Workload};
-use crate::check::workloads::{adya, bank, echo, final_sum, growing_set, log, long_fork, queues, unique_ids};
-use crate::engine::trace::Outcome;
+use crate::transactions::{self, Workload};
+use crate::workloads::{adya, bank, echo, final_sum, growing_set, log, long_fork, queues, unique_ids};
+use faultlab_core::engine::trace::Outcome;
 
 /// What a model is held against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,7 +100,7 @@ const fn fixed(name: &'static str, about: &'static str, example: &'static str, j
     Subject { name, aliases: &[], about, example, criterion: Criterion::Fixed, judge, orders: no_orders }
 }
 
-/// Judges a [workload](crate::check::workloads), which begins with nothing.
+/// Judges a [workload](crate::workloads), which begins with nothing.
 fn workload(
     name: &str,
     judge: fn(&History) -> Result<Judgement, BadHistory>,

@@ -1,12 +1,12 @@
 //! Judging a sequential object: against the consistency that was asked for, and in words if it is broken.
 
 use super::{Consistency, Judgement, Request};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::linearizability::{self, Limits, Linearizability, NEVER, Order, Violation};
-use crate::check::models::{Model, any::AnyModel, reading::parts, starting::Starting};
-use crate::check::story::{Picture, Story};
-use crate::check::{Verdict, convergence, sequential, sessions};
-use crate::engine::ordered::OrderedMap;
+use crate::history::{BadHistory, Datum, History};
+use crate::linearizability::{self, Limits, Linearizability, NEVER, Order, Violation};
+use crate::models::{Model, any::AnyModel, reading::parts, starting::Starting};
+use crate::story::{Picture, Story};
+use crate::{Verdict, convergence, sequential, sessions};
+use faultlab_core::engine::ordered::OrderedMap;
 use serde_json::json;
 
 /// Judges a history of the object `M`, which begins as the request says.

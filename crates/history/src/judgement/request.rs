@@ -1,9 +1,9 @@
 //! What is asked about a history.
 
 use super::{Consistency, Options};
-use crate::check::history::Datum;
-use crate::check::linearizability::Limits;
-use crate::check::transactions::Level;
+use crate::history::Datum;
+use crate::linearizability::Limits;
+use crate::transactions::Level;
 
 /// How operations on several objects are told apart.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -93,7 +93,7 @@ impl Request {
     }
 
     /// The limits of a search for a legal order.
-    pub(in crate::check) fn limits(&self) -> Limits {
+    pub(crate) fn limits(&self) -> Limits {
         let defaults = Limits::default();
         Limits { steps: self.budget.unwrap_or(defaults.steps), ..defaults }
     }

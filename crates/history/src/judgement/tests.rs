@@ -1,7 +1,7 @@
 //! What is judged alike for all models: failures, first values, keys, and histories that show nothing.
 
 use super::*;
-use crate::check::history::Datum;
+use crate::history::Datum;
 
 fn assessed(model: &str, request: &Request, lines: &str) -> Assessment {
     let text: String = lines.split("; ").map(|line| line.replacen(' ', "\t", 3) + "\n").collect();

@@ -106,7 +106,7 @@ mod tests {
     fn sets_with_equal_windows_are_equal() {
         // Every subset of a few numbers around the boundaries of words has a window of its own.
         let numbers = [0, 1, 62, 63, 64, 65, 127, 128, 191];
-        let mut seen = crate::engine::ordered::OrderedSet::new();
+        let mut seen = faultlab_core::engine::ordered::OrderedSet::new();
         for subset in 0..1_u32 << numbers.len() {
             let mut bits = Bits::new(192, 7);
             for (place, number) in numbers.iter().enumerate() {

@@ -12,10 +12,10 @@
 
 use super::search::{Budget, Call, Found, Limits, NEVER};
 use super::settle;
-use crate::check::history::Datum;
-use crate::check::models::Model;
-use crate::check::models::collection::{Access, Collection};
-use crate::engine::ordered::OrderedSet;
+use crate::history::Datum;
+use crate::models::Model;
+use crate::models::collection::{Access, Collection};
+use faultlab_core::engine::ordered::OrderedSet;
 
 /// How many operations before the culprit are looked at, at most.
 const WINDOW: usize = 64;

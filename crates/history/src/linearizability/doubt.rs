@@ -1,6 +1,6 @@
 //! Why there is no verdict, and what helps.
 
-use crate::check::history::{Datum, History};
+use crate::history::{Datum, History};
 
 /// What was found out before a limit was reached.
 #[derive(Clone, Debug, PartialEq, Eq)]

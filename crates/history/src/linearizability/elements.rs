@@ -3,10 +3,10 @@
 //! Whether a value is in a set has nothing to do with the other values, so each value is an object of its own, as keys are,
 //! unless a read sees the whole set at one moment.
 
-use crate::check::models::Model;
-use crate::check::models::collection::{Access, Collection};
-use crate::check::models::reading::Part;
-use crate::engine::ordered::OrderedMap;
+use crate::models::Model;
+use crate::models::collection::{Access, Collection};
+use crate::models::reading::Part;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The operations on each value of a set; `None` if it is no set, or is read as a whole.
 pub(super) fn split<'a, M: Model>(model: &M, part: &Part<'a, M::Op>) -> Option<Vec<Part<'a, M::Op>>> {

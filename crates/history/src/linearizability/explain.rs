@@ -7,9 +7,9 @@
 
 use super::conflict::core;
 use super::search::Call;
-use crate::check::history::{Datum, History};
-use crate::check::models::Model;
-use crate::check::models::reading::Part;
+use crate::history::{Datum, History};
+use crate::models::Model;
+use crate::models::reading::Part;
 
 /// How many operations of the legal order are shown before the one that fits nowhere.
 const SHOWN: usize = 8;

@@ -11,10 +11,10 @@
 
 use super::object::Object;
 use super::search::Call;
-use crate::check::history::Datum;
-use crate::check::models::Model;
-use crate::check::models::collection::{Access, Collection};
-use crate::engine::ordered::OrderedMap;
+use crate::history::Datum;
+use crate::models::Model;
+use crate::models::collection::{Access, Collection};
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// What an operation does to the object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

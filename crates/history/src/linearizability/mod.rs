@@ -29,9 +29,9 @@ pub use explain::{Violation, explain};
 pub use orders::{Order, Reach, orders};
 pub use search::{Call, Found, Limits, NEVER, search};
 
-use crate::check::history::{BadHistory, History};
-use crate::check::models::Model;
-use crate::check::models::reading::parts;
+use crate::history::{BadHistory, History};
+use crate::models::Model;
+use crate::models::reading::parts;
 use search::Budget;
 
 /// Whether a history is linearizable.

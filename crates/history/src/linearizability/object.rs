@@ -4,8 +4,8 @@
 //! go; whatever order they allow, the model allows as well, and the other way round.
 
 use super::search::{Call, NEVER};
-use crate::check::history::Datum;
-use crate::check::models::Model;
+use crate::history::Datum;
+use crate::models::Model;
 use std::hash::Hash;
 
 /// A sequential object with the operations that it is asked, by their places.

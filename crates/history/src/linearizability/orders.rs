@@ -7,9 +7,9 @@ use super::explain::{Violation, explain};
 use super::object::Recorded;
 use super::search::{Budget, Found, Limits, explore};
 use super::{elements, settle};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::models::Model;
-use crate::check::models::reading::{Part, parts};
+use crate::history::{BadHistory, Datum, History};
+use crate::models::Model;
+use crate::models::reading::{Part, parts};
 
 /// How many bytes of states are put into words. Each state of a list repeats those before it, so all of them can be a
 /// thousand times longer than the history.

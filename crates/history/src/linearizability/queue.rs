@@ -18,10 +18,10 @@ use super::memo::Memo;
 use super::pending::{Choice, Pending};
 use super::search::{Budget, Call, NEVER};
 use super::settle::Settled;
-use crate::check::history::Datum;
-use crate::check::models::Model;
-use crate::check::models::collection::Access;
-use crate::engine::ordered::OrderedMap;
+use crate::history::Datum;
+use crate::models::Model;
+use crate::models::collection::Access;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// What an operation does to a queue. Values are numbered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@
 
 use super::explain::Scene;
 use super::search::NEVER;
-use crate::check::models::Model;
-use crate::check::models::collection::Access;
+use crate::models::Model;
+use crate::models::collection::Access;
 
 /// How many operations a sentence names.
 const NAMED: usize = 3;

@@ -23,9 +23,9 @@ use super::memo::Memo;
 use super::object::{Object, Recorded};
 use super::pending::{Choice, Pending};
 use super::twins::Twins;
-use crate::check::history::Datum;
-use crate::check::models::Model;
-use crate::engine::digest::Digest;
+use crate::history::Datum;
+use crate::models::Model;
+use faultlab_core::engine::digest::Digest;
 use std::hash::{Hash, Hasher};
 
 /// An operation that is to be placed.

@@ -9,8 +9,8 @@ use super::growing::{Growing, Reads};
 use super::object::Recorded;
 use super::search::{Budget, Call, Found, NEVER, explore};
 use super::{queue, zones};
-use crate::check::models::Model;
-use crate::check::models::collection::Collection;
+use crate::models::Model;
+use crate::models::collection::Collection;
 
 /// How many steps a search takes for each operation, if little overlaps.
 const EASY: u64 = 50;

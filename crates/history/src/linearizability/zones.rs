@@ -10,9 +10,9 @@
 //! no culprit, so a violation is still handed to the search.
 
 use super::search::{Call, NEVER};
-use crate::check::history::Datum;
-use crate::check::models::Model;
-use crate::engine::ordered::OrderedMap;
+use crate::history::Datum;
+use crate::models::Model;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// Moments are moved on, so that something can come before the first.
 const SHIFT: u32 = 3;

@@ -16,25 +16,25 @@ use super::register::Register;
 use super::set::Set;
 use super::unordered_queue::UnorderedQueue;
 use super::{Asked, Datum, Model};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 macro_rules! any_model {
     ($($name:ident),* $(,)?) => {
         /// One of the models.
         #[derive(Clone, Copy, Debug)]
-        pub(in crate::check) enum AnyModel {
+        pub(crate) enum AnyModel {
             $($name($name),)*
         }
 
         /// An operation of one of them.
         #[derive(Clone, PartialEq, Eq)]
-        pub(in crate::check) enum AnyOp {
+        pub(crate) enum AnyOp {
             $($name(<$name as Model>::Op),)*
         }
 
         /// A state of one of them.
         #[derive(Clone, PartialEq, Eq, Hash)]
-        pub(in crate::check) enum AnyState {
+        pub(crate) enum AnyState {
             $($name(<$name as Model>::State),)*
         }
 

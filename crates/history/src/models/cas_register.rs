@@ -3,7 +3,7 @@
 
 use super::register::{self, Register};
 use super::{Asked, Datum, Model, agrees, is_bool, small};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// A register with compare-and-set.
 #[derive(Clone, Copy, Debug, Default)]

@@ -4,7 +4,7 @@
 //! operations do with [`Model::access`](super::Model::access). Without these it is judged by its steps alone, with the same
 //! verdict, if there is one in time.
 
-use crate::check::history::Datum;
+use crate::history::Datum;
 
 /// A kind of collection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! A counter: `add` a whole number, which may be negative, and `read` the sum. It begins at 0.
 
 use super::{Asked, Datum, Model, agrees};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// A counter.
 #[derive(Clone, Copy, Debug, Default)]

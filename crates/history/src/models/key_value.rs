@@ -4,7 +4,7 @@
 //! both are taken for nil.
 
 use super::{Asked, Datum, Model, agrees, is_bool};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// One key of a store.
 #[derive(Clone, Copy, Debug, Default)]

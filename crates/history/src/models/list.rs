@@ -2,7 +2,7 @@
 
 use super::collection::{Access, Collection};
 use super::{Asked, Datum, Model, small};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// A list.
 #[derive(Clone, Copy, Debug, Default)]

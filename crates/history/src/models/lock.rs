@@ -9,7 +9,7 @@
 //! later answers possible that any other would, until an answered `release` or `expire` tells what it was.
 
 use super::{Asked, Datum, Model, agrees, is_bool};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// A lock.
 #[derive(Clone, Copy, Debug, Default)]

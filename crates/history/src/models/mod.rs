@@ -28,9 +28,9 @@ mod tests;
 pub mod unordered_queue;
 
 use super::history::{Datum, History, Operation};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
 use collection::{Access, Collection};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
 use std::hash::Hash;
 
 /// A sequential object.

@@ -5,8 +5,8 @@
 //! with keys, the registers must be judged together: each may have a legal order and all of them none in common.
 
 use super::{Asked, Datum, Model, small};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::random::Stream;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::random::Stream;
 
 /// Several registers.
 #[derive(Clone, Copy, Debug, Default)]

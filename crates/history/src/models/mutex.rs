@@ -14,7 +14,7 @@
 //! The owner is the process. Jepsen gives a client a new process number after an unknown outcome, and a new connection.
 
 use super::{Asked, Datum, Model};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 use std::sync::Arc;
 
 /// What a mutex is asked.

@@ -2,7 +2,7 @@
 
 use super::collection::{Access, Collection};
 use super::{Asked, Datum, Model, agrees, small};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 use std::collections::VecDeque;
 
 /// A queue.

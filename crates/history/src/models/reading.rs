@@ -5,10 +5,10 @@
 //! key is a part of its own. That is the largest saving of all: the search is exponential, and parts are small.
 
 use super::{Asked, Model};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::linearizability::{Call, NEVER};
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History};
+use crate::linearizability::{Call, NEVER};
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::Outcome;
 
 /// The operations on one key.
 #[derive(Clone, Debug)]

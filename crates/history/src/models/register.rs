@@ -1,7 +1,7 @@
 //! A register: `write` a value, `read` the last one written. At first it holds nil.
 
 use super::{Asked, Datum, Model, agrees, small};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// A register.
 #[derive(Clone, Copy, Debug, Default)]

@@ -5,10 +5,10 @@
 //! breaks that, and sometimes does not, which is why such histories are held against a checker that tries everything.
 
 use super::{Asked, Model};
-use crate::check::history::{Datum, Event, EventKind, History, Recorder};
-use crate::engine::Time;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::trace::Outcome;
+use crate::history::{Datum, Event, EventKind, History, Recorder};
+use faultlab_core::engine::Time;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::trace::Outcome;
 
 /// What kind of history to make up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::collection::{Access, Collection};
 use super::{Asked, Datum, Model, agrees, is_bool, small};
-use crate::engine::ordered::OrderedSet;
-use crate::engine::random::Stream;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::random::Stream;
 
 /// A set.
 #[derive(Clone, Copy, Debug, Default)]

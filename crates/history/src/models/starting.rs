@@ -2,7 +2,7 @@
 
 use super::collection::{Access, Collection};
 use super::{Asked, Datum, Model};
-use crate::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 
 /// The model `M` with a first state of its own.
 #[derive(Clone, Debug)]

@@ -6,10 +6,10 @@ use super::mutex::{Mutex, OwnerMutex, ReentrantMutex};
 use super::reading::parts;
 use super::sample::Sample;
 use super::unordered_queue::UnorderedQueue;
-use crate::check::Verdict;
-use crate::check::history::{Datum, History};
-use crate::check::judgement::{Consistency, Judgement, MODELS, Options, Request, TABLE, assess, linearizable};
-use crate::check::linearizability::{Call, Limits, NEVER};
+use crate::Verdict;
+use crate::history::{Datum, History};
+use crate::judgement::{Consistency, Judgement, MODELS, Options, Request, TABLE, assess, linearizable};
+use crate::linearizability::{Call, Limits, NEVER};
 
 /// Judges lines such as `1 invoke write 5`, apart by semicolons.
 fn judge(model: &str, consistency: Consistency, script: &str) -> Judgement {

@@ -2,11 +2,11 @@
 //!
 //! Each enqueue is worth one dequeue: a value that comes out twice must have gone in twice.
 //!
-//! Unless a dequeue found the queue empty, no search is needed: see [`queues`](crate::check::workloads::queues).
+//! Unless a dequeue found the queue empty, no search is needed: see [`queues`](crate::workloads::queues).
 
 use super::{Asked, Datum, Model, small};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::random::Stream;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::random::Stream;
 
 /// A queue without order.
 #[derive(Clone, Copy, Debug, Default)]

@@ -7,8 +7,8 @@
 //! as if its client had given up.
 
 use super::history::{Action, History, Key, Moment, Op, Status, Transaction, Workload};
-use crate::check::history::BadHistory;
-use crate::engine::ordered::OrderedMap;
+use crate::history::BadHistory;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// What an event says about its transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use super::anomaly::{Anomaly, Clock, Dependency, Shape};
 use super::inference::Edge;
 use super::pattern::{Extent, Pattern};
 use super::web::{OutOfBudget, Walk, Web};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// A cycle: each edge begins where the one before it ends, and the last ends where the first begins.
 #[derive(Clone, Debug)]

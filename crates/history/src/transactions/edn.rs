@@ -18,8 +18,8 @@
 use super::builder::{Builder, Event, NO_PROCESS, Phase};
 use super::history::{Action, History, Op, Status, Workload};
 use super::operations::{self, Value};
-use crate::check::edn::{Form, Kind, Mistake, Reader};
-use crate::check::history::BadHistory;
+use crate::edn::{Form, Kind, Mistake, Reader};
+use crate::history::BadHistory;
 
 fn bad(line: u32, problem: impl Into<String>) -> BadHistory {
     BadHistory::at(line, problem, <Form as Value>::EXAMPLE)

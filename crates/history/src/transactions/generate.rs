@@ -7,7 +7,7 @@
 
 use super::builder::{Builder, Event, Phase};
 use super::history::{Action, History, Key, Op, Workload};
-use crate::engine::random::{Domain, Stream};
+use faultlab_core::engine::random::{Domain, Stream};
 
 /// How the database runs transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

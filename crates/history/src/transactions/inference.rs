@@ -5,7 +5,7 @@
 
 use super::anomaly::{Anomaly, Dependency};
 use super::history::{History, Key, Status, Txn};
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// An arrow of the dependency graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,8 +3,8 @@
 //! Many databases create their rows before the first transaction, so reads show a value that no transaction wrote.
 
 use super::history::{Action, History, Key, Status, Workload};
-use crate::check::history::{BadHistory, Datum};
-use crate::engine::ordered::OrderedSet;
+use crate::history::{BadHistory, Datum};
+use faultlab_core::engine::ordered::OrderedSet;
 
 /// Takes reads of the initial value for what they are.
 ///

@@ -2,10 +2,10 @@
 
 use super::report::{AnomalyReport, Example, Report};
 use super::{Anomaly, Options, Workload, check, edn, history::History, initial, isolation, recorded};
-use crate::check::Verdict;
-use crate::check::history::{self, BadHistory, Datum};
-use crate::check::judgement::{self, Judgement, Request};
-use crate::check::story::{Card, Circle, Picture};
+use crate::Verdict;
+use crate::history::{self, BadHistory, Datum};
+use crate::judgement::{self, Judgement, Request};
+use crate::story::{Card, Circle, Picture};
 
 /// Judges a history of any format that was read already.
 ///
@@ -32,7 +32,7 @@ pub fn judge_edn(
 }
 
 /// As [`judge_recorded`], for all that a request can say.
-pub(in crate::check) fn assess_recorded(
+pub(crate) fn assess_recorded(
     recorded: &history::History,
     workload: Workload,
     request: &Request,
@@ -41,11 +41,7 @@ pub(in crate::check) fn assess_recorded(
 }
 
 /// As [`judge_edn`], for all that a request can say.
-pub(in crate::check) fn assess_edn(
-    text: &str,
-    workload: Workload,
-    request: &Request,
-) -> Result<(usize, Judgement), BadHistory> {
+pub(crate) fn assess_edn(text: &str, workload: Workload, request: &Request) -> Result<(usize, Judgement), BadHistory> {
     let history = edn::read(text, Some(workload))?;
     Ok((history.transactions.len(), judgement(history, request)?))
 }

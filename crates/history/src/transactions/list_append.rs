@@ -15,7 +15,7 @@
 use super::anomaly::{Anomaly, Dependency};
 use super::history::{Action, History, Key, Op, Status, Txn};
 use super::inference::{Edge, Evidence, Inference, PROVED, Write, Writes};
-use crate::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedSet;
 use std::borrow::Cow;
 
 /// A read of a committed transaction.

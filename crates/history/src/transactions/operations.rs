@@ -6,8 +6,8 @@
 
 use super::builder::{Builder, Phase};
 use super::history::{Action, Op};
-use crate::check::edn::{Form, Kind};
-use crate::check::history::{BadHistory, Datum};
+use crate::edn::{Form, Kind};
+use crate::history::{BadHistory, Datum};
 
 /// A value of a recorded file.
 pub(super) trait Value: Sized {

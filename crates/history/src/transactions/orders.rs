@@ -12,7 +12,7 @@ use super::anomaly::{Anomaly, Clock, Dependency, Shape};
 use super::cycles::Cycle;
 use super::history::{History, Key, Status, Txn};
 use super::inference::{Edge, Inference, PROVED};
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 fn edge(from: Txn, to: Txn, why: Dependency) -> Edge {
     Edge { from, to, why, key: Key(0), before: 0, value: 0, order: PROVED }

@@ -5,8 +5,8 @@
 use super::builder::{Builder, Event, Phase};
 use super::history::{History, Workload};
 use super::operations;
-use crate::check::history::{self, BadHistory};
-use crate::engine::trace::Outcome;
+use crate::history::{self, BadHistory};
+use faultlab_core::engine::trace::Outcome;
 
 /// The transactions of a history.
 ///

@@ -10,7 +10,7 @@ use super::inference::{Evidence, Inference};
 use super::isolation::{self, Level};
 use super::reasons::Reasons;
 use super::stories;
-use crate::check::Verdict;
+use crate::Verdict;
 use serde::{Serialize, Serializer};
 use std::fmt;
 

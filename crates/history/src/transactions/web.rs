@@ -5,7 +5,7 @@
 
 use super::inference::Edge;
 use super::pattern::{Pattern, STATES};
-use crate::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedSet;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 

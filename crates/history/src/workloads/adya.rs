@@ -6,10 +6,10 @@
 
 use super::findings::{Case, Class, Findings, by};
 use super::{misfit, misshapen};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::judgement::Judgement;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History};
+use crate::judgement::Judgement;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of this judge.
 pub const NAME: &str = "adya-g2";

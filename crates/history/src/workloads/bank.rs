@@ -9,10 +9,10 @@
 
 use super::findings::{Case, Class, Findings, by};
 use super::{misfit, misshapen};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::judgement::{Judgement, Request};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History};
+use crate::judgement::{Judgement, Request};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of the judge that allows no negative balance.
 pub const NAME: &str = "bank";

@@ -5,9 +5,9 @@
 
 use super::findings::{Case, Class, Findings, by, counted};
 use super::misfit;
-use crate::check::history::{BadHistory, History};
-use crate::check::judgement::Judgement;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, History};
+use crate::judgement::Judgement;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of this judge.
 pub const NAME: &str = "echo";

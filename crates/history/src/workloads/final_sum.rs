@@ -7,9 +7,9 @@
 use super::findings::{Case, Class, Findings, by, counted};
 use super::sums::Sums;
 use super::{NO_CLOSING_READ, closing_reads, each_key, misfit, misshapen};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::judgement::Judgement;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History};
+use crate::judgement::Judgement;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of this judge.
 pub const NAME: &str = "final-sum";

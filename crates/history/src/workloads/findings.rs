@@ -3,10 +3,10 @@
 //! A judge sorts elements into classes, such as the lost ones. A class keeps the number of its elements, but only the first few by
 //! name and fewer still with an explanation, so that a history with a million lost elements costs no more than one.
 
-use crate::check::Verdict;
-use crate::check::history::{Datum, History};
-use crate::check::judgement::Judgement;
-use crate::check::story::{Picture, Story};
+use crate::Verdict;
+use crate::history::{Datum, History};
+use crate::judgement::Judgement;
+use crate::story::{Picture, Story};
 use serde_json::{Map, Value, json};
 
 /// How many elements of a class are named.

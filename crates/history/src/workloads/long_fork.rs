@@ -5,10 +5,10 @@
 //! the two writes explains both. Snapshot isolation excludes this; parallel snapshot isolation does not.
 
 use super::findings::{Case, Class, Findings, by};
-use crate::check::history::{BadHistory, Datum, History, Operation};
-use crate::check::judgement::Judgement;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History, Operation};
+use crate::judgement::Judgement;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of this judge.
 pub const NAME: &str = "long-fork";

@@ -44,8 +44,8 @@ use super::Verdict;
 use super::history::{BadHistory, Datum, History, Operation};
 use super::judgement::Judgement;
 use super::models::Asked;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// Judges each key of a history by itself, if its operations name keys. The first violation counts; without one, a key that is
 /// not known to be right makes the whole unknown.

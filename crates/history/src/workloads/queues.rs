@@ -3,7 +3,7 @@
 //! [`total`] is Jepsen's `total-queue`: what goes in must come out. Every acknowledged value must be dequeued, or it is **lost**;
 //! a value that was never enqueued is **unexpected**, one whose `enqueue` failed is **failed**. A value that comes out more often
 //! than it went in is *duplicated*. That is reported and no violation, because most queues deliver at least once; a queue
-//! that must not do it is an [`unordered-queue`](crate::check::models::unordered_queue). A value of unknown outcome that came
+//! that must not do it is an [`unordered-queue`](crate::models::unordered_queue). A value of unknown outcome that came
 //! out was *recovered*.
 //!
 //! A value can only be lost from a queue that was emptied. So a lost value is a violation if a `drain` that succeeded, or a
@@ -16,13 +16,13 @@
 
 use super::findings::{Case, Class, Findings, by, counted};
 use super::{each_key, misfit, misshapen};
-use crate::check::history::{BadHistory, Datum, History, Operation};
-use crate::check::judgement::{Judgement, linearizable};
-use crate::check::linearizability::{Call, Limits};
-use crate::check::models::reading::parts;
-use crate::check::models::unordered_queue::{Op, UnorderedQueue};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History, Operation};
+use crate::judgement::{Judgement, linearizable};
+use crate::linearizability::{Call, Limits};
+use crate::models::reading::parts;
+use crate::models::unordered_queue::{Op, UnorderedQueue};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// The name of [`total`].
 pub const TOTAL: &str = "total-queue";

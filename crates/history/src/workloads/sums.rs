@@ -5,7 +5,7 @@
 //! take a thousand steps. Equal numbers are taken together by halves: of 7 equal ones, 1, 2 and 4 are added, which gives the
 //! same sums. Numbers that leave gaps everywhere may still lead to exponentially many intervals, so their count is limited.
 
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// More intervals than this are given up.
 const MOST: usize = 1 << 18;
@@ -78,7 +78,7 @@ fn with(sums: &[(i128, i128)], number: i128) -> Vec<(i128, i128)> {
 #[cfg(test)]
 mod tests {
     use super::Sums;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     #[test]
     fn the_sums_are_those_of_all_parts() {

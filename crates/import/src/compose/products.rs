@@ -1,7 +1,7 @@
 //! Products that people run from their images, and a guess of how long each takes to answer.
 
-use crate::engine::Span;
-use crate::import::graph::Takes;
+use crate::graph::Takes;
+use faultlab_core::engine::Span;
 
 /// What a service is, as far as its image tells.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 //! Docker takes their values from the shell and from the file `.env` beside the compose file. Here only the file counts, so that the same
 //! files give the same scenario on every machine. The files that `env_file` names look alike; their settings are those of a service.
 
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// Variables with their values.
 #[derive(Debug, Default)]

@@ -4,12 +4,12 @@ use super::operations::operations;
 use super::tally::{Calls, Kind, Peer, Tally, tallies};
 use super::visits::{Caller, Visit, visits};
 use super::{Name, Names, Recording};
-use crate::engine::Span;
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use crate::import::Refusal;
-use crate::import::graph::{ALWAYS, Call, Endpoint, Graph, Pace, Service, Takes, Target, Work};
-use crate::import::names::{self, distinct, valid};
-use crate::import::numbers::{count, length};
+use crate::Refusal;
+use crate::graph::{ALWAYS, Call, Endpoint, Graph, Pace, Service, Takes, Target, Work};
+use crate::names::{self, distinct, valid};
+use crate::numbers::{count, length};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
 /// How many calls of one service are written one after the other.
 const IN_A_ROW: u64 = 5;
@@ -25,7 +25,7 @@ const ENOUGH_TO_FAIL: u64 = 20;
 const GUESS: u64 = 10_000;
 
 /// The graph of all spans that were read.
-pub(in crate::import) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
+pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     if recording.spans.is_empty() {
         let help = "ask for a longer time or another service when you export them";
         return Err(Refusal::whole("the file has no span", help));

@@ -3,8 +3,8 @@
 
 use super::tags::Tags;
 use super::{Recording, Side, Span, id};
-use crate::import::Refusal;
-use crate::import::json::{self, Many, Word};
+use crate::Refusal;
+use crate::json::{self, Many, Word};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -61,7 +61,7 @@ struct Reference<'t> {
 }
 
 /// Adds the spans of a text.
-pub(in crate::import) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
+pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |Many(objects): Many<Object<'_>>| {
         objects.iter().for_each(|object| take(object, &BTreeMap::new(), recording));
     })

@@ -15,7 +15,7 @@ pub(super) mod zipkin;
 
 pub(super) use graph::graph;
 
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// A name by its place in [`Names`].
 type Name = u32;

@@ -5,7 +5,7 @@
 
 use super::visits::{To, Visit};
 use super::{Name, Names};
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
 
 /// How many endpoints a service gets. The requests to others count as those without an endpoint.

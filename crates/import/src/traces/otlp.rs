@@ -5,8 +5,8 @@
 
 use super::tags::{Tags, side};
 use super::{Recording, Span, id};
-use crate::import::Refusal;
-use crate::import::json::{self, Many, Word};
+use crate::Refusal;
+use crate::json::{self, Many, Word};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -81,7 +81,7 @@ struct Status<'t> {
 struct Link {}
 
 /// Adds the spans of a text.
-pub(in crate::import) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
+pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |document: Document<'_>| take(&document, recording))
 }
 

@@ -1,7 +1,7 @@
 //! The attributes of spans that matter here. The names are those of OpenTelemetry's conventions, of OpenTracing's, and of Zipkin's.
 
 use super::Side;
-use crate::import::json::{Many, Word};
+use crate::json::{Many, Word};
 use serde::de::{self, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use std::fmt;

@@ -3,7 +3,7 @@
 use super::Name;
 use super::operations::Operations;
 use super::visits::{Made, To, Visit};
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
 /// A service, and one of its endpoints if it has any.
 pub(super) type Kind = (Name, Option<usize>);

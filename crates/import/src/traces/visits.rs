@@ -7,7 +7,7 @@
 //! into the parent, in the middle if there is room. What a service did between its calls is measured by its own clock alone.
 
 use super::{Name, Recording, Side, Span};
-use crate::engine::ordered::Sorting;
+use faultlab_core::engine::ordered::Sorting;
 
 /// A request to a service.
 #[derive(Debug)]

@@ -5,8 +5,8 @@
 
 use super::tags::{Tags, side};
 use super::{Recording, Side, Span, id};
-use crate::import::Refusal;
-use crate::import::json::{self, Many, Word};
+use crate::Refusal;
+use crate::json::{self, Many, Word};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -63,7 +63,7 @@ struct Annotation<'t> {
 }
 
 /// Adds the spans of a text.
-pub(in crate::import) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
+pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |Many(spans): Many<Written<'_>>| spans.into_iter().for_each(|span| take(span, recording)))
 }
 

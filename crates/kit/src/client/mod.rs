@@ -93,8 +93,8 @@ mod tests;
 pub use policy::Policy;
 pub use requests::{Event, Requests, Timer};
 
-use crate::actor::{Actor, Context, Durable, Line, OpId, Protocol};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Durable, Line, OpId, Protocol};
+use faultlab_core::engine::NodeId;
 
 crate::counters! {
     /// Requests that a client repeated because no answer arrived in time

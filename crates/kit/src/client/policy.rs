@@ -1,6 +1,6 @@
 //! How patient a client is, and how much it takes on.
 
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::{Span, SpanRange};
 
 /// When a client repeats a request, when it gives up, and how many operations it carries out at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

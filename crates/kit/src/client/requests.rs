@@ -1,8 +1,8 @@
 //! The requests of one client: those that wait for an answer, and those that wait for their turn.
 
 use super::policy::Policy;
-use crate::actor::{Context, Line, OpId, Protocol};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Context, Line, OpId, Protocol};
+use faultlab_core::engine::NodeId;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -193,7 +193,7 @@ impl<P: Protocol<Timer: From<Timer>>> Requests<P> {
         self.place(number).filter(|place| self.open[*place].asked == Some(server) && !self.open[*place].pausing)
     }
 
-    /// What the client waits for, as an actor's [`show`](crate::actor::Actor::show) needs it.
+    /// What the client waits for, as an actor's [`show`](faultlab_core::actor::Actor::show) needs it.
     pub fn show(&self) -> Vec<Line> {
         let open: Vec<String> = self.open.iter().map(|request| format!("{:?}", request.message)).collect();
         let open = if open.is_empty() { "nothing".into() } else { format!("answers to {}", open.join(", ")) };

@@ -1,9 +1,9 @@
 //! What a client does when messages are lost, late or repeated, when servers fail, and when it restarts itself.
 
 use super::*;
-use crate::actor::Node;
-use crate::engine::Span;
-use crate::sim::script::{Script, Stage};
+use faultlab_core::actor::Node;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::script::{Script, Stage};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Msg {
@@ -13,7 +13,7 @@ enum Msg {
     Busy(u64),
 }
 
-crate::protocol!(Msg { Timer = Timer, Op = u32, Ret = &'static str, Disk = Starts });
+faultlab_core::protocol!(Msg { Timer = Timer, Op = u32, Ret = &'static str, Disk = Starts });
 
 impl Rpc for Msg {
     const NO_ANSWER: &'static str = "unknown";

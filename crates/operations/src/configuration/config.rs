@@ -2,9 +2,8 @@
 
 use super::bugs::Bug;
 use super::profile::Profile;
-use crate::engine::{NodeId, Share, Span, SpanRange};
-use crate::scenario::with_profiles;
-use crate::scenario::{MAX_SERVERS, SettingProblem};
+use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
+use faultlab_scenario::{MAX_SERVERS, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +22,7 @@ pub enum Follow {
     Watch,
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of a configuration centre and of the instances that it configures. The defaults are those of a centre whose changes are watched,
 /// unless `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]

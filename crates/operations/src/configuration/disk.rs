@@ -1,9 +1,9 @@
 //! What survives a crash: the revisions of the centre, and the file with the last good settings of an instance.
 
 use super::release::{Book, Release, Version};
-use crate::actor::Durable;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::actor::Durable;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 /// The disk of any node.

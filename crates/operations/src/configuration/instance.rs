@@ -10,8 +10,8 @@ use super::disk::{Disk, Write};
 use super::message::{Msg, Timer};
 use super::release::{Quality, Release, Version};
 use super::{APPLIED, FAILURES, FROM_FILE, QUESTIONS, STRANDED, TIMEOUTS, UNREADABLE};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::{NodeId, Span};
 use std::sync::Arc;
 
 /// How long the parts of an instance take to refresh one after the other: see [`Bug::AppliesInSteps`].

@@ -3,10 +3,10 @@
 use super::config::Follow;
 use super::disk::Disk;
 use super::release::{Book, Mark, Quality, Release, Value, Version};
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::kit::client;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_kit::client;
 use std::sync::Arc;
 
 /// The server that decides what is released. The others copy from it.

@@ -21,7 +21,7 @@ pub use config::{Config, Follow};
 pub use pattern::{Configuration, Load};
 pub use profile::Profile;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Revisions that were released, rollbacks included
     RELEASED = "released";
     /// Changes that the centre refused

@@ -3,9 +3,9 @@
 use super::config::Config;
 use super::disk::{Disk, Write};
 use super::message::{Answer, Change, FIRST, Msg, Timer};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
 
 /// An operator's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -8,16 +8,16 @@ use super::properties::Watchman;
 use super::release::Quality;
 use super::server::Server;
 use super::{Bug, COUNTERS, studies, vary};
-use crate::check::{Deadline, Monitor, Service};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Share, Span};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug};
-use crate::sim::{Cluster, World, workload};
+use faultlab_check::{Deadline, Monitor, Service};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Share, Span};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug};
 use std::sync::Arc;
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a configuration scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -175,7 +175,7 @@ impl Pattern for Configuration {
         gauge == "out of service"
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

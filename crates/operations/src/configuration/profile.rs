@@ -4,7 +4,7 @@
 //! setting that corresponds, the default of this pattern stays.
 
 use super::config::{Config, Follow};
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::{Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
 /// A system whose defaults apply.

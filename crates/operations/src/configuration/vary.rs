@@ -5,9 +5,9 @@
 
 use super::config::{Config, Follow};
 use super::pattern::Load;
-use crate::engine::random::Stream;
-use crate::engine::{Share, Span, SpanRange};
-use crate::scenario::{Class, Pace};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 const fn percent(percent: u32) -> Share {
     Share::from_ppm(percent * 10_000)

@@ -5,8 +5,8 @@ use super::catalog::Interest;
 use super::feed::{self, Feed};
 use super::informer::Informer;
 use super::message::{Disk, Msg, STORE, Timer};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 
 /// An API server's memory. Its disk only counts its starts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -2,8 +2,8 @@
 
 use super::message::Ticket;
 use super::object::{Key, Object, Revision};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 
 /// A change of one object.

@@ -14,9 +14,9 @@ use super::object::Revision;
 use super::queue::Queue;
 use super::reconcile;
 use super::{Bug, Config, FAILURES, RECONCILES, Trigger, WRITES, edge};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// An operator's memory. Its disk only counts its starts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

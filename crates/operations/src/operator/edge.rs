@@ -9,7 +9,7 @@ use super::informer::Changed;
 use super::message::Write;
 use super::object::{Body, Key, Object, Status};
 use super::reconcile::{create_member, delete, update};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 
 /// What a change calls for.
 pub fn react((before, after): &Changed, catalog: &Catalog, hosts: &[NodeId], config: &Config) -> Vec<Write> {

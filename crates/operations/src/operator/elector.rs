@@ -11,8 +11,8 @@ use super::informer::Informer;
 use super::message::{Msg, Ticket, Timer, Write};
 use super::object::{Body, Key, Lease, Object, Revision};
 use super::{Bug, Config};
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// What an operator knows about the lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -3,9 +3,9 @@
 use super::catalog::{Catalog, Interest};
 use super::message::Msg;
 use super::object::Revision;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// Those who watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -8,9 +8,9 @@ use super::catalog::Interest;
 use super::informer::Informer;
 use super::message::{Disk, Msg, Timer, Write};
 use super::object::{Body, Key, Member, Object, Uid};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// A host's memory. Its members end with it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -10,8 +10,8 @@ use super::catalog::{Catalog, Event, Interest};
 use super::message::{Change, Msg, Ticket, Timer};
 use super::object::{Object, Revision};
 use super::{Config, LISTS};
-use crate::actor::Context;
-use crate::engine::{NodeId, Span, SpanRange};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{NodeId, Span, SpanRange};
 
 /// So many requests have numbers of their own between two starts of a node.
 const REQUESTS: u64 = 1_000_000;

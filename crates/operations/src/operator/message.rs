@@ -2,9 +2,9 @@
 
 use super::catalog::{Catalog, Event, Interest};
 use super::object::{Body, Key, Object, Revision, Uid};
-use crate::actor::{Durable, Protocol};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use serde::Deserialize;
 
 /// Names a request.

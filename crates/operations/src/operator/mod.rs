@@ -22,15 +22,15 @@ pub mod user;
 mod words;
 mod workload;
 
-use crate::check::{Deadline, Monitor, Service};
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share, Span, SpanRange};
-use crate::scenario::Gauge;
-use crate::scenario::study::{Model, Study};
-use crate::scenario::{
-    self, Class, Counter, MAX_CLIENTS, MAX_SERVERS, Pace, Pattern, SettingProblem, Tolerance, read_debug,
+use faultlab_check::{Deadline, Monitor, Service};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
+use faultlab_core::sim::{Cluster, World, workload as load};
+use faultlab_scenario::Gauge;
+use faultlab_scenario::study::{Model, Study};
+use faultlab_scenario::{
+    Class, Counter, MAX_CLIENTS, MAX_SERVERS, Pace, Pattern, SettingProblem, Tolerance, read_debug,
 };
-use crate::sim::{Cluster, World, workload as load};
 use message::{Msg, Op};
 
 /// What an operator acts upon.
@@ -43,7 +43,7 @@ pub enum Trigger {
     Edge,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of an operator scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -96,7 +96,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of an operator scenario.
     pub struct Load in "workload" {
         /// How many users change the clusters.
@@ -114,7 +114,7 @@ crate::settings! {
     }
 }
 
-crate::planted_bugs! {
+faultlab_kit::planted_bugs! {
     "operator";
     DeleteByName = "delete-by-name", caught by "no-used-volume-is-deleted" in "delete_by_name":
         "The operator deletes objects by their names. After a restart it sees an old list, and deletes the volume that now has the name of one that was to go. Needs an API server that lags behind, and a restart.";
@@ -148,7 +148,7 @@ crate::planted_bugs! {
         "multigres/multigres-operator #301: errors were logged and not returned, so a deletion that failed was never repeated.";
 }
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Times an operator looked at a cluster
     RECONCILES = "reconciles";
     /// Writes that operators sent, renewals of the lease not counted
@@ -331,7 +331,7 @@ impl Pattern for ControlPlane {
         properties::GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

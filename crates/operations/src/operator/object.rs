@@ -1,6 +1,6 @@
 //! What the store keeps: clusters that users wish for, their members and volumes, and the lease of the operators.
 
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 
 /// The number of a change. Each change of the store has the next one, and an object's version is that of its last change.
 pub type Revision = u64;

@@ -6,8 +6,8 @@
 //! What fails comes back after a pause that doubles each time. Besides, no more than so many failures a second come back altogether.
 
 use super::Config;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// Clusters to look at.

@@ -11,7 +11,7 @@ use super::catalog::Catalog;
 use super::message::Write;
 use super::object::{Body, Key, Member, Object, Spec, Status, Uid};
 use super::{Bug, Config};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 
 /// The next change for a cluster; `None` if there is nothing to do, or something else must happen first. `fresh` is a number that no member has.
 pub fn next(catalog: &Catalog, cluster: u32, hosts: &[NodeId], fresh: u64, config: &Config) -> Option<Write> {

@@ -8,8 +8,8 @@ use super::catalog::{Catalog, Event};
 use super::feed::{self, Feed};
 use super::message::{Change, Disk, Msg, Refusal, Ticket, Timer, Write};
 use super::object::{Body, Key, Object, Uid};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 
 /// The store's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,14 +3,14 @@
 use super::message::{Msg, Op, STORE};
 use super::properties::unfinished;
 use super::{Config, ControlPlane, FAILURES, Load, RECONCILES, Trigger, WRITES};
-use crate::engine::law::Law;
-use crate::engine::network::window::{Change, Selection, Treatment, Which};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Study, Values, ratio};
-use crate::sim::fault::{Action, Fault, Links, Who};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Setup, World};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Links, Who};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Study, Values, ratio};
 
 pub(super) const STUDIES: &[Study] = &[];
 pub(super) const MODELS: &[Model] = &[WRITES_PER_CHANGE, RETRIES, CONVERGES];

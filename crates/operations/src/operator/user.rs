@@ -8,8 +8,8 @@ use super::catalog::Interest;
 use super::message::{Answer, Disk, Msg, Op, Refusal, Ticket, Timer, Write};
 use super::object::{Body, Key, Object, Revision, Spec, Status};
 use super::{Bug, Config, RETRIES};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
 
 /// A user's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -2,9 +2,9 @@
 
 use super::Load;
 use super::message::{Answer, Msg, Op};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::sim::workload::Workload;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::Workload;
 
 /// So many changes of each user, drawn at random.
 pub(super) struct Changes {

@@ -3,7 +3,7 @@
 //! A [`Budget`](super::Budget) counts retries over time. This counts those that are open now, so it needs no clock, and it
 //! tightens by itself when requests are slow: slow retries hold their places longer.
 
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// Lets retries be a share of the requests that are open, and always lets a few.
 ///

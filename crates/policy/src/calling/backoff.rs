@@ -9,8 +9,8 @@
 //! | gRPC, retries (example of its design) | 100 ms | 2 | 1 s | ± 20 % |
 //! | Envoy | 25 ms | 2 | 250 ms | full |
 
-use crate::actor::Choices;
-use crate::engine::{Share, Span};
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{Share, Span};
 
 /// Waits that grow with each retry.
 ///
@@ -119,8 +119,8 @@ fn between(least: Span, most: Span, chance: &mut dyn Choices) -> Span {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::FirstChoice;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::actor::FirstChoice;
+    use faultlab_core::engine::random::{Domain, Stream};
 
     #[test]
     fn grpcs_waits_are_those_of_its_specification() {

@@ -23,7 +23,7 @@
 //! request from before it opened that ends when it is half-open counts as a probe.
 
 use super::window::Window;
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// Stops requests to a server that fails, and lets a few try again after a rest.
 ///
@@ -216,7 +216,7 @@ impl Rule {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::from_nanos(millis * 1_000_000)

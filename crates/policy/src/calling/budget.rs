@@ -12,7 +12,7 @@
 //! retries. Linkerd's defaults are a share of 20 % and a floor of 10 a second: at 100 requests a second a total outage
 //! makes 130 requests a second, not 300. Google's book on reliability advises a share of 10 %.
 
-use crate::engine::{LocalTime, Rate, Share, Span};
+use faultlab_core::engine::{LocalTime, Rate, Share, Span};
 
 /// Bounds the retries of a client by its requests.
 ///
@@ -99,7 +99,7 @@ impl Budget {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::from_nanos(millis * 1_000_000)

@@ -5,7 +5,7 @@
 //! only its front needs an alarm. A request that is answered in time costs nothing more; it is passed over when it comes
 //! to the front.
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// Deadlines of requests, or of anything else that waits.
@@ -104,7 +104,7 @@ impl<T: Copy> Deadlines<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::from_nanos(millis * 1_000_000)

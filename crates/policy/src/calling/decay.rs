@@ -4,7 +4,7 @@
 //! is a short series on whole numbers, so every machine gets the same bits. The error is below 2^-58, which is less
 //! than that of an `f64`.
 
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// The whole, in the units of [`decay`]: nothing has faded yet.
 pub const WHOLE: u128 = 1 << 64;

@@ -4,7 +4,7 @@
 //! has passed, not the number of observations, so that a busy instance is judged by the same seconds as an idle one.
 
 use super::decay::{WHOLE, decay};
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Values are kept with so many binary digits behind the point, or many small steps would be rounded away.
 const FRACTION: u32 = 16;

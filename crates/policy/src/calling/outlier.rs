@@ -14,7 +14,7 @@
 //! too few instances remain, all are asked: half of them may be down because all are overloaded, and the other half
 //! could not bear the whole load.
 
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// When [`Outliers`] leaves instances out. The defaults are those of Envoy and gRPC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

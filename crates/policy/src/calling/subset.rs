@@ -10,7 +10,7 @@
 //! | [`steady`] | equal but for chance | each subset changes by one server at most |
 
 use super::hashing::Rendezvous;
-use crate::engine::random::Fate;
+use faultlab_core::engine::random::Fate;
 
 /// The subset of one `client`, where clients are numbered from zero: the method of Google's book on site reliability,
 /// chapter "Load Balancing in the Datacenter".

@@ -3,7 +3,7 @@
 //! The window is a ring of equal slots. The newest one fills; when its time is over, the oldest one is emptied and
 //! becomes the newest. So the window covers its full length, less at most one slot.
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Counts of the last while, in equal slots of time. `T` is what a slot counts, and starts as its default.
 ///

@@ -5,7 +5,7 @@
 //! share of their requests elsewhere when fewer are. Envoy does this with a factor of 1.4: up to 28 % of the local
 //! instances may be missing before any request leaves.
 
-use crate::actor::Choices;
+use faultlab_core::actor::Choices;
 
 /// Splits the instances of a service into those of the caller's zone and the others.
 ///
@@ -73,7 +73,7 @@ impl Zones {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     #[test]
     fn requests_leave_when_too_few_instances_are_healthy() {

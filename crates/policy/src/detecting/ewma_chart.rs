@@ -2,7 +2,7 @@
 
 use super::normal::within;
 use super::{Normal, Side};
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// The average is kept with so many binary digits behind the point, or small steps would be rounded away.
 const FRACTION: u32 = 16;
@@ -21,7 +21,7 @@ const FRACTION: u32 = 16;
 /// assert_eq!(alarms, [false, false, false, false, true, true]); // 102.8, 105.0, 106.8, 108.3, 109.4 ..
 /// ```
 ///
-/// [`Ewma`](crate::policy::calling::Ewma) is an average for samples that come at irregular times.
+/// [`Ewma`](crate::calling::Ewma) is an average for samples that come at irregular times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct EwmaChart {
     normal: Normal,

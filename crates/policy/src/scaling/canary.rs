@@ -24,7 +24,7 @@
 //! assert_eq!(canary.check(1_000, 40), Verdict::RollBack);
 //! ```
 
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// How a new version goes on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -101,7 +101,7 @@ impl Canary {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     const ONE_PERCENT: Share = Share::from_ppm(10_000);
 

@@ -1,6 +1,6 @@
 //! How many instances would be as busy as they should be, where not all of them can be measured.
 
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// What an autoscaler knows of the instances of a service.
 ///

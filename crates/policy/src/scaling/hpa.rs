@@ -17,7 +17,7 @@
 //! ```
 
 use super::{Change, Fleet, Rules};
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// The autoscaler, to be asked every 15 s.
 ///

@@ -15,7 +15,7 @@
 //! assert!(!instances.begin(at(1_200)), "it was stopped after ten minutes");
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// The instances that are free and not stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -21,8 +21,8 @@
 //! assert_eq!(kpa.desired(at(65), 1), 10, "it panics");
 //! ```
 
-use crate::engine::{LocalTime, Share, Span};
-use crate::policy::serving::Window;
+use crate::serving::Window;
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// The autoscaler, to be told once a second how many requests run, and asked every 2 s.
 ///

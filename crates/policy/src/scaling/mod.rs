@@ -31,8 +31,8 @@ pub use split::user_gets_new;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
-    use crate::engine::{LocalTime, Share, Span};
+    use faultlab_core::engine::random::{Domain, Stream};
+    use faultlab_core::engine::{LocalTime, Share, Span};
 
     /// Clocks jump to both ends of time and back, and no autoscaler panics or leaves its bounds.
     #[test]

@@ -17,7 +17,7 @@
 //! assert_eq!(rollout.next(&[new, Instance::Gone, new]), Step::Done);
 //! ```
 
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// What a place for an instance holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -115,7 +115,7 @@ impl Rollout {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     const OLD: Instance = Instance::Ready { new: false };
     const NEW: Instance = Instance::Ready { new: true };

@@ -1,6 +1,6 @@
 //! How fast an autoscaler may change the number of instances: the `behavior` of a HorizontalPodAutoscaler.
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// How many instances may be added or removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -12,8 +12,8 @@
 //! assert!(reached(percent(10)).iter().all(|user| reached(percent(20)).contains(user)));
 //! ```
 
-use crate::engine::Share;
-use crate::policy::calling::hashing;
+use crate::calling::hashing;
+use faultlab_core::engine::Share;
 use std::hash::Hash;
 
 /// Whether a user gets the new version if this share of the users does.

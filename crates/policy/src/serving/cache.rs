@@ -29,9 +29,9 @@
 //! assert_eq!(cache.get(at(61), &"tea", 5), Found::Value(&350));
 //! ```
 
-use crate::actor::Choices;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// What a cache says to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -190,8 +190,8 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::FirstChoice;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::actor::FirstChoice;
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(secs: u64) -> LocalTime {
         LocalTime::default() + Span::from_secs(secs)

@@ -33,8 +33,8 @@ pub use window::Window;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
-    use crate::engine::{LocalTime, Rate, Share, Span};
+    use faultlab_core::engine::random::{Domain, Stream};
+    use faultlab_core::engine::{LocalTime, Rate, Share, Span};
 
     /// Clocks jump to both ends of time and back, and no policy panics.
     #[test]

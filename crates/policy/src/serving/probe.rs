@@ -69,7 +69,7 @@ impl Probe {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     /// A server hangs at some moment between two checks. It is asked every 10 s, and each check waits for 1 s.
     #[test]

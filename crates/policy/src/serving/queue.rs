@@ -24,7 +24,7 @@
 //! assert_eq!(queue.pop(at(90)), None);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// Which of the waiting requests is next.
@@ -143,7 +143,7 @@ impl<T> Queue<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Fate;
+    use faultlab_core::engine::random::Fate;
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::default() + Span::from_millis(millis)

@@ -16,7 +16,7 @@
 //! assert_eq!(usage.take(at(10), 10), Share::from_ppm(110_000));
 //! ```
 
-use crate::engine::{LocalTime, Share};
+use faultlab_core::engine::{LocalTime, Share};
 
 /// Adds up the time that workers are busy.
 ///
@@ -64,7 +64,7 @@ fn count(workers: usize) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::Span;
+    use faultlab_core::engine::Span;
 
     fn at(secs: u64) -> LocalTime {
         LocalTime::default() + Span::from_secs(secs)

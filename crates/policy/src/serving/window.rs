@@ -15,7 +15,7 @@
 //! assert_eq!(failures.iter(at(10)).sum::<u64>(), 2, "the first two seconds have left the window");
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// A window over the last buckets of time. Buckets begin at multiples of their length on the clock.
 ///
@@ -95,7 +95,7 @@ impl<B: Default> Window<B> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     #[test]
     fn it_counts_what_a_list_of_all_events_counts() {

@@ -1,7 +1,7 @@
 //! Jaeger's adaptive sampling: a share that follows the load.
 
 use super::Ratio;
-use crate::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Rate, Share, Span};
 
 /// Keeps a share of all traces, and changes it so that as many are kept as wanted.
 ///

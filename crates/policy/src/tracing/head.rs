@@ -1,7 +1,7 @@
 //! Head sampling: whether to keep a trace is decided when its first request begins.
 
-use crate::engine::{LocalTime, Rate, Share};
-use crate::policy::serving::TokenBucket;
+use crate::serving::TokenBucket;
+use faultlab_core::engine::{LocalTime, Rate, Share};
 
 /// Keeps a share of all traces.
 ///
@@ -69,7 +69,7 @@ impl Guaranteed {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::Span;
+    use faultlab_core::engine::Span;
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::default() + Span::from_millis(millis)

@@ -1,7 +1,7 @@
 //! Tail sampling: a collector holds all spans for a while, and then keeps the traces that are worth it.
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// Decides about each trace some time after its first span.

@@ -3,10 +3,10 @@
 use super::services;
 use super::settings::{Config, Load};
 use super::workload::{Answer, Op};
-use crate::actor::{Durable, Protocol};
-use crate::check::history::Datum;
-use crate::engine::NodeId;
-use crate::engine::digest::Digest;
+use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
+use faultlab_history::history::Datum;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;

@@ -6,10 +6,7 @@
 //! ```
 //!
 //! Reading order: `message`, `node/` (programs and their tape), `workload/` (clients), `services`, `properties/`, `scenario/`.
-#![cfg_attr(
-    not(feature = "cli"),
-    allow(dead_code, unused_imports, reason = "only the command stores tapes and shrinks")
-)]
+#![cfg_attr(allow(dead_code, unused_imports, reason = "only the command stores tapes and shrinks"))]
 
 mod message;
 mod node;
@@ -19,22 +16,25 @@ mod services;
 mod settings;
 mod workload;
 
-pub(crate) use node::{Cause, Stop};
+#[doc(hidden)]
+pub use node::{Cause, Stop};
 pub use scenario::Process;
-pub(crate) use scenario::Scenario;
+#[doc(hidden)]
+pub use scenario::Scenario;
 pub use tether::init;
-pub(crate) use workload::Kind;
+#[doc(hidden)]
+pub use workload::Kind;
 
-use crate::check::Monitor;
-use crate::engine::Span;
-use crate::scenario::{Counter, Measure, Pattern, SettingProblem};
-use crate::sim::Cluster;
-use crate::sim::workload::{Pace, Workload};
+use faultlab_check::Monitor;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::Cluster;
+use faultlab_core::sim::workload::{Pace, Workload};
+use faultlab_scenario::{Counter, Measure, Pattern, SettingProblem};
 use message::{Directory, Msg};
 use settings::{Config, Load};
 use workload::{Client, Generator, Op};
 
-crate::counters! {
+faultlab_kit::counters! {
     /// Messages between servers, and to and from services
     SERVER_MESSAGES = "server_messages";
     /// Requests that a client gave up

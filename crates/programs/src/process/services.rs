@@ -2,10 +2,10 @@
 
 use super::SERVER_MESSAGES;
 use super::message::{HasFolder, Msg, code};
-use crate::actor::{Actor, Context, Protocol, Sheet};
-use crate::check::history::Datum;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::actor::{Actor, Context, Protocol, Sheet};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_history::history::Datum;
 use serde_json::{Value, json};
 
 pub(super) const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];

@@ -6,10 +6,10 @@
 )]
 
 use super::workload::{Kind, Topology};
-use crate::check::transactions::Level;
-use crate::engine::{Bytes, Span, SpanRange};
-use crate::scenario::{MAX_CLIENTS, NemesisKind, Pace, SettingProblem, help_for};
-use crate::sim::workload;
+use faultlab_core::engine::{Bytes, Span, SpanRange};
+use faultlab_core::sim::workload;
+use faultlab_history::transactions::Level;
+use faultlab_scenario::{MAX_CLIENTS, NemesisKind, Pace, SettingProblem, help_for};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ pub(crate) enum Timing {
     Real,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of a process scenario.
     pub(super) struct Config in "config" {
         /// The program and its arguments: ["./node"] or ["python3", "node.py"]. Files are relative to the scenario. There is no shell.
@@ -53,7 +53,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a process scenario.
     pub(super) struct Load in "workload" {
         /// "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv", "txn-list-append", "txn-rw-register" or "kafka".

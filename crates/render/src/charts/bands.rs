@@ -5,9 +5,9 @@
 //! for a file that a browser opens gladly, the grain becomes coarser until it is not: a grain of several pixels shows
 //! what filled most of it, and marks keep a greater distance.
 
-use crate::engine::ordered::{OrderedSet, Sorting};
-use crate::engine::trace::{Outcome, Trace};
-use crate::report::timeline::{Interval, NodeLine, Operation, Timeline};
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use faultlab_core::engine::trace::{Outcome, Trace};
+use faultlab_report::timeline::{Interval, NodeLine, Operation, Timeline};
 
 use super::faults;
 use super::palette::{self, Colour, DOWN, DOWN_STROKE, FAULT, GROUND, INK, QUIET, SIDES, WHITE, WORST, WRONG};
@@ -179,8 +179,9 @@ impl<'a> Lanes<'a> {
 
     fn draw_lane(&self, picture: &mut Picture, lane: &Lane) {
         let line = &self.timeline.lines[lane.node];
-        let concerns =
-            |groups: &[Vec<_>]| groups.iter().flatten().any(|node: &crate::engine::NodeId| node.index() == lane.node);
+        let concerns = |groups: &[Vec<_>]| {
+            groups.iter().flatten().any(|node: &faultlab_core::engine::NodeId| node.index() == lane.node)
+        };
         let partitions = self.timeline.faults.iter().filter(|fault| concerns(fault.groups));
         picture.fill(lane.band, GROUND);
         faults::shade(picture, &self.axis, partitions, (lane.band.top - 5, lane.side.bottom));
@@ -298,7 +299,7 @@ impl<'a> Lanes<'a> {
     fn draw_sides(&self, picture: &mut Picture, lane: &Lane) {
         let mut cells = self.cells(None);
         for fault in &self.timeline.faults {
-            let holds = |group: &Vec<crate::engine::NodeId>| group.iter().any(|node| node.index() == lane.node);
+            let holds = |group: &Vec<faultlab_core::engine::NodeId>| group.iter().any(|node| node.index() == lane.node);
             if let Some(side) = fault.groups.iter().position(holds) {
                 self.paint(&mut cells, fault.during, |cell| *cell = Some(side));
             }
@@ -320,7 +321,7 @@ impl<'a> Lanes<'a> {
         let mut last = i32::MIN / 2;
         let size = if self.roomy { 6 } else { 4 };
         let mine =
-            |change: &&crate::report::timeline::RoleChange| change.node.index() == lane.node && leads(change.role);
+            |change: &&faultlab_report::timeline::RoleChange| change.node.index() == lane.node && leads(change.role);
         for change in self.timeline.changes.iter().filter(mine) {
             let x = self.axis.x(change.time);
             if x - last > (size + 2) * self.grain {

@@ -6,7 +6,7 @@
 use super::palette::{GROUND, INK, QUIET, WRONG};
 use super::picture::{Anchor, Area, Picture, Type};
 use super::sheet::{MARGIN, WIDTH, finish, paragraph};
-use crate::check::story::{Card, Circle};
+use faultlab_history::story::{Card, Circle};
 
 /// A longer cycle than this is cut: it would be unreadable, and the picture too large.
 const MOST_CARDS: usize = 40;

@@ -8,7 +8,7 @@ use super::palette::{AXIS, Colour, GRID, INK, QUIET};
 use super::picture::{Anchor, Area, Picture, Type};
 use super::scale::grouped;
 use super::sheet::{self, Key, MARGIN, WIDTH};
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// Distributions to be compared.
 #[derive(Clone, Debug)]

@@ -3,8 +3,8 @@
 //! A label stands inside its bar if it fits, else to the right of it, else to the left. A bar whose label finds no
 //! room in any row goes to a last row without labels, so that a run with hundreds of faults still shows when they were.
 
-use crate::engine::Time;
-use crate::report::timeline::{FaultSpan, Timeline};
+use faultlab_core::engine::Time;
+use faultlab_report::timeline::{FaultSpan, Timeline};
 
 use super::palette::{FAULT, INK, QUIET, WRONG};
 use super::picture::{Anchor, Area, Picture, Type};

@@ -4,11 +4,11 @@
 //! line goes in steps. The strip at the foot of a panel tells what the node was meanwhile, in the colours of the chart
 //! `timeline`. Where a node is down there is no line. The nodes of a group may differ, so its panel has no such strip.
 
-use crate::engine::Time;
-use crate::engine::ordered::Sorting;
-use crate::engine::trace::{Trace, Track};
-use crate::report::groups;
-use crate::report::timeline::{NodeLine, Timeline};
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::trace::{Trace, Track};
+use faultlab_report::groups;
+use faultlab_report::timeline::{NodeLine, Timeline};
 
 use super::faults;
 use super::palette::{self, AXIS, Colour, DOWN, DOWN_STROKE, FAULT, INK, MEDIAN, QUIET, WRONG};

@@ -10,9 +10,9 @@ use super::picture::{Anchor, Area, Picture, Type};
 use super::pieces::Pieces;
 use super::scale::grouped;
 use super::sheet::{Key, MARGIN, WIDTH, finish, legend, paragraph};
-use crate::check::story::{Bar, Story};
-use crate::engine::ordered::Sorting;
-use crate::report::disturbances::Disturbance;
+use crate::disturbances::Disturbance;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_history::story::{Bar, Story};
 
 const LANE: i32 = 58;
 const BAR: i32 = 22;

@@ -2,8 +2,8 @@
 //!
 //! Lengths count copies, because the network may deliver a message twice and lose the one while keeping the other.
 
-use crate::engine::trace::Trace;
-use crate::report::timeline::{MessageCount, Timeline};
+use faultlab_core::engine::trace::Trace;
+use faultlab_report::timeline::{MessageCount, Timeline};
 
 use super::palette::{Colour, INK, QUIET, WHITE};
 use super::picture::{Anchor, Area, Picture, Type};

@@ -24,9 +24,9 @@ mod lanes;
 mod laws;
 mod messages;
 mod nemesis;
-pub(in crate::report) mod palette;
+pub(crate) mod palette;
 mod performance;
-pub(in crate::report) mod picture;
+pub(crate) mod picture;
 mod pieces;
 mod render;
 mod scale;
@@ -39,11 +39,11 @@ pub use curves::{Curve, Curves, Known, Place};
 pub use laws::{Law, Laws, Point};
 pub use sweep::{Rate, Rates, Spread, Spreads};
 
-use crate::check::history::Incident;
-use crate::check::story::Picture as Found;
-use crate::engine::trace::Trace;
-use crate::report::disturbances::{Disturbance, disturbances};
-use crate::report::timeline::Timeline;
+use crate::disturbances::{Disturbance, disturbances};
+use faultlab_core::engine::trace::Trace;
+use faultlab_history::history::Incident;
+use faultlab_history::story::Picture as Found;
+use faultlab_report::timeline::Timeline;
 
 /// What a chart is written as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

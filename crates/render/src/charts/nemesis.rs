@@ -4,9 +4,9 @@ use super::palette::{FAULT, INK, QUIET};
 use super::picture::{Anchor, Area, Picture, Type};
 use super::pieces::Pieces;
 use super::sheet::MARGIN;
-use crate::check::history::Moment;
-use crate::check::story::Story;
-use crate::report::disturbances::Disturbance;
+use crate::disturbances::Disturbance;
+use faultlab_history::history::Moment;
+use faultlab_history::story::Story;
 
 const ROW: i32 = 24;
 /// More rows than this would say more about the test than about the violation.

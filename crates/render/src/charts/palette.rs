@@ -1,15 +1,15 @@
 //! Colours that stay apart without colour: within a chart, neighbours differ in lightness by at least a tenth of the
 //! way from black to white.
 
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::trace::Outcome;
 
 /// Red, green and blue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::report) struct Colour(pub(in crate::report) u8, pub(in crate::report) u8, pub(in crate::report) u8);
+pub(crate) struct Colour(pub(crate) u8, pub(crate) u8, pub(crate) u8);
 
 impl Colour {
     /// The colour of a text on this ground.
-    pub(in crate::report) fn ink(self) -> Self {
+    pub(crate) fn ink(self) -> Self {
         if self.lightness() > 140 { INK } else { WHITE }
     }
 
@@ -21,36 +21,36 @@ impl Colour {
 }
 
 /// How far apart the strokes of a hatching are.
-pub(in crate::report) const HATCH: i32 = 6;
+pub(crate) const HATCH: i32 = 6;
 
-pub(in crate::report) const WHITE: Colour = Colour(255, 255, 255);
+pub(crate) const WHITE: Colour = Colour(255, 255, 255);
 /// Texts that matter.
-pub(in crate::report) const INK: Colour = Colour(28, 32, 38);
+pub(crate) const INK: Colour = Colour(28, 32, 38);
 /// Texts that help.
-pub(in crate::report) const QUIET: Colour = Colour(92, 99, 110);
+pub(crate) const QUIET: Colour = Colour(92, 99, 110);
 /// Axes.
-pub(in crate::report) const AXIS: Colour = Colour(140, 146, 156);
+pub(crate) const AXIS: Colour = Colour(140, 146, 156);
 /// Lines behind everything.
-pub(in crate::report) const GRID: Colour = Colour(230, 233, 238);
+pub(crate) const GRID: Colour = Colour(230, 233, 238);
 /// The ground of lanes.
-pub(in crate::report) const GROUND: Colour = Colour(246, 247, 249);
+pub(crate) const GROUND: Colour = Colour(246, 247, 249);
 /// What is down: a light ground with dark hatching.
-pub(in crate::report) const DOWN: Colour = Colour(236, 236, 236);
+pub(crate) const DOWN: Colour = Colour(236, 236, 236);
 /// The strokes on it.
-pub(in crate::report) const DOWN_STROKE: Colour = Colour(70, 70, 70);
+pub(crate) const DOWN_STROKE: Colour = Colour(70, 70, 70);
 /// A fault's bar and the shade that it throws.
-pub(in crate::report) const FAULT: Colour = Colour(196, 203, 216);
+pub(crate) const FAULT: Colour = Colour(196, 203, 216);
 /// What is wrong.
-pub(in crate::report) const WRONG: Colour = Colour(178, 24, 43);
+pub(crate) const WRONG: Colour = Colour(178, 24, 43);
 /// The sides of a partition, in turn.
-pub(in crate::report) const SIDES: [Colour; 4] =
+pub(crate) const SIDES: [Colour; 4] =
     [Colour(52, 58, 70), Colour(206, 211, 220), Colour(116, 124, 138), Colour(170, 176, 188)];
 /// The median.
-pub(in crate::report) const MEDIAN: Colour = Colour(11, 79, 138);
+pub(crate) const MEDIAN: Colour = Colour(11, 79, 138);
 /// Nearly the worst.
-pub(in crate::report) const NINETY_NINE: Colour = Colour(190, 104, 0);
+pub(crate) const NINETY_NINE: Colour = Colour(190, 104, 0);
 /// The worst.
-pub(in crate::report) const WORST: Colour = Colour(216, 196, 164);
+pub(crate) const WORST: Colour = Colour(216, 196, 164);
 
 /// The parts of a bar, from the bottom to the top.
 const PARTS: [Colour; 6] = [
@@ -63,7 +63,7 @@ const PARTS: [Colour; 6] = [
 ];
 
 /// The colour of the part at this place of a bar; where there are more parts than colours, they come again.
-pub(in crate::report) fn part(place: usize) -> Colour {
+pub(crate) fn part(place: usize) -> Colour {
     PARTS[place % PARTS.len()]
 }
 
@@ -91,14 +91,14 @@ fn known(role: &str) -> Option<Colour> {
 }
 
 /// The colours of some roles: known words have their own, others take one in turn.
-pub(in crate::report) fn roles(names: &[&'static str]) -> Vec<Colour> {
+pub(crate) fn roles(names: &[&'static str]) -> Vec<Colour> {
     let mut others = OTHERS.into_iter().cycle();
     let colour = |name: &&str| known(name).or_else(|| others.next());
     names.iter().filter_map(colour).collect()
 }
 
 /// The colour of an operation by its outcome; `None` for one that has not ended.
-pub(in crate::report) fn outcome(outcome: Option<Outcome>) -> Colour {
+pub(crate) fn outcome(outcome: Option<Outcome>) -> Colour {
     match outcome {
         Some(Outcome::Ok) => Colour(122, 200, 164),
         Some(Outcome::Failed) => Colour(213, 94, 0),

@@ -1,10 +1,10 @@
 //! The chart `performance`: what the clients noticed, as operations a second and how long they took.
 
-use crate::engine::metrics::{Bin, Series};
-use crate::engine::ordered::Sorting;
-use crate::engine::trace::{Outcome, Trace};
-use crate::engine::{Span, Time};
-use crate::report::timeline::Timeline;
+use faultlab_core::engine::metrics::{Bin, Series};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::trace::{Outcome, Trace};
+use faultlab_core::engine::{Span, Time};
+use faultlab_report::timeline::Timeline;
 
 use super::faults;
 use super::palette::{self, AXIS, Colour, INK, MEDIAN, NINETY_NINE, QUIET, WHITE, WORST, WRONG};

@@ -1,6 +1,6 @@
 //! A picture as a plain list of shapes, at whole pixels, before anything draws it.
 
-use crate::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedSet;
 use std::sync::OnceLock;
 
 use ab_glyph::{Font as _, FontRef, GlyphId};
@@ -15,8 +15,8 @@ pub(super) const FAMILY: FontFamily<'static> = FontFamily::SansSerif;
 /// Plotters takes the height of a line for the size of a font and divides by this.
 const LINE_HEIGHT: f64 = 1.24;
 
-const REGULAR: &[u8] = include_bytes!("../../../assets/fonts/FaultlabSans.ttf");
-const BOLD: &[u8] = include_bytes!("../../../assets/fonts/FaultlabSans-Bold.ttf");
+const REGULAR: &[u8] = include_bytes!("../../fonts/FaultlabSans.ttf");
+const BOLD: &[u8] = include_bytes!("../../fonts/FaultlabSans-Bold.ttf");
 
 /// The letters of a text that the embedded font lacks, each once. Pictures of pixels show boxes in their place.
 pub(super) fn missing_letters(text: &str) -> String {
@@ -26,7 +26,7 @@ pub(super) fn missing_letters(text: &str) -> String {
 }
 
 /// Makes the embedded fonts known to the drawing library, once in a process.
-pub(in crate::report) fn register_fonts() -> Result<(), ChartError> {
+pub(crate) fn register_fonts() -> Result<(), ChartError> {
     static REGISTERED: OnceLock<bool> = OnceLock::new();
     let registered = *REGISTERED.get_or_init(|| {
         register_font(FAMILY.as_str(), FontStyle::Normal, REGULAR).is_ok()
@@ -68,19 +68,19 @@ pub(super) enum Anchor {
 
 /// How a text looks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::report) struct Type {
+pub(crate) struct Type {
     /// The em, in pixels.
-    pub(in crate::report) size: u32,
-    pub(in crate::report) bold: bool,
-    pub(in crate::report) colour: Colour,
+    pub(crate) size: u32,
+    pub(crate) bold: bool,
+    pub(crate) colour: Colour,
 }
 
 impl Type {
-    pub(in crate::report) const fn plain(size: u32, colour: Colour) -> Self {
+    pub(crate) const fn plain(size: u32, colour: Colour) -> Self {
         Self { size, bold: false, colour }
     }
 
-    pub(in crate::report) const fn bold(size: u32, colour: Colour) -> Self {
+    pub(crate) const fn bold(size: u32, colour: Colour) -> Self {
         Self { size, bold: true, colour }
     }
 
@@ -91,7 +91,7 @@ impl Type {
     }
 
     /// How wide a text is.
-    pub(in crate::report) fn width(self, text: &str) -> i32 {
+    pub(crate) fn width(self, text: &str) -> i32 {
         // A text that cannot be measured cannot be drawn either, and drawing will say so.
         let width = self.font(1).box_size(text).map_or(0, |(width, _)| width as i32 + 1);
         // Scripts that the embedded font lacks, such as Han, have letters twice as wide as its stand-in.
@@ -100,7 +100,7 @@ impl Type {
     }
 
     /// The text, shortened with an ellipsis until it fits; empty if not even one letter would.
-    pub(in crate::report) fn fit(self, text: &str, room: i32) -> String {
+    pub(crate) fn fit(self, text: &str, room: i32) -> String {
         let text = clean(text);
         if self.width(&text) <= room {
             return text;

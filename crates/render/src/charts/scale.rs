@@ -1,6 +1,6 @@
 //! From values to pixels: axes, and marks at round numbers.
 
-use crate::engine::Time;
+use faultlab_core::engine::Time;
 
 use super::palette::{AXIS, GRID, QUIET};
 use super::picture::{Anchor, Picture, Type};

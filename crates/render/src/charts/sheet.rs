@@ -1,12 +1,12 @@
 //! What every picture has around its plot: a title, where it comes from, a legend.
 
-use crate::engine::Time;
-use crate::engine::trace::Trace;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::Trace;
 
 use super::palette::{AXIS, Colour, DOWN, DOWN_STROKE, INK, QUIET, WHITE, WRONG};
 use super::picture::{Anchor, Area, Picture, Type};
 use super::scale::grouped;
-use crate::report::timeline::Timeline;
+use faultlab_report::timeline::Timeline;
 
 /// How wide every picture is.
 pub(super) const WIDTH: i32 = 1200;

@@ -2,16 +2,16 @@
 
 use super::picture::{Anchor, Picture, Shape};
 use super::*;
-use crate::check::history::Moment;
-use crate::check::judgement::{Consistency, Options, TABLE};
-use crate::check::models::Model;
-use crate::check::models::register::Register;
-use crate::check::models::sample::Sample;
-use crate::check::transactions::generate::{self, Engine, Settings};
-use crate::check::transactions::{Workload, edn, judge_edn};
-use crate::engine::trace::{DropReason, Outcome, Passage, What};
-use crate::engine::{NodeId, Span, Time};
-use crate::report::fixture::Fabric;
+use crate::fixture::Fabric;
+use faultlab_core::engine::trace::{DropReason, Outcome, Passage, What};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_history::history::Moment;
+use faultlab_history::judgement::{Consistency, Options, TABLE};
+use faultlab_history::models::Model;
+use faultlab_history::models::register::Register;
+use faultlab_history::models::sample::Sample;
+use faultlab_history::transactions::generate::{self, Engine, Settings};
+use faultlab_history::transactions::{Workload, edn, judge_edn};
 
 /// Twenty seconds of Raft: an election, a partition around the leader, a crash, a pause, some 20,000 records.
 fn realistic() -> Trace {

@@ -4,10 +4,10 @@ use super::extent::Extent;
 use super::gauges::{self, Gauge};
 use super::page::Shown;
 use super::rows::{Parts, Rows};
-use crate::engine::trace::RecordId;
-use crate::report::html::{Column, Sections};
-use crate::report::states::{Slot, States};
-use crate::report::timeline::{self, Interval};
+use crate::html::{Column, Sections};
+use faultlab_core::engine::trace::RecordId;
+use faultlab_report::states::{Slot, States};
+use faultlab_report::timeline::{self, Interval};
 use serde::Serialize;
 
 /// The version of the format.
@@ -137,7 +137,7 @@ pub(super) fn encode(shown: &Shown) -> Vec<u8> {
     }
     // What changed after the last row can be seen at none.
     let kept = states.moments.partition_point(|moment| rows.ids.last().is_some_and(|last| moment.record <= *last));
-    let whole = Interval { from: crate::engine::Time::ZERO, to: end };
+    let whole = Interval { from: faultlab_core::engine::Time::ZERO, to: end };
     sections.json(&StatesHead {
         from: states.window.from.as_nanos(),
         to: states.window.to.as_nanos(),
@@ -151,7 +151,7 @@ pub(super) fn encode(shown: &Shown) -> Vec<u8> {
 }
 
 fn nodes<'a>(shown: &Shown<'a>) -> Vec<Node<'a>> {
-    let node = |node: &'a crate::engine::trace::NodeInfo| Node {
+    let node = |node: &'a faultlab_core::engine::trace::NodeInfo| Node {
         name: &node.name,
         client: node.client,
         region: node.region.as_deref(),

@@ -1,8 +1,8 @@
 //! How much of a run goes into its page.
 
-use crate::engine::trace::{Record, RecordId, Trace, What};
-use crate::engine::{Span, Time};
-use crate::report::timeline::Interval;
+use faultlab_core::engine::trace::{Record, RecordId, Trace, What};
+use faultlab_core::engine::{Span, Time};
+use faultlab_report::timeline::Interval;
 
 /// A page with more records than this would take a browser longer than people wait.
 const RECORDS: usize = 1_200_000;
@@ -102,8 +102,8 @@ fn is_operation(record: &Record) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::trace::Passage;
-    use crate::report::fixture::Fabric;
+    use crate::fixture::Fabric;
+    use faultlab_core::engine::trace::Passage;
 
     /// A thousand messages, one a millisecond.
     fn thousand() -> Fabric {

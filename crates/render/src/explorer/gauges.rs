@@ -3,9 +3,9 @@
 //! Such a gauge changes with almost every event. The page shows the whole run on a thousand pixels, so it gets the greatest value of each of
 //! some thousand stretches of time.
 
-use crate::engine::Time;
-use crate::engine::trace::{Trace, Track};
-use crate::report::groups;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::{Trace, Track};
+use faultlab_report::groups;
 use serde::Serialize;
 
 /// How many stretches of time there are.
@@ -58,7 +58,7 @@ fn gauge<'a>(track: &'a Track, group: &'a str, step: u64) -> Option<Gauge<'a>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::NodeId;
+    use faultlab_core::engine::NodeId;
 
     fn stretches(points: &[(u64, u64)]) -> Option<(Vec<u64>, Vec<u64>)> {
         let points = points.iter().map(|(time, value)| (Time::from_nanos(*time), *value)).collect();

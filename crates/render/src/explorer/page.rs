@@ -2,9 +2,9 @@
 
 use super::block;
 use super::extent::Extent;
-use crate::engine::trace::Trace;
-use crate::report::html::{Module, Page};
-use crate::report::states::States;
+use crate::html::{Module, Page};
+use faultlab_core::engine::trace::Trace;
+use faultlab_report::states::States;
 use std::ops::Deref;
 
 /// A run to be shown.

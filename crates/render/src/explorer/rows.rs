@@ -1,10 +1,10 @@
 //! Records as columns of numbers.
 
 use super::extent::Extent;
-use crate::engine::NodeId;
-use crate::engine::trace::{DropReason, Outcome, Passage, Record, RecordId, Trace, What};
-use crate::report::html::Column;
-use crate::report::texts::Texts;
+use crate::html::Column;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, RecordId, Trace, What};
+use faultlab_report::texts::Texts;
 
 /// What a record is about, apart from its number, time, cause and node. The kind decides what the rest means.
 #[derive(Default)]
@@ -128,7 +128,7 @@ impl<'t> Row<'t> {
 
 /// The number of a passage, and how long it takes.
 fn fate(passage: Passage, record: &Record) -> (u64, u64) {
-    let takes = |at: crate::engine::Time| at.since(record.time).as_nanos();
+    let takes = |at: faultlab_core::engine::Time| at.since(record.time).as_nanos();
     match passage {
         Passage::Arrives { at } => (0, takes(at)),
         Passage::Duplicated { at, .. } => (1, takes(at)),

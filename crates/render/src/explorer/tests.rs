@@ -1,12 +1,12 @@
 //! What a page guarantees to its readers.
 
 use super::{Extent, Shown, compare, page};
-use crate::engine::trace::{Passage, RecordId, Trace, What};
-use crate::engine::{NodeId, Span, Time};
-use crate::report::fixture::Fabric;
-use crate::report::html::unpack::{blocks, sections};
-use crate::report::states::{Change, Moment, Slot, States};
-use crate::report::timeline::Interval;
+use crate::fixture::Fabric;
+use crate::html::unpack::{blocks, sections};
+use faultlab_core::engine::trace::{Passage, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_report::states::{Change, Moment, Slot, States};
+use faultlab_report::timeline::Interval;
 
 const HOSTILE: &str = "</title></script><script>alert(1)</script> & \"quotes\"";
 
@@ -14,7 +14,7 @@ fn trace(title: &str) -> Trace {
     let mut fabric = Fabric::new(title, 3, 1, Span::from_secs(1));
     fabric.role(0, 0, "leader");
     fabric.message(100, 0, 1, "append", Passage::Lost);
-    fabric.operation(1, 3, 200, 900, crate::engine::trace::Outcome::Ok);
+    fabric.operation(1, 3, 200, 900, faultlab_core::engine::trace::Outcome::Ok);
     fabric.fault(0, 300, 500, HOSTILE, &[&[0], &[1, 2]]);
     fabric.add(600, None, What::Violation { property: "p".into(), text: HOSTILE.into() });
     let mut trace = fabric.done();

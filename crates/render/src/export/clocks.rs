@@ -5,7 +5,7 @@
 //! whatever was left out between them.
 
 use super::{Part, cause};
-use crate::engine::trace::{Record, Trace};
+use faultlab_core::engine::trace::{Record, Trace};
 use std::rc::Rc;
 
 /// How many chosen records of each node could have influenced a record, itself included.

@@ -10,8 +10,8 @@
 //! | `number` | `waited_ns`, `op`, `incarnation`, `writes`, `lost_writes`, `amount`, `fault` or `by_ns`, whichever the event has |
 
 use super::{Part, name, told};
-use crate::engine::NodeId;
-use crate::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
 use std::borrow::Cow;
 
 /// The first line.

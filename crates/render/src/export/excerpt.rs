@@ -4,9 +4,9 @@
 //! nodes and the network (roles, crashes, faults), messages that are in flight when it begins or ends, and operations that are open then.
 
 use super::Part;
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use crate::engine::trace::{Passage, Record, RecordId, Trace, What};
-use crate::report::timeline::Interval;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::trace::{Passage, Record, RecordId, Trace, What};
+use faultlab_report::timeline::Interval;
 
 /// Gathers an excerpt from records that come in order.
 #[derive(Debug, Default)]

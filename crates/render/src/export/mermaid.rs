@@ -6,9 +6,9 @@
 
 use super::messages::{Fate, Message, messages};
 use super::{Part, cause, name, tell, told};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::trace::{Record, Trace, What};
-use crate::engine::{NodeId, Time};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::trace::{Record, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
 
 /// How many letters a viewer draws unless it is told to take more.
 pub const TAKES: usize = 50_000;

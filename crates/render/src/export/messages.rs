@@ -1,8 +1,8 @@
 //! Messages from their sending to their end: two records made one.
 
 use super::Part;
-use crate::engine::trace::{DropReason, Passage, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Time};
+use faultlab_core::engine::trace::{DropReason, Passage, Record, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
 
 /// One copy of a message.
 #[derive(Clone, Copy, Debug)]

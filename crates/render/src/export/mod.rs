@@ -30,13 +30,14 @@ pub use mermaid::{TAKES as MERMAID_TAKES, mermaid};
 pub use perfetto::perfetto;
 pub use shiviz::shiviz;
 pub use spans::{jaeger, otlp, zipkin};
-pub(crate) use svg::escaped;
+#[doc(hidden)]
+pub use svg::escaped;
 pub use svg::{Crowded, svg};
 
-use crate::engine::trace::{Record, Trace, What};
-use crate::engine::{NodeId, Time};
-use crate::report::timeline::Interval;
-use crate::report::words::{with_names, words};
+use faultlab_core::engine::trace::{Record, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_report::timeline::Interval;
+use faultlab_report::words::{with_names, words};
 use std::collections::BTreeSet;
 
 /// Which part of a trace to export; by default all of it.
@@ -108,7 +109,7 @@ fn tell(trace: &Trace, record: &Record) -> String {
 
 /// A node's name.
 fn name(trace: &Trace, node: NodeId) -> String {
-    crate::report::words::name(&trace.header.nodes, node)
+    faultlab_report::words::name(&trace.header.nodes, node)
 }
 
 /// The row of a record's cause. Violations may share a number, but nothing follows from them.

@@ -8,11 +8,11 @@
 
 use super::messages::{Fate, messages};
 use super::{Part, cause, name, rows, tell, told, within};
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::{Outcome, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Time};
-use crate::report::timeline::{FaultSpan, Interval, Timeline};
-use crate::report::words::words;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::{Outcome, Record, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_report::timeline::{FaultSpan, Interval, Timeline};
+use faultlab_report::words::words;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

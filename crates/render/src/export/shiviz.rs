@@ -13,7 +13,7 @@
 
 use super::clocks::{self, Clock};
 use super::{Part, tell};
-use crate::engine::trace::{NodeInfo, Passage, Record, Trace, What};
+use faultlab_core::engine::trace::{NodeInfo, Passage, Record, Trace, What};
 use std::fmt::Write as _;
 
 /// The first line of the file. What it matches is a whole event: newer versions of ShiViz put `^` and `$` around it.

@@ -6,19 +6,19 @@
 mod arrows;
 mod elements;
 
-pub(crate) use self::elements::escaped;
+pub use self::elements::escaped;
 use self::elements::{Area, Elements, hex};
 use super::messages::{Message, messages};
 use super::{Part, rows, told, within};
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::{Outcome, Trace};
-use crate::engine::{NodeId, Time};
-use crate::report::charts::ChartError;
-use crate::report::charts::palette::{
+use crate::charts::ChartError;
+use crate::charts::palette::{
     self, AXIS, Colour, DOWN_STROKE, FAULT, GRID, GROUND, INK, NINETY_NINE, QUIET, WHITE, WRONG,
 };
-use crate::report::charts::picture::{Type, register_fonts};
-use crate::report::timeline::{Interval, Timeline};
+use crate::charts::picture::{Type, register_fonts};
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::{Outcome, Trace};
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_report::timeline::{Interval, Timeline};
 
 /// More arrows than this are a grey field.
 const MOST: usize = 1_500;

@@ -1,9 +1,9 @@
 //! What is exported must be what those who read it take. What they take is checked here as their documents and sources have it.
 
 use super::*;
-use crate::engine::trace::{Passage, RecordId};
-use crate::engine::{NodeId, Span};
-use crate::report::fixture::Fabric;
+use crate::fixture::Fabric;
+use faultlab_core::engine::trace::{Passage, RecordId};
+use faultlab_core::engine::{NodeId, Span};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ fn story() -> Trace {
     let mut fabric = Fabric::new("<script> & \"more\"; 100 %", 3, 1, Span::from_millis(20));
     fabric.role(0, 0, "follower");
     fabric.role(500, 0, "leader");
-    fabric.operation(1, 3, 800, 9_000, crate::engine::trace::Outcome::Ok);
+    fabric.operation(1, 3, 800, 9_000, faultlab_core::engine::trace::Outcome::Ok);
     let arrives = Passage::Arrives { at: Time::from_nanos(0) };
     fabric.message(1_000, 3, 0, "request", arrives);
     fabric.message(2_000, 0, 1, "append", arrives);

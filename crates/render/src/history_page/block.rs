@@ -1,14 +1,14 @@
 //! A history as one block of bytes. The format is told in the [module above](super).
 
 use super::page::Shown;
-use crate::check::history::{Datum, History, Moment, Operation};
-use crate::check::linearizability::{Order, Reach};
-use crate::check::transactions::Workload;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::report::disturbances::{Disturbance, disturbances};
-use crate::report::html::{Column, Sections};
-use crate::report::texts::Texts;
+use crate::disturbances::{Disturbance, disturbances};
+use crate::html::{Column, Sections};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_history::history::{Datum, History, Moment, Operation};
+use faultlab_history::linearizability::{Order, Reach};
+use faultlab_history::transactions::Workload;
+use faultlab_report::texts::Texts;
 use serde::Serialize;
 
 /// The version of the format.

@@ -1,10 +1,10 @@
 //! The page: its modules, its styles, and the history that it shows.
 
 use super::block;
-use crate::check::history::{History, Incident};
-use crate::check::judgement::Judged;
-use crate::check::linearizability::Order;
-use crate::report::html::{Module, Page};
+use crate::html::{Module, Page};
+use faultlab_history::history::{History, Incident};
+use faultlab_history::judgement::Judged;
+use faultlab_history::linearizability::Order;
 
 /// A history to be shown.
 #[derive(Clone, Copy)]

@@ -1,9 +1,9 @@
 //! What the page of a history promises.
 
 use super::{Shown, page};
-use crate::check::history::{Format, History};
-use crate::check::judgement::{self, Request, Subject};
-use crate::report::html::unpack::{blocks, sections};
+use crate::html::unpack::{blocks, sections};
+use faultlab_history::history::{Format, History};
+use faultlab_history::judgement::{self, Request, Subject};
 use serde_json::Value;
 
 const HOSTILE: &str = "</script><script>alert(1)</script>";

@@ -1,6 +1,6 @@
 //! Data for a page: numbers in few bytes, in sections, compressed. The readers are `bytes.js` and `load.js` of the run explorer.
 
-use crate::report::texts::Texts;
+use faultlab_report::texts::Texts;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use serde::Serialize;
@@ -11,12 +11,12 @@ const LEVEL: u32 = 1;
 
 /// A sequence of numbers.
 #[derive(Default)]
-pub(in crate::report) struct Column(Vec<u8>);
+pub(crate) struct Column(Vec<u8>);
 
 impl Column {
     /// Adds a number: seven bits a byte, the lowest first.
     #[inline]
-    pub(in crate::report) fn put(&mut self, mut number: u64) {
+    pub(crate) fn put(&mut self, mut number: u64) {
         while number >= 0x80 {
             self.0.push(number as u8 | 0x80);
             number >>= 7;
@@ -26,11 +26,11 @@ impl Column {
 }
 
 /// The sections of a block in the making: each is its length in bytes, and then the bytes.
-pub(in crate::report) struct Sections(ZlibEncoder<Vec<u8>>);
+pub(crate) struct Sections(ZlibEncoder<Vec<u8>>);
 
 impl Sections {
     /// No section yet.
-    pub(in crate::report) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self(ZlibEncoder::new(Vec::new(), Compression::new(LEVEL)))
     }
 
@@ -42,17 +42,17 @@ impl Sections {
     }
 
     /// A section of numbers.
-    pub(in crate::report) fn column(&mut self, column: &Column) {
+    pub(crate) fn column(&mut self, column: &Column) {
         self.add(&column.0);
     }
 
     /// A section of JSON.
-    pub(in crate::report) fn json(&mut self, head: &impl Serialize) {
+    pub(crate) fn json(&mut self, head: &impl Serialize) {
         self.add(&serde_json::to_vec(head).expect("a head is plain data"));
     }
 
     /// Two sections: the texts, and how long each is in units of UTF-16.
-    pub(in crate::report) fn texts(&mut self, texts: &Texts) {
+    pub(crate) fn texts(&mut self, texts: &Texts) {
         self.add(texts.blob().as_bytes());
         let mut lengths = Column::default();
         for text in texts.iter() {
@@ -62,7 +62,7 @@ impl Sections {
     }
 
     /// The block, compressed.
-    pub(in crate::report) fn finish(self) -> Vec<u8> {
+    pub(crate) fn finish(self) -> Vec<u8> {
         self.0.finish().expect("writing to memory cannot fail")
     }
 }

@@ -8,7 +8,7 @@
 use std::fmt::Write;
 
 /// A module: its path below the folder of the page, and its text.
-pub(in crate::report) type Module = (&'static str, &'static str);
+pub(crate) type Module = (&'static str, &'static str);
 
 /// The script.
 ///

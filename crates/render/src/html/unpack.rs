@@ -4,7 +4,7 @@ use flate2::read::ZlibDecoder;
 use std::io::Read;
 
 /// The blocks of a page, unpacked.
-pub(in crate::report) fn blocks(page: &str) -> Vec<Vec<u8>> {
+pub(crate) fn blocks(page: &str) -> Vec<Vec<u8>> {
     let letters = page.split("<script type=\"text/plain\" class=\"run\">").skip(1);
     letters.map(|rest| unpack(rest.split("</script>").next().unwrap())).collect()
 }
@@ -29,7 +29,7 @@ fn unpack(letters: &str) -> Vec<u8> {
 }
 
 /// The sections of a block.
-pub(in crate::report) fn sections(block: &[u8]) -> Vec<&[u8]> {
+pub(crate) fn sections(block: &[u8]) -> Vec<&[u8]> {
     let (mut rest, mut found) = (block, Vec::new());
     while !rest.is_empty() {
         let (mut length, mut shift) = (0_usize, 0);

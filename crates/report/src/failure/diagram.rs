@@ -13,10 +13,10 @@
 //! and a node that is down has nothing.
 
 use super::past::{Moment, Past, find};
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use crate::engine::trace::{NodeInfo, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Time};
-use crate::report::words::{WIDTH, clip, clock, name, with_names, words};
+use crate::words::{WIDTH, clip, clock, name, with_names, words};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Time};
 
 /// How many lines a diagram takes at most.
 const LINES: usize = 40;

@@ -11,11 +11,11 @@ mod named;
 mod past;
 mod states;
 
-use crate::check::violation::{Change, Scene};
-use crate::check::{Claim, Violation};
-use crate::engine::Time;
-use crate::engine::trace::{Record, RecordId, Trace, What};
-use crate::report::words::{WIDTH, clip, clock, line, wrap};
+use crate::words::{WIDTH, clip, clock, line, wrap};
+use faultlab_check::violation::{Change, Scene};
+use faultlab_check::{Claim, Violation};
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::{Record, RecordId, Trace, What};
 use past::Past;
 use serde::Serialize;
 use std::fmt::{self, Formatter};

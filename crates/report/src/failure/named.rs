@@ -1,7 +1,7 @@
 //! What a finding names: the request, the transaction or the entry that it is about.
 
-use crate::engine::NodeId;
-use crate::engine::trace::{NodeInfo, What};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::{NodeInfo, What};
 
 /// The names in a text that say which of many things is meant, such as `1.139` or `t7`. Names of nodes do not, because most records
 /// have one.

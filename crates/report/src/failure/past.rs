@@ -15,9 +15,9 @@
 //! nodes that play a part belong to it too.
 
 use super::named::is_about;
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use crate::engine::trace::{DropReason, Passage, Record, RecordId, What};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::trace::{DropReason, Passage, Record, RecordId, What};
 
 /// How many rows a telling has at most, and how many of them go to each chain of causes and to the plot.
 const ROWS: usize = 36;

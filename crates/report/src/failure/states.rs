@@ -1,10 +1,10 @@
 //! How nodes stood, and what an event changed on them.
 
 use super::difference::difference;
-use crate::actor::Line;
-use crate::check::violation::{Change, Scene};
-use crate::engine::ordered::Sorting;
-use crate::report::words::{WIDTH, clip, wrap};
+use crate::words::{WIDTH, clip, wrap};
+use faultlab_check::violation::{Change, Scene};
+use faultlab_core::actor::Line;
+use faultlab_core::engine::ordered::Sorting;
 use std::fmt::{self, Formatter};
 
 /// How many changes are told, how many nodes, how many lines of each, and how many elements at the end of a list.

@@ -4,10 +4,12 @@
 //! message was altered. All else comes back as it was.
 
 use super::{FORMAT_VERSION, Values};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::signed::SignedSpan;
-use crate::engine::trace::{DropReason, Header, Impairment, NodeInfo, Outcome, Passage, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Span, Time};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::signed::SignedSpan;
+use faultlab_core::engine::trace::{
+    DropReason, Header, Impairment, NodeInfo, Outcome, Passage, Record, RecordId, Trace, What,
+};
+use faultlab_core::engine::{NodeId, Span, Time};
 use serde::Deserialize;
 use std::io::{self, BufRead};
 

@@ -9,7 +9,7 @@ use std::io::{self, BufRead};
 const MOST_BYTES: usize = 64 << 20;
 
 /// Reads values from a file.
-pub(in crate::report) struct Values<R> {
+pub(crate) struct Values<R> {
     lines: R,
     /// How many lines were read.
     passed: usize,
@@ -19,17 +19,17 @@ pub(in crate::report) struct Values<R> {
 }
 
 impl<R: BufRead> Values<R> {
-    pub(in crate::report) fn new(lines: R) -> Self {
+    pub(crate) fn new(lines: R) -> Self {
         Self { lines, passed: 0, begin: 1, buffer: Vec::new() }
     }
 
     /// The line in which the last value begins, from 1.
-    pub(in crate::report) fn line(&self) -> usize {
+    pub(crate) fn line(&self) -> usize {
         self.begin
     }
 
     /// The text of the next value; what is cut off at the end of the file comes as it is.
-    pub(in crate::report) fn next(&mut self) -> io::Result<Option<&str>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<&str>> {
         self.buffer.clear();
         let mut depth = Depth::default();
         loop {

@@ -1,15 +1,15 @@
 //! Looks at a run while it goes on, and writes down what each event made of the nodes.
 
 use super::{Change, Moment, Slot, States};
-use crate::actor::line::State;
-use crate::actor::sheet::{News, Sheet};
-use crate::actor::{Node, Protocol};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::RecordId;
-use crate::report::texts::Texts;
-use crate::report::timeline::Interval;
-use crate::sim::{Step, World};
+use crate::texts::Texts;
+use crate::timeline::Interval;
+use faultlab_core::actor::line::State;
+use faultlab_core::actor::sheet::{News, Sheet};
+use faultlab_core::actor::{Node, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::{Step, World};
 use std::mem;
 
 /// How much of what `Debug` shows of a memory or a disk is looked at, in bytes.

@@ -1,7 +1,7 @@
 //! Each test names a claim about how beginnings and ends are paired.
 
 use super::*;
-use crate::report::fixture::Fabric;
+use crate::fixture::Fabric;
 
 const SECOND: u64 = 1_000_000;
 
@@ -151,13 +151,13 @@ fn a_panic_ends_the_run() {
 
 #[test]
 fn what_is_wrong_with_a_machine_outlasts_a_crash_and_ends_with_its_fault() {
-    use crate::engine::trace::Impairment::{DiskFull, Slow};
+    use faultlab_core::engine::trace::Impairment::{DiskFull, Slow};
     let mut run = run();
     run.add(SECOND, 0, What::Impaired { by: Slow });
     run.add(2 * SECOND, 0, What::Impaired { by: DiskFull });
     run.add(3 * SECOND, 0, What::Crash { lost_writes: 0 });
     run.add(4 * SECOND, 0, What::Mended { of: DiskFull });
-    run.add(5 * SECOND, 0, What::ClockStep { by: crate::engine::SignedSpan::ZERO });
+    run.add(5 * SECOND, 0, What::ClockStep { by: faultlab_core::engine::SignedSpan::ZERO });
     let trace = run.done();
     let line = &Timeline::of(&trace).lines[0];
     let impaired: Vec<_> = line.impaired.iter().map(|span| (span.by, span.during)).collect();

@@ -6,8 +6,8 @@
 use super::kinds::messages::DelayTable;
 use super::table::FaultTable;
 use super::upon::UponTable;
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
 
 /// One of these kinds of messages; `None`, which means any message, if the pattern lists no kinds.
 fn some_kind(messages: &[&'static str], chance: &mut Stream) -> Option<String> {
@@ -21,24 +21,19 @@ fn some_number(chance: &mut Stream) -> u64 {
 }
 
 /// On each link one message of some kind comes late by this much.
-pub(in crate::scenario) fn late_message(
-    fault: &mut FaultTable,
-    by: Span,
-    messages: &[&'static str],
-    chance: &mut Stream,
-) {
+pub(crate) fn late_message(fault: &mut FaultTable, by: Span, messages: &[&'static str], chance: &mut Stream) {
     let (kind, nth) = (some_kind(messages, chance), some_number(chance));
     fault.delay = Some(Box::new(DelayTable::nth_of(kind, nth, SpanRange::exactly(by))));
 }
 
 /// On each link one message of some kind arrives twice, the second time late by this much.
-pub(in crate::scenario) fn late_copy(fault: &mut FaultTable, by: Span, messages: &[&'static str], chance: &mut Stream) {
+pub(crate) fn late_copy(fault: &mut FaultTable, by: Span, messages: &[&'static str], chance: &mut Stream) {
     let (kind, nth) = (some_kind(messages, chance), some_number(chance));
     fault.late_copy = Some(Box::new(DelayTable::nth_of(kind, nth, SpanRange::exactly(by))));
 }
 
 /// The moment when a server receives a message of some kind, or writes.
-pub(in crate::scenario) fn some_moment(within: Span, messages: &[&'static str], chance: &mut Stream) -> UponTable {
+pub(crate) fn some_moment(within: Span, messages: &[&'static str], chance: &mut Stream) -> UponTable {
     let kind = if chance.below(4) == 0 { None } else { some_kind(messages, chance) };
     UponTable { nth: some_number(chance), within: Some(within), ..UponTable::new(kind) }
 }

@@ -2,9 +2,9 @@
 
 use super::nemesis::{Kind, NemesisTable};
 use super::table::FaultTable;
-use crate::engine::ordered::OrderedMap;
-use crate::scenario::tables::order::{OrderTable, Rule};
-use crate::scenario::tables::select::Selector;
+use crate::tables::order::{OrderTable, Rule};
+use crate::tables::select::Selector;
+use faultlab_core::engine::ordered::OrderedMap;
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;
@@ -189,7 +189,7 @@ fn values(target: &Value) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::ordered::OrderedSet;
+    use faultlab_core::engine::ordered::OrderedSet;
 
     #[test]
     fn every_kind_of_a_nemesis_is_described() {

@@ -17,11 +17,11 @@ pub use kinds::Kind;
 use super::spread::log_uniform;
 use super::table::FaultTable;
 use super::times::{MOST_FAULTS, longest_wait, strikes};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
-use crate::sim::some_of::SomeOf;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::some_of::SomeOf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -102,25 +102,25 @@ fn yes() -> bool {
 }
 
 /// What a nemesis must know about the run.
-pub(in crate::scenario) struct Run<'a> {
-    pub(in crate::scenario) seed: u64,
-    pub(in crate::scenario) duration: Span,
-    pub(in crate::scenario) servers: u32,
-    pub(in crate::scenario) roles: &'a [&'static str],
+pub(crate) struct Run<'a> {
+    pub(crate) seed: u64,
+    pub(crate) duration: Span,
+    pub(crate) servers: u32,
+    pub(crate) roles: &'a [&'static str],
     /// The kinds of messages, if the pattern lists them.
-    pub(in crate::scenario) messages: &'a [&'static str],
+    pub(crate) messages: &'a [&'static str],
     /// The faults that the file itself has: whom they harm counts as harmed.
-    pub(in crate::scenario) others: &'a [FaultTable],
+    pub(crate) others: &'a [FaultTable],
 }
 
 impl NemesisTable {
     /// When all faults are over.
-    pub(in crate::scenario) fn end(&self, duration: Span) -> Span {
+    pub(crate) fn end(&self, duration: Span) -> Span {
         self.until.unwrap_or(Span::from_nanos(duration.as_nanos() / 5 * 4)).min(duration)
     }
 
     /// The faults of a run, in order.
-    pub(in crate::scenario) fn draw(&self, run: &Run<'_>) -> Vec<FaultTable> {
+    pub(crate) fn draw(&self, run: &Run<'_>) -> Vec<FaultTable> {
         let end = self.end(run.duration);
         let mut faults = Vec::new();
         let own: Vec<Harm> = run.others.iter().flat_map(|fault| self.harm_of(fault, run)).collect();

@@ -1,15 +1,15 @@
 //! Random lengths of time that are short as often as long: the lengths of drawn faults and the gaps between them.
 
-use crate::engine::law::log2;
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::law::log2;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
 
 /// Lengths whose logarithm is evenly spread between those of the ends, so that short and long ones are met alike.
 ///
 /// Drawn in integers: one of the octaves that the range begins, the last one as likely as the part of it that the range holds, then
 /// a place within it, each nanosecond equally likely.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::scenario) struct LogUniform {
+pub(crate) struct LogUniform {
     min: u64,
     max: u64,
     /// How many octaves there are, in units of 2^-32.
@@ -17,12 +17,12 @@ pub(in crate::scenario) struct LogUniform {
 }
 
 impl LogUniform {
-    pub(in crate::scenario) fn over(range: SpanRange) -> Self {
+    pub(crate) fn over(range: SpanRange) -> Self {
         let (min, max) = (range.min.as_nanos().max(1), range.max.as_nanos().max(1));
         Self { min, max, octaves: log2(max.into()).saturating_sub(log2(min.into())) as u64 }
     }
 
-    pub(in crate::scenario) fn draw(self, chance: &mut Stream) -> Span {
+    pub(crate) fn draw(self, chance: &mut Stream) -> Span {
         let low = self.min << (chance.below(self.octaves) >> 32);
         let high = low.saturating_mul(2).min(self.max.max(low + 1));
         Span::from_nanos((low + chance.below(high - low)).clamp(self.min, self.max))
@@ -30,14 +30,14 @@ impl LogUniform {
 }
 
 /// One such length.
-pub(in crate::scenario) fn log_uniform(range: SpanRange, chance: &mut Stream) -> Span {
+pub(crate) fn log_uniform(range: SpanRange, chance: &mut Stream) -> Span {
     LogUniform::over(range).draw(chance)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Domain;
+    use faultlab_core::engine::random::Domain;
 
     /// From 1 to 12 there are 3.58 octaves, so 1 to 2, 2 to 4 and 4 to 8 have 28 % each and 8 to 12 has 16 %.
     #[test]

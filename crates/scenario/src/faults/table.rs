@@ -9,8 +9,8 @@ use super::kinds::messages::{self, CorruptTable, DelayTable, PickTable};
 use super::kinds::nodes::{self, SlowTable};
 use super::kinds::{FaultKind, disks, load};
 use super::upon::UponTable;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::tables::select::Selector;
+use crate::tables::select::Selector;
+use faultlab_core::engine::{Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -100,17 +100,17 @@ pub struct FaultTable {
 
 impl FaultTable {
     /// A fault that does nothing yet.
-    pub(in crate::scenario) fn at(at: Span, lasts: Span) -> Self {
+    pub(crate) fn at(at: Span, lasts: Span) -> Self {
         Self { at, lasts: Some(lasts), ..Self::default() }
     }
 
     /// The kinds that this fault names: one, if it is right.
-    pub(in crate::scenario) fn kinds(&self) -> impl Iterator<Item = &'static FaultKind> + use<> {
+    pub(crate) fn kinds(&self) -> impl Iterator<Item = &'static FaultKind> + use<> {
         self.listed().filter(|(given, _)| *given).map(|(_, kind)| kind)
     }
 
     /// Every kind, in the order of the fields.
-    pub(in crate::scenario) fn all_kinds() -> impl Iterator<Item = &'static FaultKind> {
+    pub(crate) fn all_kinds() -> impl Iterator<Item = &'static FaultKind> {
         Self::default().listed().map(|(_, kind)| kind)
     }
 }

@@ -1,34 +1,34 @@
 //! Whom drawn faults strike, and how hard.
 
-use crate::engine::Share;
-use crate::engine::random::Stream;
-use crate::engine::trace::NodeInfo;
-use crate::scenario::tables::select::{Selector, every_node};
-use crate::sim::fault::Who;
+use crate::tables::select::{Selector, every_node};
+use faultlab_core::engine::Share;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::sim::fault::Who;
 
 /// Whom faults can strike.
-pub(in crate::scenario) struct Targets {
+pub(crate) struct Targets {
     /// Roles that are worth striking.
     aims: &'static [&'static str],
     /// The names of the servers.
-    pub(in crate::scenario) servers: Vec<String>,
-    pub(in crate::scenario) clients: Vec<String>,
+    pub(crate) servers: Vec<String>,
+    pub(crate) clients: Vec<String>,
 }
 
 impl Targets {
-    pub(in crate::scenario) fn of(nodes: &[NodeInfo], aims: &'static [&'static str]) -> Self {
+    pub(crate) fn of(nodes: &[NodeInfo], aims: &'static [&'static str]) -> Self {
         let named = |client| nodes.iter().filter(move |info| info.client == client).map(|info| info.name.clone());
         let (servers, clients) = (named(false).collect(), named(true).collect());
         Self { aims, servers, clients }
     }
 
     /// Those in the role that is most worth striking, or some servers if none is.
-    pub(in crate::scenario) fn aim(&self, chance: &mut Stream) -> Selector {
+    pub(crate) fn aim(&self, chance: &mut Stream) -> Selector {
         self.aims.first().map_or_else(|| self.some(chance), |role| Selector(Who::Role((*role).to_owned())))
     }
 
     /// Some servers.
-    pub(in crate::scenario) fn some(&self, chance: &mut Stream) -> Selector {
+    pub(crate) fn some(&self, chance: &mut Stream) -> Selector {
         let few = [Who::Random(1), Who::Minority, Who::Random(2)];
         let few = if self.servers.len() < 3 { &few[..1] } else { &few };
         match self.aims.is_empty() || chance.below(2) == 0 {

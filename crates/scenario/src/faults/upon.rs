@@ -1,9 +1,9 @@
 //! `upon`: the moment that a fault waits for.
 
-use crate::engine::Span;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
-use crate::sim::moment::{Deed, Moment};
+use crate::tables::select::Selector;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::moment::{Deed, Moment};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -55,18 +55,18 @@ fn is_at_once(after: &Span) -> bool {
 
 impl UponTable {
     /// The first time that a server receives a message of this kind; without a kind, that it writes.
-    pub(in crate::scenario) fn new(received: Option<String>) -> Self {
+    pub(crate) fn new(received: Option<String>) -> Self {
         let write = received.is_none();
         Self { received, sent: None, write, on: all_servers(), nth: first(), after: Span::ZERO, within: None }
     }
 
     /// The kind of the message that it waits for, with its key.
-    pub(in crate::scenario) fn message(&self) -> Option<(&'static str, &str)> {
+    pub(crate) fn message(&self) -> Option<(&'static str, &str)> {
         let received = self.received.as_deref().map(|kind| ("received", kind));
         received.or_else(|| Some(("sent", self.sent.as_deref()?)))
     }
 
-    pub(in crate::scenario) fn moment(&self) -> Moment {
+    pub(crate) fn moment(&self) -> Moment {
         let deed = match self.message() {
             Some(("received", _)) => Deed::Receives,
             Some(_) => Deed::Sends,
@@ -80,7 +80,7 @@ impl UponTable {
     }
 
     /// What is wrong with it whatever the cluster, and a way out.
-    pub(in crate::scenario) fn problems(&self) -> Vec<(String, &'static str)> {
+    pub(crate) fn problems(&self) -> Vec<(String, &'static str)> {
         let mut problems = Vec::new();
         let given = [("received", self.received.is_some()), ("sent", self.sent.is_some()), ("write", self.write)];
         let given: Vec<&str> = given.into_iter().filter(|(_, given)| *given).map(|(name, _)| name).collect();

@@ -11,7 +11,7 @@ use super::faults::table::FaultTable;
 use super::tables::expect::Expect;
 use super::tables::machines::{ClockTable, DiskTable, NodesTable};
 use super::tables::network::NetworkTable;
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

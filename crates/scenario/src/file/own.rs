@@ -4,8 +4,8 @@
 //! skips; the pattern reads them by itself.
 
 use super::Scenario;
-use crate::scenario::tables::check::CheckTable;
-use crate::scenario::tables::schedule::ScheduleTable;
+use crate::tables::check::CheckTable;
+use crate::tables::schedule::ScheduleTable;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -15,14 +15,14 @@ use std::ops::{Deref, DerefMut};
 
 /// A scenario without the settings of its pattern.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) struct Common {
-    pub(in crate::scenario) base: Base,
-    pub(in crate::scenario) check: Option<CheckTable>,
-    pub(in crate::scenario) schedule: Option<ScheduleTable>,
+pub(crate) struct Common {
+    pub(crate) base: Base,
+    pub(crate) check: Option<CheckTable>,
+    pub(crate) schedule: Option<ScheduleTable>,
 }
 
 /// The tables that [`Scenario`] has. That type is closed, so newer tables lie beside it.
-pub(in crate::scenario) type Base = Scenario<OwnTable, OwnTable>;
+pub(crate) type Base = Scenario<OwnTable, OwnTable>;
 
 impl Deref for Common {
     type Target = Base;
@@ -40,7 +40,7 @@ impl DerefMut for Common {
 
 /// `[config]` or `[workload]`, which the pattern reads by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub(in crate::scenario) struct OwnTable {}
+pub(crate) struct OwnTable {}
 
 impl<'de> Deserialize<'de> for OwnTable {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {

@@ -3,19 +3,19 @@
 //! Most patterns are about servers that may be far from each other. Services in one rack need other defaults.
 
 use super::own::Base;
-use crate::scenario::tables::latency::Latency;
+use crate::tables::latency::Latency;
 
 /// The defaults that a pattern may choose.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) struct Usual {
-    pub(in crate::scenario) latency: Latency,
-    pub(in crate::scenario) max_in_flight: u32,
-    pub(in crate::scenario) inbox: u32,
+pub(crate) struct Usual {
+    pub(crate) latency: Latency,
+    pub(crate) max_in_flight: u32,
+    pub(crate) inbox: u32,
 }
 
 impl Usual {
     /// Puts the defaults in place of what the file does not say; `says` tells whether a table of it has a key.
-    pub(in crate::scenario) fn fill(&self, file: &mut Base, says: impl Fn(&str, &str) -> bool) {
+    pub(crate) fn fill(&self, file: &mut Base, says: impl Fn(&str, &str) -> bool) {
         if !says("network", "latency") {
             file.network.latency = self.latency.clone();
         }

@@ -8,10 +8,10 @@
 
 use super::own::{Base, Common};
 use super::usual::Usual;
-use crate::scenario::reading::reader;
-use crate::scenario::tables::check::CheckTable;
-use crate::scenario::tables::machines::ClockTable;
-use crate::scenario::tables::select::every_node;
+use crate::reading::reader;
+use crate::tables::check::CheckTable;
+use crate::tables::machines::ClockTable;
+use crate::tables::select::every_node;
 use serde::Serialize;
 use std::fmt::Write as _;
 use toml::{Table, Value};
@@ -33,7 +33,7 @@ impl Document {
 }
 
 /// The scenario as a document, without settings that have the defaults of its pattern.
-pub(in crate::scenario) fn document(file: &Common, usual: &Usual, [config, workload]: [Table; 2]) -> Document {
+pub(crate) fn document(file: &Common, usual: &Usual, [config, workload]: [Table; 2]) -> Document {
     let silent = as_table(&silent(usual));
     let mut said = as_table(&file.base);
     for (name, value) in &mut said {
@@ -61,7 +61,7 @@ pub(in crate::scenario) fn document(file: &Common, usual: &Usual, [config, workl
 }
 
 /// A scenario of which everything has its default.
-pub(in crate::scenario) fn silent(usual: &Usual) -> Base {
+pub(crate) fn silent(usual: &Usual) -> Base {
     let least = [("title", ""), ("pattern", ""), ("duration", "0s")];
     let least = least.map(|(key, value)| (key.to_owned(), Value::String(value.to_owned())));
     let mut silent: Base = reader::made(&least.into_iter().collect()).expect("everything else has a default");
@@ -70,7 +70,7 @@ pub(in crate::scenario) fn silent(usual: &Usual) -> Base {
 }
 
 /// The settings of a table that differ from `usual`.
-pub(in crate::scenario) fn without(table: &Table, usual: &Table) -> Table {
+pub(crate) fn without(table: &Table, usual: &Table) -> Table {
     let differs = |(key, value): &(&String, &Value)| usual.get(*key) != Some(*value);
     table.iter().filter(differs).map(|(key, value)| (key.clone(), value.clone())).collect()
 }
@@ -85,7 +85,7 @@ fn forget_what_is_right(clock: &mut Value) {
 }
 
 /// Settings as a table.
-pub(in crate::scenario) fn as_table(value: &impl Serialize) -> Table {
+pub(crate) fn as_table(value: &impl Serialize) -> Table {
     Table::try_from(value).expect("a scenario is plain data")
 }
 

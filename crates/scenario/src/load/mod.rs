@@ -16,8 +16,8 @@ use super::reading::{cures, foreign, syntax, typography, variants, wording};
 use super::running::configured::{AnyConfigured, ReadSettings};
 use super::tables::machines::ClockTable;
 use super::validate;
-use crate::engine::ordered::Sorting;
-use crate::engine::printable::floor_boundary;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::printable::floor_boundary;
 use loaded::Loaded;
 use schemars::Schema;
 use serde::de::DeserializeOwned;
@@ -224,7 +224,8 @@ fn worded(mut mistakes: Vec<Mistake>, text: &str, schema: &dyn Fn() -> Schema) -
 }
 
 /// Where the value under `path` stands; the nearest table around it if it was left out.
-pub(crate) fn locate(file: &DeTable<'_>, path: &[&str]) -> Range<usize> {
+#[doc(hidden)]
+pub fn locate(file: &DeTable<'_>, path: &[&str]) -> Range<usize> {
     let mut found = 0..0;
     let mut value: Option<&DeValue<'_>> = None;
     for (depth, key) in path.iter().enumerate() {

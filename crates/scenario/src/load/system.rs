@@ -1,16 +1,16 @@
 //! A system that is a value, as an [`AnyPattern`].
 
-use crate::actor::Protocol;
-use crate::check::{Claim, claims_of};
-use crate::scenario::catalogue::{AnyPattern, AnyScenario};
-use crate::scenario::pattern::added::Added;
-use crate::scenario::pattern::settings::SettingInfo;
-use crate::scenario::pattern::study::Study;
-use crate::scenario::pattern::system::{System, SystemPattern, Value, Valued};
-use crate::scenario::pattern::{Bug, Counter};
-use crate::scenario::reading::diagnostic::ScenarioError;
-use crate::scenario::running::configured;
-use crate::scenario::schema;
+use crate::catalogue::{AnyPattern, AnyScenario};
+use crate::pattern::added::Added;
+use crate::pattern::settings::SettingInfo;
+use crate::pattern::study::Study;
+use crate::pattern::system::{System, SystemPattern, Value, Valued};
+use crate::pattern::{Bug, Counter};
+use crate::reading::diagnostic::ScenarioError;
+use crate::running::configured;
+use crate::schema;
+use faultlab_check::{Claim, claims_of};
+use faultlab_core::actor::Protocol;
 
 impl<S: System> AnyPattern for SystemPattern<S> {
     fn name(&self) -> &'static str {

@@ -1,11 +1,11 @@
 //! What a test adds to the runs of a pattern: properties of its own, and what it does itself while a run goes on.
 //!
-//! A pattern behind an [`AnyPattern`](crate::scenario::AnyPattern) hides its protocol, so these parts hide theirs too. They meet again when a
+//! A pattern behind an [`AnyPattern`](crate::AnyPattern) hides its protocol, so these parts hide theirs too. They meet again when a
 //! scenario is read, and a part that was written for another protocol is a mistake with a message.
 
-use crate::actor::Protocol;
-use crate::check::Monitor;
-use crate::sim::World;
+use faultlab_check::Monitor;
+use faultlab_core::actor::Protocol;
+use faultlab_core::sim::World;
 use std::any::{Any, type_name};
 use std::fmt;
 use std::sync::Arc;
@@ -52,7 +52,7 @@ impl Added {
     }
 
     /// The protocol of the first part that does not fit a pattern of the protocol `P`.
-    pub(in crate::scenario) fn misfit<P: Protocol>(&self) -> Option<&'static str> {
+    pub(crate) fn misfit<P: Protocol>(&self) -> Option<&'static str> {
         self.0.iter().find(|part| !part.typed.is::<Typed<P>>()).map(|part| part.protocol)
     }
 
@@ -61,12 +61,12 @@ impl Added {
     }
 
     /// Fresh monitors for a run.
-    pub(in crate::scenario) fn monitors<P: Protocol>(&self) -> impl Iterator<Item = Box<dyn Monitor<P>>> {
+    pub(crate) fn monitors<P: Protocol>(&self) -> impl Iterator<Item = Box<dyn Monitor<P>>> {
         self.parts::<P>().filter_map(|part| if let Typed::Monitor(make) = part { Some(make()) } else { None })
     }
 
     /// The world of a run, with what is to happen in it.
-    pub(in crate::scenario) fn prepare<P: Protocol>(&self, make: &dyn Fn() -> World<P>) -> World<P> {
+    pub(crate) fn prepare<P: Protocol>(&self, make: &dyn Fn() -> World<P>) -> World<P> {
         let prepare = self.parts::<P>().find_map(|part| if let Typed::World(make) = part { Some(make) } else { None });
         prepare.map_or_else(make, |prepare| prepare(make))
     }

@@ -7,11 +7,11 @@
 //! A service may have a hundred instances, and what counts is how many requests wait at all of them. So the values of a gauge can be
 //! added up over the nodes that have the same name and another number: see `Pattern::is_summed`.
 
-use crate::actor::Protocol;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::trace::Track;
-use crate::engine::{NodeId, Time};
-use crate::sim::{World, names};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::trace::Track;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::{World, names};
 
 /// A number of a node over time.
 #[derive(Clone, Copy, Debug)]
@@ -28,7 +28,7 @@ pub struct Gauge<P: Protocol> {
 type Points = OrderedMap<NodeId, Vec<(Time, u64)>>;
 
 /// Watches the gauges of a run.
-pub(in crate::scenario) struct Watch<P: Protocol> {
+pub(crate) struct Watch<P: Protocol> {
     gauges: Vec<Watched<P>>,
     /// The first node of each node's group: of all nodes with its name and another number.
     firsts: Vec<NodeId>,
@@ -44,11 +44,7 @@ struct Watched<P: Protocol> {
 
 impl<P: Protocol> Watch<P> {
     /// Watches these gauges; `is_summed` tells whether the values of one are added up over a group.
-    pub(in crate::scenario) fn new(
-        gauges: &'static [Gauge<P>],
-        is_summed: impl Fn(&str) -> bool,
-        world: &World<P>,
-    ) -> Self {
+    pub(crate) fn new(gauges: &'static [Gauge<P>], is_summed: impl Fn(&str) -> bool, world: &World<P>) -> Self {
         let watched = |gauge: &'static Gauge<P>| {
             let values = is_summed(gauge.name).then(|| vec![0; world.len()]);
             Watched { gauge, points: Points::new(), values }
@@ -57,7 +53,7 @@ impl<P: Protocol> Watch<P> {
     }
 
     /// Notes what the last event changed.
-    pub(in crate::scenario) fn step(&mut self, world: &World<P>) {
+    pub(crate) fn step(&mut self, world: &World<P>) {
         let now = world.now();
         for node in world.changed() {
             for Watched { gauge, points, values } in &mut self.gauges {
@@ -83,7 +79,7 @@ impl<P: Protocol> Watch<P> {
     }
 
     /// What was seen.
-    pub(in crate::scenario) fn tracks(self) -> Vec<Track> {
+    pub(crate) fn tracks(self) -> Vec<Track> {
         let mut tracks = Vec::new();
         for Watched { gauge, mut points, values } in self.gauges {
             if values.is_none() {
@@ -131,7 +127,7 @@ pub struct GaugeReport {
 
 impl GaugeReport {
     /// A track in short; `None` for one without a value.
-    pub(in crate::scenario) fn of(track: &Track, node: String) -> Option<Self> {
+    pub(crate) fn of(track: &Track, node: String) -> Option<Self> {
         let values = || track.points.iter().map(|(_, value)| *value);
         Some(Self {
             gauge: track.gauge,
@@ -148,14 +144,14 @@ impl GaugeReport {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor::{Actor, Context};
-    use crate::engine::Span;
-    use crate::sim::{Cluster, Setup};
+    use faultlab_core::actor::{Actor, Context};
+    use faultlab_core::engine::Span;
+    use faultlab_core::sim::{Cluster, Setup};
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Silent;
 
-    crate::protocol!(Silent {});
+    faultlab_core::protocol!(Silent {});
 
     /// Has so many requests, and is done with one each millisecond.
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]

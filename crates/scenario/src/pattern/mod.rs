@@ -8,28 +8,25 @@ pub(super) mod class;
 pub(super) mod gauge;
 pub(super) mod notation;
 pub(super) mod pace;
-mod planted;
-#[cfg(feature = "patterns")]
-pub(super) mod profiles;
 pub(super) mod settings;
 pub mod study;
 pub(super) mod system;
 
-use crate::actor::Protocol;
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share, Span, network};
-use crate::scenario::file;
-use crate::scenario::tables::latency::Latency;
-use crate::scenario::tables::measure::Measure;
-use crate::scenario::tables::network::NetworkTable;
-use crate::sim::{Cluster, World, workload};
+use crate::file;
+use crate::tables::latency::Latency;
+use crate::tables::measure::Measure;
+use crate::tables::network::NetworkTable;
 use class::Class;
+use faultlab_check::Monitor;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share, Span, network};
+use faultlab_core::sim::{Cluster, World, workload};
 use gauge::Gauge;
 use settings::{Mistake, SettingProblem, Settings};
 use study::{Model, Study};
 
-pub use crate::actor::Counter;
+pub use faultlab_core::actor::Counter;
 
 /// A bug that can be planted: one `if` each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +76,7 @@ pub trait Pattern: Sync + Send + 'static {
     const ROLES: &'static [&'static str] = &[];
 
     /// Whether its nodes do work that takes time, so that a fault can slow it down whatever `[nodes] work` says: by timers that are
-    /// [work](Protocol::is_work), or by [`Context::work`](crate::actor::Context::work).
+    /// [work](Protocol::is_work), or by [`Context::work`](faultlab_core::actor::Context::work).
     const WORKS: bool = false;
 
     /// How long a message travels if the file does not say it. Default: 1 to 10 ms, as between cities.
@@ -136,7 +133,7 @@ pub trait Pattern: Sync + Send + 'static {
     const CLIENTS_FAIL: bool = false;
 
     /// Whether drawn plans also set the clocks of its nodes forwards and backwards. It must then measure lengths of time with
-    /// [`Context::steady`](crate::actor::Context::steady) and timers alone.
+    /// [`Context::steady`](faultlab_core::actor::Context::steady) and timers alone.
     const CLOCKS_STEP: bool = false;
 
     /// The roles in which some drawn plans crash up to three servers that never restart. A role that is listed twice is drawn twice as

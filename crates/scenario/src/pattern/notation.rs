@@ -331,7 +331,7 @@ impl<'de> de::VariantAccess<'de> for &mut Reader<'_> {
 #[cfg(test)]
 mod tests {
     use super::read_debug;
-    use crate::engine::Span;
+    use faultlab_core::engine::Span;
     use serde::Deserialize;
     use std::collections::{BTreeMap, BTreeSet};
     use std::fmt::Debug;

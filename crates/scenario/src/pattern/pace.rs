@@ -1,8 +1,8 @@
 //! When clients request operations, as a pattern's `[workload]` has it.
 
 use super::settings::SettingProblem;
-use crate::engine::{Rate, Span, SpanRange};
-use crate::sim::workload;
+use faultlab_core::engine::{Rate, Span, SpanRange};
+use faultlab_core::sim::workload;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! The settings of a pattern: what can be wrong with them, and how tables show them.
 
-use crate::scenario::file::write;
+use crate::file::write;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
 use serde::de::DeserializeOwned;
@@ -116,7 +116,7 @@ fn with_defaults(schema: &Schema, defaults: &toml::Table) -> Vec<SettingInfo> {
 }
 
 /// The tables within `[config]` and `[workload]`. What a table has in common with one before it is not repeated.
-pub(in crate::scenario) fn tables_of<C: Settings, L: Settings>() -> Vec<SettingTable> {
+pub(crate) fn tables_of<C: Settings, L: Settings>() -> Vec<SettingTable> {
     tables(&schema_of::<C>(), &schema_of::<L>())
 }
 

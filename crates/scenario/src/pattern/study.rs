@@ -36,7 +36,7 @@ pub struct Study {
     /// One trial of the case at this place with this seed: how long something took; for [`Measurement::Happens`] one
     /// nanosecond if it happened and zero if not; for [`Measurement::Count`] a millisecond for each. `None` if it never came to
     /// an end.
-    pub trial: fn(case: usize, seed: u64) -> Option<crate::engine::Span>,
+    pub trial: fn(case: usize, seed: u64) -> Option<faultlab_core::engine::Span>,
 }
 
 /// What a measurement is.
@@ -145,5 +145,5 @@ pub enum Statistic {
     /// and the interval in which 90 of 100 such draws lie. It takes twenty times so many trials to say.
     LongestOf(u32),
     /// The share of trials that took longer than this, those without an end included.
-    Longer(crate::engine::Span),
+    Longer(faultlab_core::engine::Span),
 }

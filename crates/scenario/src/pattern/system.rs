@@ -6,11 +6,11 @@
 
 use super::Pattern;
 use super::settings::NoSettings;
-use crate::actor::Protocol;
-use crate::check::Monitor;
-use crate::engine::{NodeId, Span};
-use crate::sim::workload::{self, Nothing, Workload};
-use crate::sim::{Cluster, World};
+use faultlab_check::Monitor;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::workload::{self, Nothing, Workload};
+use faultlab_core::sim::{Cluster, World};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::borrow::Cow;
@@ -53,10 +53,10 @@ pub trait System: Send + Sync + 'static {
     }
 }
 
-/// A [`System`] as a pattern. [`Test::system`](crate::testing::Test::system) makes one by itself. A program that gives it to
+/// A [`System`] as a pattern. [`Test::system`](faultlab_search::testing::Test::system) makes one by itself. A program that gives it to
 /// `cli::main_with` has to keep it for ever, for example by `Box::leak`.
 #[derive(Debug)]
-pub struct SystemPattern<S>(pub(in crate::scenario) Arc<S>);
+pub struct SystemPattern<S>(pub(crate) Arc<S>);
 
 impl<S: System> SystemPattern<S> {
     /// The pattern that this system is.
@@ -66,10 +66,10 @@ impl<S: System> SystemPattern<S> {
 }
 
 /// The typed side of a [`SystemPattern`].
-pub(in crate::scenario) struct Valued<S>(PhantomData<fn() -> S>);
+pub(crate) struct Valued<S>(PhantomData<fn() -> S>);
 
 /// The value, in the place where other patterns have settings. No file can describe it.
-pub(in crate::scenario) struct Value<S>(pub(in crate::scenario) Option<Arc<S>>);
+pub(crate) struct Value<S>(pub(crate) Option<Arc<S>>);
 
 impl<S> Value<S> {
     fn system(&self) -> &S {

@@ -4,12 +4,12 @@
 //! that has ended. No fault of a server has these effects.
 
 use super::moments::MOMENT;
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::spread::log_uniform;
+use crate::faults::table::FaultTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 
 /// How long a client is down or paused.
 const AWAY: SpanRange = SpanRange { min: MOMENT, max: Span::from_secs(1) };

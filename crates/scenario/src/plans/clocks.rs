@@ -6,15 +6,15 @@
 //!
 //! A pattern that claims to need no wall clock also gets steps, as a time server or an operator makes them.
 
-use crate::engine::random::Stream;
-use crate::engine::{Drift, Share, SignedSpan, Span, SpanRange};
-use crate::scenario::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::Targets;
-use crate::scenario::tables::machines::ClockTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
+use crate::faults::spread::log_uniform;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::Targets;
+use crate::tables::machines::ClockTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Drift, Share, SignedSpan, Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 
 /// For each server a clock that is fast by up to `bound`, as often as not by all of it.
 pub(super) fn fast(servers: &[String], bound: Share, chance: &mut Stream) -> Vec<ClockTable> {
@@ -84,7 +84,7 @@ pub(super) fn steps(targets: &Targets, end: Span, chance: &mut Stream) -> Vec<Fa
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Domain;
+    use faultlab_core::engine::random::Domain;
 
     #[test]
     fn clocks_stay_within_what_the_pattern_puts_up_with() {

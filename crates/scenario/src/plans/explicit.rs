@@ -3,22 +3,18 @@
 //! Faults keep their order, so the run that the new file describes is the same, event by event. Selectors of link faults are
 //! left as they were written, and so is a selector that matched nothing.
 
-use crate::scenario::faults::kinds::Whom;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::times::{MOST_FAULTS, strikes};
-use crate::scenario::file::own::Common;
-use crate::scenario::running::blueprint::Blueprint;
-use crate::scenario::running::configured::AnyConfigured;
-use crate::scenario::running::struck::EVERY_FAULT;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::kinds::Whom;
+use crate::faults::table::FaultTable;
+use crate::faults::times::{MOST_FAULTS, strikes};
+use crate::file::own::Common;
+use crate::running::blueprint::Blueprint;
+use crate::running::configured::AnyConfigured;
+use crate::running::struck::EVERY_FAULT;
+use crate::tables::select::Selector;
+use faultlab_core::sim::fault::Who;
 
 /// The scenario with the faults of its run, `struck` telling whom each of them met.
-pub(in crate::scenario) fn explicit(
-    file: &Common,
-    settings: &dyn AnyConfigured,
-    struck: &[Vec<Vec<String>>],
-) -> Common {
+pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, struck: &[Vec<Vec<String>>]) -> Common {
     let run = Blueprint::of(file, &settings.about(), settings.nodes(), file.seed);
     let mut single: Vec<FaultTable> = run.timetable.iter().flat_map(|table| singles(table, file)).collect();
     for (fault, groups) in single.iter_mut().zip(struck) {

@@ -1,17 +1,17 @@
 //! Faults drawn from a seed, written down as a person would write them.
 
 use super::moments::MOMENT;
-use crate::engine::ordered::Sorting;
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::kinds::Draw;
-use crate::scenario::faults::kinds::cuts::{DRAW_ONE_WAY, DRAW_PARTITION};
-use crate::scenario::faults::kinds::links::DRAW_CLOG;
-use crate::scenario::faults::kinds::nodes::{DRAW_CRASH, DRAW_PAUSE, DRAW_RESTART_OF_ALL, DRAW_SLOW_DISK};
-use crate::scenario::faults::spread::LogUniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::Targets;
-use crate::scenario::pattern::class::Class;
+use crate::faults::kinds::Draw;
+use crate::faults::kinds::cuts::{DRAW_ONE_WAY, DRAW_PARTITION};
+use crate::faults::kinds::links::DRAW_CLOG;
+use crate::faults::kinds::nodes::{DRAW_CRASH, DRAW_PAUSE, DRAW_RESTART_OF_ALL, DRAW_SLOW_DISK};
+use crate::faults::spread::LogUniform;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::Targets;
+use crate::pattern::class::Class;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
 
 /// How often faults come and how long they last.
 struct Rhythm {

@@ -1,13 +1,13 @@
 //! Faults of a drawn plan that are aimed at a kind of message: one that comes very late, or a crash at the moment when it arrives.
 
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::aimed::{late_copy, late_message, some_moment};
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::Targets;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::aimed::{late_copy, late_message, some_moment};
+use crate::faults::spread::log_uniform;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::Targets;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 
 /// How long a process that restarts at once is down: shorter than an election takes.
 pub(super) const MOMENT: Span = Span::from_millis(3);
@@ -73,8 +73,8 @@ pub(super) fn restart(targets: &Targets, at: Span, lasts: Span, chance: &mut Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Domain;
-    use crate::scenario::faults::times::strikes;
+    use crate::faults::times::strikes;
+    use faultlab_core::engine::random::Domain;
 
     #[test]
     fn every_kind_of_message_is_met_and_all_is_over_in_time() {

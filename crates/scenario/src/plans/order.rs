@@ -1,10 +1,10 @@
 //! In which order the messages of a drawn plan come: as their latencies have it, or by priorities.
 
-use crate::engine::network::order::DEEPEST;
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::tables::order::{OrderTable, Rule};
+use crate::faults::spread::log_uniform;
+use crate::tables::order::{OrderTable, Rule};
+use faultlab_core::engine::network::order::DEEPEST;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
 use std::fmt;
 use std::str::FromStr;
 
@@ -121,7 +121,7 @@ impl FromStr for Orders {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Domain;
+    use faultlab_core::engine::random::Domain;
 
     #[test]
     fn orders_are_written_as_they_are_read() {

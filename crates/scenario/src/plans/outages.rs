@@ -3,11 +3,11 @@
 //! All other drawn faults end. A system that never replaces a failed server passes them, because it can wait for the restart. In
 //! these plans the other faults end early, so that a long calm shows what the remaining servers do.
 
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::table::FaultTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 
 /// The last faults of a plan.
 pub(super) struct Outage {

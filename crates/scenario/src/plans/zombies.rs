@@ -6,18 +6,18 @@
 //! are drawn together.
 
 use super::moments::restart;
-use crate::engine::random::Stream;
-use crate::engine::{Drift, Share, Span, SpanRange};
-use crate::scenario::faults::kinds::clocks::ClockDriftTable;
-use crate::scenario::faults::kinds::messages::DelayTable;
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::Targets;
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::Tolerance;
-use crate::scenario::tables::machines::ClockTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
+use crate::faults::kinds::clocks::ClockDriftTable;
+use crate::faults::kinds::messages::DelayTable;
+use crate::faults::spread::log_uniform;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::Targets;
+use crate::file::own::Common;
+use crate::pattern::Tolerance;
+use crate::tables::machines::ClockTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Drift, Share, Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 
 /// Draws such combinations, one after the other, which are over at `end`, and the clocks that they need. In half of the plans servers
 /// restart meanwhile, as `restarts` says: what they have forgotten by then may mislead those that remember.

@@ -38,13 +38,13 @@ const MEANT: [(&str, &[&str], &str); 19] = [
 ];
 
 /// A setting, and the table that it stands in: none for the top of the file.
-pub(in crate::scenario) struct Place {
-    pub(in crate::scenario) table: String,
-    pub(in crate::scenario) key: String,
+pub(crate) struct Place {
+    pub(crate) table: String,
+    pub(crate) key: String,
 }
 
 /// The settings of a scenario by their tables, from its schema.
-pub(in crate::scenario) fn places(schema: &Value) -> Vec<Place> {
+pub(crate) fn places(schema: &Value) -> Vec<Place> {
     let target = |property: &Value| {
         let items = property.get("items").unwrap_or(property);
         let choices = ["allOf", "anyOf"].iter().filter_map(|key| items.get(key)?.as_array()).flatten();
@@ -71,7 +71,7 @@ pub(super) fn meant(table: &str, written: &str) -> Option<String> {
 }
 
 /// The other table that has this key.
-pub(in crate::scenario) fn belongs(table: &str, written: &str, places: &[Place]) -> Option<String> {
+pub(crate) fn belongs(table: &str, written: &str, places: &[Place]) -> Option<String> {
     // A fault and an expectation have keys of their own for nearly everything.
     let elsewhere =
         |place: &&Place| place.key == written && place.table != table && !["fault", "clock"].contains(&&*place.table);

@@ -1,14 +1,15 @@
 //! Mistakes in a scenario file, each with its place, what was expected and what to do.
 
 use super::excerpt::Excerpt;
-use crate::engine::ordered::Sorting;
-use crate::engine::printable::{floor_boundary, printable};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::printable::{floor_boundary, printable};
 use miette::{Diagnostic, LabeledSpan, SourceCode};
 use std::fmt;
 use std::ops::Range;
 
 /// How many mistakes of one file are reported. The others are counted.
-pub(crate) const MOST_PROBLEMS: usize = 20;
+#[doc(hidden)]
+pub const MOST_PROBLEMS: usize = 20;
 
 /// How many bytes of a message are shown: it may quote a long text of the file.
 const LONGEST_MESSAGE: usize = 600;
@@ -85,8 +86,8 @@ impl ScenarioError {
     }
 
     /// Each mistake with the lines around it.
-    #[cfg(feature = "cli")]
-    pub(crate) fn mistakes(&self) -> impl Iterator<Item = (&Problem, &Excerpt)> {
+    #[doc(hidden)]
+    pub fn mistakes(&self) -> impl Iterator<Item = (&Problem, &Excerpt)> {
         self.located.iter().map(|located| (&located.problem, &located.excerpt))
     }
 
@@ -148,7 +149,8 @@ impl Diagnostic for Located {
 
 /// The known name nearest to what was written, if it is near enough to have been meant: most letters agree, or at most
 /// half of them would have to be changed.
-pub(crate) fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+#[doc(hidden)]
+pub fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let written = written.to_lowercase();
     let length = written.chars().count();
     let score = |name: &'a str| {
@@ -165,7 +167,8 @@ pub(crate) fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str
 }
 
 /// Help for a name that is not known: what was probably meant, or all there is.
-pub(crate) fn help_for<'a>(what: &str, written: &str, known: impl IntoIterator<Item = &'a str> + Clone) -> String {
+#[doc(hidden)]
+pub fn help_for<'a>(what: &str, written: &str, known: impl IntoIterator<Item = &'a str> + Clone) -> String {
     match nearest(written, known.clone()) {
         Some(name) => format!("did you mean `{name}`?"),
         None => {

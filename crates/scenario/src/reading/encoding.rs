@@ -7,7 +7,8 @@ use super::foreign::{self, Unreadable};
 use std::char::decode_utf16;
 
 /// The largest scenario file. No real one is that long, and it is little enough to read from a wrong input, such as a device.
-pub(crate) const MOST_BYTES: usize = 4 << 20;
+#[doc(hidden)]
+pub const MOST_BYTES: usize = 4 << 20;
 
 /// How much of a file that is too large tells what it is.
 const START: usize = 4_000;
@@ -27,7 +28,8 @@ const BINARY: [(&[u8], &str); 9] = [
 
 /// The text of the scenario file `name`, with line feeds at the ends of lines. Of a file larger than [`MOST_BYTES`] the beginning is
 /// enough.
-pub(crate) fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
+#[doc(hidden)]
+pub fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
     let is_text = || std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0'));
     if let Some((_, what)) = BINARY.iter().find(|(magic, _)| bytes.starts_with(magic) && !is_text()) {
         let help = "give a scenario: a text file in TOML; `faultlab list` names those that there are".into();

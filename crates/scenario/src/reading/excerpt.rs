@@ -3,7 +3,7 @@
 //! A quoted line comes from a user's file: control characters are written as their codes, and of a very long line only the part
 //! around the mistake is shown. An excerpt is short whatever the file's size.
 
-use crate::engine::printable::{ceil_boundary, floor_boundary, printable};
+use faultlab_core::engine::printable::{ceil_boundary, floor_boundary, printable};
 use miette::{MietteError, MietteSpanContents, SourceCode, SourceSpan, SpanContents};
 use std::ops::Range;
 
@@ -13,20 +13,23 @@ const AFTER: usize = 120;
 
 /// The line of a mistake, with the lines before and after it.
 #[derive(Clone, Debug)]
-pub(crate) struct Excerpt {
-    pub(crate) name: String,
+#[doc(hidden)]
+pub struct Excerpt {
+    #[doc(hidden)]
+    pub name: String,
     text: String,
     /// How many lines of the file come before the excerpt.
     skipped: usize,
     /// Where the mistake stands: line and column, counted from one.
-    pub(crate) place: (usize, usize),
+    #[doc(hidden)]
+    pub place: (usize, usize),
     /// The mistake within the excerpt.
     pub(super) marked: Range<usize>,
 }
 
 impl Excerpt {
     /// The surroundings of `at` in the file `name`. The mistake stands in the line with this number, counted from one.
-    pub(in crate::scenario) fn new(name: &str, text: &str, at: &Range<usize>, line: usize) -> Self {
+    pub(crate) fn new(name: &str, text: &str, at: &Range<usize>, line: usize) -> Self {
         let from = floor_boundary(text, at.start);
         let begin = text[..from].rfind('\n').map_or(0, |end| end + 1);
         let end = text[from..].find('\n').map_or(text.len(), |length| from + length);
@@ -57,15 +60,16 @@ impl Excerpt {
     }
 }
 
-#[cfg(feature = "cli")]
 impl Excerpt {
     /// The lines, each with its number in the file.
-    pub(crate) fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
+    #[doc(hidden)]
+    pub fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
         (self.skipped + 1..).zip(self.text.lines())
     }
 
     /// The line of the mistake up to it, and the mistake.
-    pub(crate) fn mark(&self) -> (&str, &str) {
+    #[doc(hidden)]
+    pub fn mark(&self) -> (&str, &str) {
         let begin = self.text[..self.marked.start].rfind('\n').map_or(0, |end| end + 1);
         (&self.text[begin..self.marked.start], &self.text[self.marked.clone()])
     }

@@ -1,6 +1,6 @@
 //! The mistakes that are found while a file is read, and what is left out because of them.
 
-use crate::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedSet;
 use serde::de::{self, Expected, Unexpected};
 use std::cell::RefCell;
 use std::fmt;
@@ -8,7 +8,7 @@ use std::ops::Range;
 
 /// What serde finds wrong with a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::scenario) enum Wrong {
+pub(crate) enum Wrong {
     /// A key that its table does not have, and those that it has.
     Key(String, &'static [&'static str]),
     /// A value that is none of these.
@@ -23,16 +23,16 @@ pub(in crate::scenario) enum Wrong {
 
 /// A mistake, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::scenario) struct Mistake {
-    pub(in crate::scenario) at: Range<usize>,
+pub(crate) struct Mistake {
+    pub(crate) at: Range<usize>,
     /// The keys that lead to the table around it.
-    pub(in crate::scenario) table: Vec<String>,
-    pub(in crate::scenario) wrong: Wrong,
+    pub(crate) table: Vec<String>,
+    pub(crate) wrong: Wrong,
 }
 
 /// The mistakes found so far, and the entries that are left out because of them.
 #[derive(Default)]
-pub(in crate::scenario) struct Findings<'t> {
+pub(crate) struct Findings<'t> {
     mistakes: RefCell<Vec<Mistake>>,
     /// Where they begin: no two entries begin at the same place.
     left_out: RefCell<OrderedSet<usize>>,
@@ -42,24 +42,24 @@ pub(in crate::scenario) struct Findings<'t> {
 
 impl<'t> Findings<'t> {
     /// Leaves an entry out that was read otherwise.
-    pub(in crate::scenario) fn leave_out(&self, at: &Range<usize>) {
+    pub(crate) fn leave_out(&self, at: &Range<usize>) {
         self.left_out.borrow_mut().insert(at.start);
     }
 
     /// Reads what follows as part of the table `key`.
-    pub(in crate::scenario) fn within<R>(&self, key: &'t str, read: impl FnOnce() -> R) -> R {
+    pub(crate) fn within<R>(&self, key: &'t str, read: impl FnOnce() -> R) -> R {
         self.path.borrow_mut().push(key);
         let value = read();
         self.path.borrow_mut().pop();
         value
     }
 
-    pub(in crate::scenario) fn into_mistakes(self) -> Vec<Mistake> {
+    pub(crate) fn into_mistakes(self) -> Vec<Mistake> {
         self.mistakes.into_inner()
     }
 
     /// How many mistakes were found, and how many entries were left out.
-    pub(in crate::scenario) fn count(&self) -> (usize, usize) {
+    pub(crate) fn count(&self) -> (usize, usize) {
         (self.mistakes.borrow().len(), self.left_out.borrow().len())
     }
 
@@ -69,7 +69,7 @@ impl<'t> Findings<'t> {
     }
 
     /// Notes an error, unless it has been noted or only follows from others.
-    pub(in crate::scenario) fn note(&self, error: &Unread, at: Range<usize>) {
+    pub(crate) fn note(&self, error: &Unread, at: Range<usize>) {
         if error.state == State::New {
             let table = self.path.borrow().iter().map(|key| (*key).to_owned()).collect();
             self.mistakes.borrow_mut().push(Mistake { at, table, wrong: error.wrong.clone() });
@@ -77,7 +77,7 @@ impl<'t> Findings<'t> {
     }
 
     /// Notes an error of the entry that begins at `entry` and leaves the entry out.
-    pub(in crate::scenario) fn settle(&self, error: Unread, at: Range<usize>, entry: usize) -> Unread {
+    pub(crate) fn settle(&self, error: Unread, at: Range<usize>, entry: usize) -> Unread {
         if error.state != State::Noted {
             self.note(&error, at);
             self.left_out.borrow_mut().insert(entry);
@@ -88,7 +88,7 @@ impl<'t> Findings<'t> {
 
 /// Why a value could not be read.
 #[derive(Debug)]
-pub(in crate::scenario) struct Unread {
+pub(crate) struct Unread {
     wrong: Wrong,
     state: State,
 }

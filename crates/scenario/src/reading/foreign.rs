@@ -2,15 +2,18 @@
 
 /// Why a file is no scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Unreadable {
+#[doc(hidden)]
+pub struct Unreadable {
     /// What it is, as in "a PNG picture, not text".
-    pub(crate) message: String,
+    #[doc(hidden)]
+    pub message: String,
     /// What to do.
-    pub(crate) help: String,
+    #[doc(hidden)]
+    pub help: String,
 }
 
 /// What another kind of file is, and what to do with it; `None` if the text may be a scenario.
-pub(in crate::scenario) fn recognise(name: &str, text: &str) -> Option<Unreadable> {
+pub(crate) fn recognise(name: &str, text: &str) -> Option<Unreadable> {
     let text = text.trim_start();
     let start = &text[..floor_boundary(text, 4_000)];
     let has = |part: &str| start.contains(part);
@@ -52,7 +55,7 @@ fn is_yaml(start: &str) -> bool {
     lines.next().is_some_and(|line| line == "---" || line.split_once(':').is_some_and(|(key, _)| is_key(key)))
 }
 
-use crate::engine::printable::floor_boundary;
+use faultlab_core::engine::printable::floor_boundary;
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,6 @@
 
 pub(super) mod cures;
 pub(super) mod diagnostic;
-#[cfg(feature = "cli")]
 pub(super) mod encoding;
 pub(super) mod excerpt;
 pub(super) mod findings;

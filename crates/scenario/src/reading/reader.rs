@@ -16,12 +16,7 @@ use toml::{Spanned, Table};
 
 impl<'t> Findings<'t> {
     /// Reads `table`; `None` if that is impossible, and then at least one mistake was noted, here or before.
-    pub(in crate::scenario) fn read<T: DeserializeOwned>(
-        &self,
-        table: &'t DeTable<'_>,
-        at: Range<usize>,
-        most: usize,
-    ) -> Option<T> {
+    pub(crate) fn read<T: DeserializeOwned>(&self, table: &'t DeTable<'_>, at: Range<usize>, most: usize) -> Option<T> {
         let mut value = None;
         let flawless =
             self.repeat(table, at, most, &mut |reader| T::deserialize(reader).map(|read| value = Some(read)));
@@ -55,7 +50,8 @@ impl<'t> Findings<'t> {
 
 /// Reads a table that was made and not parsed; `None` if it has any mistake. It is written and parsed first, so that settings need
 /// only one deserializer: compiling a second one for each pattern takes longer than this ever does.
-pub(crate) fn made<T: DeserializeOwned>(table: &Table) -> Option<T> {
+#[doc(hidden)]
+pub fn made<T: DeserializeOwned>(table: &Table) -> Option<T> {
     let text = table.to_string();
     let table = DeTable::parse(&text).expect("what is written can be parsed");
     Findings::default().read(table.get_ref(), 0..0, 1)

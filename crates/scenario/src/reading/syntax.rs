@@ -8,10 +8,11 @@ use super::wording::within;
 use std::ops::Range;
 
 /// How many tables and lists may stand within each other: the TOML reader stops there.
-pub(crate) const MOST_LEVELS: usize = 80;
+#[doc(hidden)]
+pub const MOST_LEVELS: usize = 80;
 
 /// The mistake that the reader found in this line.
-pub(in crate::scenario) fn problem(error: &toml::de::Error, text: &str, line: &Range<usize>) -> Problem {
+pub(crate) fn problem(error: &toml::de::Error, text: &str, line: &Range<usize>) -> Problem {
     let at = within(text, &error.span().unwrap_or(0..0));
     let message = error.message().trim();
     if message == "duplicate key" {

@@ -5,7 +5,7 @@
 //! end of a line is the habit of another language. Each kind is reported once, at its first place.
 
 use super::diagnostic::Problem;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::ops::Range;
 
 /// Characters of a kind, what they are called, and what TOML has in their place.
@@ -24,7 +24,7 @@ const KINDS: [(&str, &str, &str); 7] = [
 ];
 
 /// Names such characters in lines with syntax errors. The lines that they explain come with the problems.
-pub(in crate::scenario) fn problems(text: &str, lines: &[Range<usize>]) -> (Vec<Problem>, OrderedSet<usize>) {
+pub(crate) fn problems(text: &str, lines: &[Range<usize>]) -> (Vec<Problem>, OrderedSet<usize>) {
     let mut first: OrderedMap<usize, (Range<usize>, char, usize)> = OrderedMap::new();
     let mut explained = OrderedSet::new();
     for line in lines {

@@ -9,13 +9,13 @@ use schemars::{Schema, json_schema};
 use toml::de::{DeTable, DeValue};
 
 /// The key of the table.
-pub(in crate::scenario) const KEY: &str = "variants";
+pub(crate) const KEY: &str = "variants";
 
 /// More variants than this are no comparison that a person reads, and each is read and checked.
 const MOST: usize = 32;
 
 /// What an editor knows of them.
-pub(in crate::scenario) fn schema() -> Schema {
+pub(crate) fn schema() -> Schema {
     json_schema!({
         "description": "The same scenario with a few settings changed: \"without retries\" = { config.retries = 0 }. An empty text removes a setting.",
         "type": "object",
@@ -28,7 +28,7 @@ pub(in crate::scenario) fn schema() -> Schema {
 ///
 /// # Errors
 /// What is wrong with the table itself.
-pub(in crate::scenario) fn take<'t>(file: &mut DeTable<'t>) -> Result<Vec<(String, DeTable<'t>)>, Vec<Problem>> {
+pub(crate) fn take<'t>(file: &mut DeTable<'t>) -> Result<Vec<(String, DeTable<'t>)>, Vec<Problem>> {
     let Some(variants) = file.remove(KEY) else { return Ok(Vec::new()) };
     let help = "write [variants], and below it such as \"without retries\" = { config.retries = 0 }";
     let wrong = |at, message: &str| Problem::new(at, message.to_owned(), help.to_owned());
@@ -79,6 +79,6 @@ fn lay_over<'t>(table: &mut DeTable<'t>, changes: DeTable<'t>) {
 }
 
 /// A mistake in a variant says in which one. Its place may lie in the rest of the file, which is right without the variant.
-pub(in crate::scenario) fn mistake(problem: Problem, variant: &str) -> Problem {
+pub(crate) fn mistake(problem: Problem, variant: &str) -> Problem {
     Problem { message: format!("in the variant \"{variant}\": {}", problem.message), ..problem }
 }

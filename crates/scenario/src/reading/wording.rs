@@ -3,11 +3,11 @@
 use super::cures::{self, Place};
 use super::diagnostic::{Problem, help_for};
 use super::findings::{Mistake, Wrong};
-use crate::engine::printable::floor_boundary;
+use faultlab_core::engine::printable::floor_boundary;
 use std::ops::Range;
 
 /// A range of the text, whatever the reader said.
-pub(in crate::scenario) fn within(text: &str, at: &Range<usize>) -> Range<usize> {
+pub(crate) fn within(text: &str, at: &Range<usize>) -> Range<usize> {
     let start = floor_boundary(text, at.start);
     start..floor_boundary(text, at.end).max(start)
 }
@@ -16,7 +16,7 @@ pub(in crate::scenario) fn within(text: &str, at: &Range<usize>) -> Range<usize>
 type Places<'p> = &'p dyn Fn() -> &'p [Place];
 
 /// A mistake that serde found.
-pub(in crate::scenario) fn problem(mistake: Mistake, text: &str, places: Places<'_>) -> Problem {
+pub(crate) fn problem(mistake: Mistake, text: &str, places: Places<'_>) -> Problem {
     let Mistake { at, table, wrong } = mistake;
     let at = within(text, &at);
     let table = table.iter().map(String::as_str).collect::<Vec<_>>();
@@ -37,7 +37,7 @@ pub(in crate::scenario) fn problem(mistake: Mistake, text: &str, places: Places<
 }
 
 /// How to add a setting that is missing.
-pub(in crate::scenario) fn example(name: &str) -> String {
+pub(crate) fn example(name: &str) -> String {
     let value = match name {
         "title" => "\"What the scenario shows, as a claim\"",
         "duration" => "\"20s\"",

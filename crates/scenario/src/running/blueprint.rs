@@ -3,66 +3,66 @@
 //! A [`Blueprint`] is made once for a run. The world is built from it, as often as the run is replayed, and so are the lists of faults
 //! that reports and explicit files show.
 
-use crate::engine::law::Law;
-use crate::engine::network::LinkSettings;
-use crate::engine::network::order::Order;
-use crate::engine::network::pipe::Bandwidth;
-use crate::engine::trace::NodeInfo;
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::scenario::faults::nemesis;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::times::{latest_restart, longest_wait, strikes};
-use crate::scenario::file::OperationTable;
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::about::About;
-use crate::scenario::tables::network::{LinkTable, NetworkTable};
-use crate::scenario::tables::order::OrderTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::ailment::NodeSettings;
-use crate::sim::fault::Fault;
-use crate::sim::moment::Moment;
-use crate::sim::names;
-use crate::sim::schedule::Schedule;
-use crate::sim::{Limits, Settle};
+use crate::faults::nemesis;
+use crate::faults::table::FaultTable;
+use crate::faults::times::{latest_restart, longest_wait, strikes};
+use crate::file::OperationTable;
+use crate::file::own::Common;
+use crate::pattern::about::About;
+use crate::tables::network::{LinkTable, NetworkTable};
+use crate::tables::order::OrderTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::network::LinkSettings;
+use faultlab_core::engine::network::order::Order;
+use faultlab_core::engine::network::pipe::Bandwidth;
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::ailment::NodeSettings;
+use faultlab_core::sim::fault::Fault;
+use faultlab_core::sim::moment::Moment;
+use faultlab_core::sim::names;
+use faultlab_core::sim::schedule::Schedule;
+use faultlab_core::sim::{Limits, Settle};
 use std::collections::BTreeMap;
 
 /// What is special about some faults, by their numbers.
 type Of<T> = Vec<(usize, T)>;
 
 /// Everything that decides a run, except for what its pattern does.
-pub(in crate::scenario) struct Blueprint {
-    pub(in crate::scenario) seed: u64,
-    pub(in crate::scenario) duration: Span,
+pub(crate) struct Blueprint {
+    pub(crate) seed: u64,
+    pub(crate) duration: Span,
     /// The servers and clients, in their regions.
-    pub(in crate::scenario) nodes: Vec<NodeInfo>,
-    pub(in crate::scenario) machines: NodeSettings,
-    pub(in crate::scenario) sync: Law,
-    pub(in crate::scenario) network: LinkSettings,
-    pub(in crate::scenario) links: Vec<(NodeId, NodeId, LinkSettings)>,
-    pub(in crate::scenario) order: Option<Order>,
+    pub(crate) nodes: Vec<NodeInfo>,
+    pub(crate) machines: NodeSettings,
+    pub(crate) sync: Law,
+    pub(crate) network: LinkSettings,
+    pub(crate) links: Vec<(NodeId, NodeId, LinkSettings)>,
+    pub(crate) order: Option<Order>,
     /// The faults as a file has them: those of the scenario, then those that its nemesis draws.
-    pub(in crate::scenario) timetable: Vec<FaultTable>,
+    pub(crate) timetable: Vec<FaultTable>,
     /// The same faults, one for each time that they begin.
-    pub(in crate::scenario) faults: Vec<Fault>,
+    pub(crate) faults: Vec<Fault>,
     /// What some of them wait for, and how late the copies are that others make, by their numbers.
-    pub(in crate::scenario) moments: Of<Moment>,
-    pub(in crate::scenario) late_copies: Of<SpanRange>,
+    pub(crate) moments: Of<Moment>,
+    pub(crate) late_copies: Of<SpanRange>,
     /// The second phase, in which a core of servers must converge.
-    pub(in crate::scenario) settle: Option<Settle>,
+    pub(crate) settle: Option<Settle>,
     /// When the last fault ends, and how soon an operation must succeed after it.
-    pub(in crate::scenario) progress: Option<(Time, Span)>,
+    pub(crate) progress: Option<(Time, Span)>,
     /// When clients are no longer asked.
     pub(super) load_until: Time,
     /// Single operations: when, which client, and what.
-    pub(in crate::scenario) operations: Vec<(Time, NodeId, String)>,
-    pub(in crate::scenario) limits: Limits,
+    pub(crate) operations: Vec<(Time, NodeId, String)>,
+    pub(crate) limits: Limits,
     /// Every event, if the file leaves nothing to chance.
     pub(super) schedule: Option<Schedule>,
 }
 
 impl Blueprint {
     /// The run of a valid scenario under `seed`. `nodes` are those of its pattern.
-    pub(in crate::scenario) fn of(file: &Common, about: &About, mut nodes: Vec<NodeInfo>, seed: u64) -> Self {
+    pub(crate) fn of(file: &Common, about: &About, mut nodes: Vec<NodeInfo>, seed: u64) -> Self {
         place_in_regions(&mut nodes, &file.regions);
         let timetable = timetable(file, about, &nodes, seed);
         let (faults, moments, late_copies) = faults(&timetable, file.duration);
@@ -98,7 +98,7 @@ impl Blueprint {
 }
 
 /// Notes in each node the first region that names it.
-pub(in crate::scenario) fn place_in_regions(nodes: &mut [NodeInfo], regions: &BTreeMap<String, Vec<String>>) {
+pub(crate) fn place_in_regions(nodes: &mut [NodeInfo], regions: &BTreeMap<String, Vec<String>>) {
     for (region, names) in regions {
         let meant = names::meant(names, nodes.iter().map(|info| info.name.as_str()));
         for (info, _) in nodes.iter_mut().zip(meant).filter(|(info, meant)| *meant && info.region.is_none()) {
@@ -183,7 +183,7 @@ fn timetable(file: &Common, about: &About, nodes: &[NodeInfo], seed: u64) -> Vec
 }
 
 /// When the last fault ends; one that never ends counts from its beginning.
-pub(in crate::scenario) fn settled(file: &Common) -> Span {
+pub(crate) fn settled(file: &Common) -> Span {
     let ends = file.fault.iter().map(|fault| {
         let last = strikes(fault, file.duration).last().unwrap_or(fault.at);
         last + longest_wait(fault, file.duration) + fault.lasts.unwrap_or(Span::ZERO) + latest_restart(fault)

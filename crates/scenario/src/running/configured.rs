@@ -1,32 +1,32 @@
 //! A pattern with its settings, behind a trait that names no type of the pattern.
 //!
 //! Most of what is done with a scenario concerns its network, disks and faults, not its pattern. That code works on
-//! [`Common`](crate::scenario::file::own::Common), asks [`AnyConfigured`] for the rest, and is compiled once. What this file contains
+//! [`Common`](crate::file::own::Common), asks [`AnyConfigured`] for the rest, and is compiled once. What this file contains
 //! is compiled again for each pattern, like the simulator itself, so it does no more than call the pattern and hand on what it gets.
 
 use super::blueprint::Blueprint;
-use crate::check::exhaustive::replay::Replay;
-use crate::check::exhaustive::subject::{Subject, Typed};
-use crate::check::history::History;
-use crate::check::violation::{Scene, events_of};
-use crate::check::{Claim, Judge, Judged, Monitor, Progress, Settling, claims_of};
-use crate::engine::digest::Digest;
-use crate::engine::random::Stream;
-use crate::engine::trace::{NodeInfo, Record, RecordId, Recorder, Sink, Track, What};
-use crate::engine::{NodeId, Span, Time};
-use crate::report::states::States;
-use crate::report::timeline::Interval;
-use crate::scenario::file::write;
-use crate::scenario::pattern::about::About;
-use crate::scenario::pattern::added::Added;
-use crate::scenario::pattern::class::Class;
-use crate::scenario::pattern::gauge::Watch;
-use crate::scenario::pattern::settings::{Mistake, NoSettings, SettingProblem, Settings};
-use crate::scenario::pattern::{Pattern, Tolerance};
-use crate::scenario::reading::findings::Findings;
-use crate::scenario::reading::reader;
-use crate::sim::workload::{Asking, Load};
-use crate::sim::{End, Setup, Stats, Strike, World};
+use crate::file::write;
+use crate::pattern::about::About;
+use crate::pattern::added::Added;
+use crate::pattern::class::Class;
+use crate::pattern::gauge::Watch;
+use crate::pattern::settings::{Mistake, NoSettings, SettingProblem, Settings};
+use crate::pattern::{Pattern, Tolerance};
+use crate::reading::findings::Findings;
+use crate::reading::reader;
+use faultlab_check::exhaustive::replay::Replay;
+use faultlab_check::exhaustive::subject::{Subject, Typed};
+use faultlab_check::violation::{Scene, events_of};
+use faultlab_check::{Claim, Judge, Judged, Monitor, Progress, Settling, claims_of};
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, Recorder, Sink, Track, What};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::workload::{Asking, Load};
+use faultlab_core::sim::{End, Setup, Stats, Strike, World};
+use faultlab_history::history::History;
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -34,7 +34,7 @@ use toml::Table;
 use toml::de::{DeTable, DeValue};
 
 /// Why a client cannot be asked for an operation.
-pub(in crate::scenario) enum Refusal {
+pub(crate) enum Refusal {
     /// The text is not an operation; this was expected.
     Unread(String),
     /// The settings rule it out.
@@ -42,29 +42,29 @@ pub(in crate::scenario) enum Refusal {
 }
 
 /// What a run leaves before its scenario judges it.
-pub(in crate::scenario) struct Ran {
-    pub(in crate::scenario) end: End,
+pub(crate) struct Ran {
+    pub(crate) end: End,
     pub(super) ended: Time,
-    pub(in crate::scenario) judged: Vec<Judged>,
-    pub(in crate::scenario) stats: Stats,
+    pub(crate) judged: Vec<Judged>,
+    pub(crate) stats: Stats,
     pub(super) digest: Digest,
-    pub(in crate::scenario) strikes: Vec<Strike>,
+    pub(crate) strikes: Vec<Strike>,
     pub(super) last_record: RecordId,
     /// What only a run with records has.
-    pub(in crate::scenario) kept: Option<Kept>,
+    pub(crate) kept: Option<Kept>,
 }
 
 /// What a run leaves if its records are kept.
-pub(in crate::scenario) struct Kept {
+pub(crate) struct Kept {
     pub(super) recorder: Recorder,
     /// The nodes that each fault struck, in groups.
-    pub(in crate::scenario) struck: Vec<Vec<Vec<NodeId>>>,
-    pub(in crate::scenario) gauges: Vec<Track>,
-    pub(in crate::scenario) history: Option<History>,
+    pub(crate) struck: Vec<Vec<Vec<NodeId>>>,
+    pub(crate) gauges: Vec<Track>,
+    pub(crate) history: Option<History>,
 }
 
 /// A pattern with its settings.
-pub(in crate::scenario) trait AnyConfigured: Send + Sync {
+pub(crate) trait AnyConfigured: Send + Sync {
     fn about(&self) -> About;
     /// What is wrong with the settings. The other methods need settings without problems.
     fn problems(&self) -> Vec<SettingProblem>;
@@ -103,7 +103,7 @@ pub(in crate::scenario) trait AnyConfigured: Send + Sync {
 }
 
 /// Reads the settings of a pattern from a file; `None` if there are mistakes, which are then in the findings.
-pub(in crate::scenario) type ReadSettings<'r> =
+pub(crate) type ReadSettings<'r> =
     &'r dyn for<'t> Fn(&'t DeTable<'_>, &Findings<'t>, usize) -> Option<Arc<dyn AnyConfigured>>;
 
 /// The pattern `P` with settings of its types.
@@ -115,7 +115,7 @@ struct Configured<P: Pattern> {
 }
 
 /// [`ReadSettings`] for one pattern.
-pub(in crate::scenario) fn read<'t, P: Pattern>(
+pub(crate) fn read<'t, P: Pattern>(
     file: &'t DeTable<'_>,
     findings: &Findings<'t>,
     most: usize,
@@ -127,7 +127,7 @@ pub(in crate::scenario) fn read<'t, P: Pattern>(
 }
 
 /// The same for a pattern that has its settings already: the file has none.
-pub(in crate::scenario) fn read_value<'t, P: Pattern>(
+pub(crate) fn read_value<'t, P: Pattern>(
     config: P::Config,
     file: &'t DeTable<'_>,
     findings: &Findings<'t>,

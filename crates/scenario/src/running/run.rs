@@ -4,23 +4,23 @@ use super::blueprint::Blueprint;
 use super::configured::{AnyConfigured, Ran};
 use super::struck::{self, DrawnFault, FaultReport};
 use super::troubles;
-use crate::check::history::History;
-use crate::check::violation::Scene;
-use crate::check::{Claim, Judged, Standing, Verdict, Violation};
-use crate::engine::digest::Digest;
-use crate::engine::ordered::Sorting;
-use crate::engine::trace::{Header, Record, RecordId, Recorder, Sink, Trace, Track, What};
-use crate::engine::{NodeId, Share, Span, Time};
-use crate::report::failure::Failure;
-use crate::report::groups;
-use crate::report::states::States;
-use crate::report::timeline::Interval;
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::about::About;
-use crate::scenario::pattern::gauge::GaugeReport;
-use crate::scenario::tables::expect::Bound;
-use crate::scenario::tables::measure::Unit;
-use crate::sim::{End, Stats};
+use crate::file::own::Common;
+use crate::pattern::about::About;
+use crate::pattern::gauge::GaugeReport;
+use crate::tables::expect::Bound;
+use crate::tables::measure::Unit;
+use faultlab_check::violation::Scene;
+use faultlab_check::{Claim, Judged, Standing, Verdict, Violation};
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::trace::{Header, Record, RecordId, Recorder, Sink, Trace, Track, What};
+use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::sim::{End, Stats};
+use faultlab_history::history::History;
+use faultlab_report::failure::Failure;
+use faultlab_report::groups;
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How to run a scenario.
@@ -115,7 +115,7 @@ pub struct RunReport {
 }
 
 /// Runs a valid scenario.
-pub(in crate::scenario) fn run(file: &Common, settings: &dyn AnyConfigured, options: &RunOptions) -> RunReport {
+pub(crate) fn run(file: &Common, settings: &dyn AnyConfigured, options: &RunOptions) -> RunReport {
     let about = settings.about();
     let run = Blueprint::of(file, &about, settings.nodes(), options.seed.unwrap_or(file.seed));
     let ran = settings.run(&run, options.trace.then_some(file.limits.trace));
@@ -123,7 +123,7 @@ pub(in crate::scenario) fn run(file: &Common, settings: &dyn AnyConfigured, opti
 }
 
 /// The states of the nodes within a window of time: the run is run again, and looked at.
-pub(in crate::scenario) fn states(
+pub(crate) fn states(
     file: &Common,
     settings: &dyn AnyConfigured,
     options: &RunOptions,

@@ -4,15 +4,16 @@
 //! no leader at that moment, or no message of that kind. A scenario whose fault never affects anything shows nothing
 //! about that fault, and must not pass as if it had.
 
-use crate::check::{Claim, Judged, Kind, Standing};
-use crate::engine::Span;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::times::strikes;
-use crate::scenario::file::own::Common;
-use crate::sim::Strike;
+use crate::faults::table::FaultTable;
+use crate::faults::times::strikes;
+use crate::file::own::Common;
+use faultlab_check::{Claim, Judged, Kind, Standing};
+use faultlab_core::engine::Span;
+use faultlab_core::sim::Strike;
 
 /// The property that every scenario with faults is checked for.
-pub(crate) const EVERY_FAULT: Claim = Claim {
+#[doc(hidden)]
+pub const EVERY_FAULT: Claim = Claim {
     name: "every-fault-strikes",
     claim: "Every fault strikes a node, a link or a message at least once",
     why: "A test whose fault affects nothing passes for the wrong reason.",
@@ -54,11 +55,7 @@ pub struct DrawnFault {
 
 /// The faults that a nemesis drew, which follow those of the file in the timetable; `struck` has the nodes that each
 /// fault affected.
-pub(in crate::scenario) fn drawn(
-    file: &Common,
-    timetable: &[FaultTable],
-    struck: &[Vec<Vec<String>>],
-) -> Vec<DrawnFault> {
+pub(crate) fn drawn(file: &Common, timetable: &[FaultTable], struck: &[Vec<Vec<String>>]) -> Vec<DrawnFault> {
     let own: usize = file.fault.iter().map(|fault| strikes(fault, file.duration).count()).sum();
     let tables = timetable.iter().skip(file.fault.len());
     let fault = |(table, struck): (&FaultTable, &Vec<Vec<String>>)| {
@@ -83,7 +80,7 @@ pub(super) fn reports(file: &Common, mut struck: impl Iterator<Item = Strike>) -
 }
 
 /// The claim's standing, if the scenario has faults. That one never struck leaves open what it would have done.
-pub(in crate::scenario) fn judged(faults: &[FaultReport]) -> Option<Judged> {
+pub(crate) fn judged(faults: &[FaultReport]) -> Option<Judged> {
     let standing = if faults.iter().any(FaultReport::is_idle) { Standing::Unknown } else { Standing::Held };
     (!faults.is_empty()).then_some(Judged { claim: EVERY_FAULT, standing })
 }

@@ -4,11 +4,11 @@
 
 use super::run::{Expectation, PropertyReport, RunReport, Status};
 use super::struck::{DrawnFault, FaultReport};
-use crate::check::Standing;
-use crate::engine::Span;
-use crate::report::failure::Failure;
-use crate::scenario::pattern::gauge::GaugeReport;
-use crate::sim::{End, KindCounts};
+use crate::pattern::gauge::GaugeReport;
+use faultlab_check::Standing;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::{End, KindCounts};
+use faultlab_report::failure::Failure;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -218,7 +218,7 @@ impl From<&PropertyReport> for PropertySummary {
             Standing::NeverHappened => ("never happened", None, None, None),
             Standing::Unknown => ("unknown", None, None, None),
         };
-        let at_ns = at.map(crate::engine::Time::as_nanos);
+        let at_ns = at.map(faultlab_core::engine::Time::as_nanos);
         let (name, kind, status) = (claim.name, claim.kind.word(), report.status.word());
         Self { name, claim: claim.claim, kind, standing, status, at_ns, record, seen, failure: None }
     }
@@ -271,7 +271,7 @@ impl From<&RunReport> for Summary {
                 latency_p50_ns: nanos(stats.latency.quantile(500)),
                 latency_p99_ns: nanos(stats.latency.quantile(990)),
                 latency_max_ns: nanos(stats.latency.max()),
-                availability_ppm: report.availability().map(crate::engine::Share::as_ppm),
+                availability_ppm: report.availability().map(faultlab_core::engine::Share::as_ppm),
                 remarks: stats.remarks().iter().map(|remark| (remark.about, remark.counts.clone())).collect(),
             },
             machines: MachineSummary {

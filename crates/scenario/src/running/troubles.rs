@@ -1,11 +1,11 @@
 //! What went wrong in a run, counted by kind: not the planned faults, but those that had an effect.
 
-use crate::engine::Share;
-use crate::scenario::faults::kinds::Drawn;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::tables::network::NetworkTable;
-use crate::sim::fault::Fault;
-use crate::sim::{Stats, Strike};
+use crate::faults::kinds::Drawn;
+use crate::faults::table::FaultTable;
+use crate::tables::network::NetworkTable;
+use faultlab_core::engine::Share;
+use faultlab_core::sim::fault::Fault;
+use faultlab_core::sim::{Stats, Strike};
 use std::collections::BTreeMap;
 
 /// What the network does to messages throughout a run.
@@ -23,7 +23,7 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 
 /// How many faults of each kind had an effect. Random losses, duplicates and reorderings on the network count as one
 /// each if they occurred at all. Kinds that did not occur are left out.
-pub(in crate::scenario) fn of(
+pub(crate) fn of(
     network: &NetworkTable,
     faults: &[Fault],
     strikes: &[Strike],

@@ -11,40 +11,40 @@ use std::fmt;
 /// The bounds within which `faultlab check` tries every order of events. Runs and sweeps do not read them.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub(in crate::scenario) struct CheckTable {
+pub(crate) struct CheckTable {
     /// How many operations the clients get, in turn. Default: every `[[operation]]`, or else one of the workload.
-    pub(in crate::scenario) operations: Option<u8>,
+    pub(crate) operations: Option<u8>,
     /// How often timers fire in a run, all together, besides those in `timer`.
-    pub(in crate::scenario) timers: Most,
+    pub(crate) timers: Most,
     /// How often the timers fire whose node and name contain a text: { election = 2, "n1 heartbeat" = 1 }.
-    pub(in crate::scenario) timer: BTreeMap<String, Most>,
+    pub(crate) timer: BTreeMap<String, Most>,
     /// How often a node crashes and restarts in a run.
-    pub(in crate::scenario) crashes: u8,
+    pub(crate) crashes: u8,
     /// The nodes that may crash. Default: all servers.
-    pub(in crate::scenario) may_crash: Option<Selector>,
+    pub(crate) may_crash: Option<Selector>,
     /// How many messages are in flight from one node to another. When one more is sent, the oldest is lost.
-    pub(in crate::scenario) messages: Most,
+    pub(crate) messages: Most,
     /// Whether a message can arrive after the next timer of any node has fired. If not, it is lost then: there are far fewer states.
-    pub(in crate::scenario) late_messages: bool,
+    pub(crate) late_messages: bool,
     /// How often a message arrives once more in a run.
-    pub(in crate::scenario) duplicates: Most,
+    pub(crate) duplicates: Most,
     /// How many messages are lost on links that keep their order, or with `liveness`. Otherwise any number is lost.
-    pub(in crate::scenario) losses: u8,
+    pub(crate) losses: u8,
     /// The highest values of gauges of the pattern: { term = 2 }.
-    pub(in crate::scenario) at_most: BTreeMap<String, u64>,
+    pub(crate) at_most: BTreeMap<String, u64>,
     /// How many values of a random choice are tried. If it has more, they are spread evenly from the first to the last.
     #[schemars(range(min = 2))]
-    pub(in crate::scenario) choices: u16,
+    pub(crate) choices: u16,
     /// Whether clocks advance when a timer fires.
-    pub(in crate::scenario) clocks: Clocks,
+    pub(crate) clocks: Clocks,
     /// When a write becomes durable, unless its node crashes. Default: `at-once`, and `any-time` for disks without a barrier.
-    pub(in crate::scenario) syncs: Option<When>,
+    pub(crate) syncs: Option<When>,
     /// When a client begins its next operation.
-    pub(in crate::scenario) requests: When,
+    pub(crate) requests: When,
     /// Servers that all nodes and properties treat alike. States that differ only in which is which count as one.
-    pub(in crate::scenario) alike: Option<Selector>,
+    pub(crate) alike: Option<Selector>,
     /// Whether to look for fair runs in which a node waits for ever.
-    pub(in crate::scenario) liveness: bool,
+    pub(crate) liveness: bool,
 }
 
 impl Default for CheckTable {
@@ -73,7 +73,7 @@ impl Default for CheckTable {
 /// Whether clocks advance in a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(in crate::scenario) enum Clocks {
+pub(crate) enum Clocks {
     /// A timer that fires moves the time to the moment at which it is due, unless that has passed.
     Running,
     /// Timers fire, but every clock shows the same time for ever. For nodes that decide nothing by the clock: there are far fewer states.
@@ -83,7 +83,7 @@ pub(in crate::scenario) enum Clocks {
 /// When something happens in a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(in crate::scenario) enum When {
+pub(crate) enum When {
     /// In the step that makes it possible.
     AtOnce,
     /// In a step of its own, in every order with the others.
@@ -92,7 +92,7 @@ pub(in crate::scenario) enum When {
 
 /// A small number, or `"any"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::scenario) struct Most(pub(in crate::scenario) Option<u8>);
+pub(crate) struct Most(pub(crate) Option<u8>);
 
 impl Visitor<'_> for Most {
     type Value = Self;

@@ -1,9 +1,9 @@
 //! What a scenario expects, as written in `[expect]`.
 
 use super::select::Selector;
-use crate::engine::{Share, Span, Time};
-use crate::sim::Settle;
-use crate::sim::fault::Who;
+use faultlab_core::engine::{Share, Span, Time};
+use faultlab_core::sim::Settle;
+use faultlab_core::sim::fault::Who;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -29,12 +29,12 @@ fn majority() -> Selector {
 
 impl SettleTable {
     /// When the phase begins in a run of this length.
-    pub(in crate::scenario) fn at(&self, duration: Span) -> Span {
+    pub(crate) fn at(&self, duration: Span) -> Span {
         Span::from_nanos(duration.as_nanos().saturating_sub(self.within.as_nanos()))
     }
 
     /// The phase as the simulator takes it.
-    pub(in crate::scenario) fn begin(&self, duration: Span) -> Settle {
+    pub(crate) fn begin(&self, duration: Span) -> Settle {
         Settle { at: Time::ZERO + self.at(duration), core: self.core.0.clone() }
     }
 }
@@ -115,7 +115,7 @@ impl Bound {
         let limit = if let Ok(count) = number.parse() {
             Limit::Count(count)
         } else if number.ends_with('%') {
-            Limit::Share(number.parse().map_err(|error: crate::engine::units::UnitError| error.to_string())?)
+            Limit::Share(number.parse().map_err(|error: faultlab_core::engine::units::UnitError| error.to_string())?)
         } else if let Ok(span) = number.parse() {
             Limit::Time(span)
         } else {

@@ -1,8 +1,8 @@
 //! How long something takes, as written in a file.
 
 use super::tail;
-use crate::engine::law::Law;
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{Span, SpanRange};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, MapAccess, Visitor};

@@ -2,8 +2,8 @@
 
 use super::latency::Latency;
 use super::select::Selector;
-use crate::engine::survival::OnCrash;
-use crate::engine::{Drift, SignedSpan, Span, SpanRange};
+use faultlab_core::engine::survival::OnCrash;
+use faultlab_core::engine::{Drift, SignedSpan, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -90,10 +90,7 @@ impl From<OnCrashSetting> for OnCrash {
 }
 
 /// What is wrong with the tables of nodes and disks: a place, what is wrong, a way out.
-pub(in crate::scenario) fn problems(
-    nodes: &NodesTable,
-    disk: &DiskTable,
-) -> Vec<(&'static [&'static str], String, &'static str)> {
+pub(crate) fn problems(nodes: &NodesTable, disk: &DiskTable) -> Vec<(&'static [&'static str], String, &'static str)> {
     let mut problems: Vec<(&'static [&'static str], String, &'static str)> = Vec::new();
     if nodes.work > LONGEST_WORK {
         let message = format!("{} is too long for one input: `work` lies between 0s and {LONGEST_WORK}", nodes.work);

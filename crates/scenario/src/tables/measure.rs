@@ -1,11 +1,11 @@
 //! What every run can be bounded by in `[expect]`, whatever its pattern.
 
-use crate::engine::Span;
-use crate::sim::Stats;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::Stats;
 
 /// What a measure is measured in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::scenario) enum Unit {
+pub(crate) enum Unit {
     Count,
     Time,
     Share,
@@ -13,10 +13,10 @@ pub(in crate::scenario) enum Unit {
 
 /// A number of a run that `[expect]` can bound. Its function returns `None` if there was nothing to measure.
 pub struct Measure {
-    pub(in crate::scenario) name: &'static str,
-    pub(in crate::scenario) about: &'static str,
-    pub(in crate::scenario) unit: Unit,
-    pub(in crate::scenario) read: fn(&Stats) -> Option<u64>,
+    pub(crate) name: &'static str,
+    pub(crate) about: &'static str,
+    pub(crate) unit: Unit,
+    pub(crate) read: fn(&Stats) -> Option<u64>,
 }
 
 impl Measure {
@@ -37,7 +37,7 @@ impl Measure {
 }
 
 /// What every run can be bounded by, whatever its pattern.
-pub(in crate::scenario) const MEASURES: &[Measure] = &[
+pub(crate) const MEASURES: &[Measure] = &[
     Measure {
         name: "operations_ok",
         about: "Operations that took effect",

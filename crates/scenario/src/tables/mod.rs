@@ -12,4 +12,3 @@ pub(super) mod order;
 pub(super) mod schedule;
 pub(super) mod select;
 mod tail;
-mod units;

@@ -3,7 +3,7 @@
 use super::latency::Latency;
 use super::order::OrderTable;
 use super::select::Selector;
-use crate::engine::{ByteRate, Bytes, Share, Span, SpanRange};
+use faultlab_core::engine::{ByteRate, Bytes, Share, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +52,7 @@ impl Default for NetworkTable {
             order: None,
             bandwidth: None,
             queue: None,
-            max_in_flight: crate::engine::network::MAX_IN_FLIGHT,
+            max_in_flight: faultlab_core::engine::network::MAX_IN_FLIGHT,
             link: Vec::new(),
         }
     }
@@ -88,7 +88,7 @@ pub struct LinkTable {
 }
 
 /// What is wrong with the order of messages and with limits of bandwidth: a place, what is wrong, a way out.
-pub(in crate::scenario) fn problems(network: &NetworkTable) -> Vec<(Vec<String>, String, &'static str)> {
+pub(crate) fn problems(network: &NetworkTable) -> Vec<(Vec<String>, String, &'static str)> {
     let help = "say how much passes in a second, such as bandwidth = \"1MB/s\"";
     let message = || "`queue` has no effect without `bandwidth`".to_string();
     let mut problems = Vec::new();

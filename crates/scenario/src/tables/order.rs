@@ -2,8 +2,8 @@
 //!
 //! The doc comments below are what an editor and `faultlab explain order` show.
 
-use crate::engine::Span;
-use crate::engine::network::order::{DEEPEST, Order, Policy};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::network::order::{DEEPEST, Order, Policy};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ const EVERY: Span = Span::from_millis(500);
 
 impl OrderTable {
     /// The order as the network takes it.
-    pub(in crate::scenario) fn order(&self) -> Order {
+    pub(crate) fn order(&self) -> Order {
         let policy = match self.by {
             Rule::Pos => Policy::Pos,
             Rule::Pct => Policy::Pct { depth: self.depth.unwrap_or(DEPTH), every: self.every.unwrap_or(EVERY) },
@@ -51,7 +51,7 @@ impl OrderTable {
     }
 
     /// What is wrong with it: a key, what is wrong, a way out.
-    pub(in crate::scenario) fn problems(&self) -> Vec<(&'static str, String, &'static str)> {
+    pub(crate) fn problems(&self) -> Vec<(&'static str, String, &'static str)> {
         let mut problems = Vec::new();
         if self.within.is_zero() {
             let message = "`within` is 0s, so no message is delayed".to_owned();

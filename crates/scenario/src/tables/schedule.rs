@@ -1,38 +1,38 @@
 //! `[schedule]`: every event of a run, as `faultlab check` writes a counterexample.
 
-use crate::engine::trace::NodeInfo;
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::schedule::{Cue, Label, Schedule, Scheduled};
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::schedule::{Cue, Label, Schedule, Scheduled};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Every event of the run, in place of chance. A message that no step receives is lost. `faultlab check` writes this table.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(in crate::scenario) struct ScheduleTable {
+pub(crate) struct ScheduleTable {
     /// The steps after so many are a cycle in which a node waits for ever.
-    pub(in crate::scenario) repeats_after: Option<usize>,
+    pub(crate) repeats_after: Option<usize>,
     /// The timers that need not fire in that cycle: ["c1 GiveUp"].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     timers_off: Vec<String>,
     /// The events, in their order.
-    pub(in crate::scenario) steps: Vec<StepTable>,
+    pub(crate) steps: Vec<StepTable>,
 }
 
 /// One event at one node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(in crate::scenario) struct StepTable {
+pub(crate) struct StepTable {
     /// When it happens.
-    pub(in crate::scenario) at: Span,
+    pub(crate) at: Span,
     /// The name of the node.
-    pub(in crate::scenario) node: String,
+    pub(crate) node: String,
     /// What happens.
     event: StepKind,
     /// The kind of the message, or the name of the timer.
     name: Option<String>,
     /// The sender of the message.
-    pub(in crate::scenario) from: Option<String>,
+    pub(crate) from: Option<String>,
     /// Which message of this kind from this sender, or which operation of the workload. Default: 1, the first.
     number: Option<u16>,
     /// The results of the handler's random choices. For a crash: 1 for each write that survives, and 0 for each that does not.
@@ -63,13 +63,13 @@ enum StepKind {
 }
 
 impl ScheduleTable {
-    pub(in crate::scenario) fn of(schedule: &Schedule, nodes: &[NodeInfo]) -> Self {
+    pub(crate) fn of(schedule: &Schedule, nodes: &[NodeInfo]) -> Self {
         let steps = schedule.steps.iter().map(|step| StepTable::of(step, nodes)).collect();
         Self { repeats_after: schedule.repeats_after, timers_off: schedule.timers_off.clone(), steps }
     }
 
     /// The schedule of a valid table.
-    pub(in crate::scenario) fn schedule(&self, nodes: &[NodeInfo]) -> Schedule {
+    pub(crate) fn schedule(&self, nodes: &[NodeInfo]) -> Schedule {
         let steps = self.steps.iter().filter_map(|step| step.scheduled(nodes)).collect();
         Schedule { steps, repeats_after: self.repeats_after, timers_off: self.timers_off.clone() }
     }
@@ -94,7 +94,7 @@ impl StepTable {
     }
 
     /// `None` if it names no node, or lacks what its event needs.
-    pub(in crate::scenario) fn scheduled(&self, nodes: &[NodeInfo]) -> Option<Scheduled> {
+    pub(crate) fn scheduled(&self, nodes: &[NodeInfo]) -> Option<Scheduled> {
         let node = |name: &String| nodes.iter().position(|info| info.name == *name).map(|place| NodeId(place as u32));
         let number = self.number.unwrap_or(1);
         let label =

@@ -1,9 +1,9 @@
 //! Whom faults strike and which links are meant, as written in a file.
 
-use crate::engine::trace::NodeInfo;
-use crate::sim::fault::Who;
-use crate::sim::names;
-use crate::sim::some_of::SomeOf;
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::names;
+use faultlab_core::sim::some_of::SomeOf;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, MapAccess, SeqAccess, Visitor};
@@ -153,13 +153,13 @@ impl JsonSchema for Selector {
 }
 
 /// Every node, clients too.
-pub(in crate::scenario) fn every_node() -> Selector {
+pub(crate) fn every_node() -> Selector {
     Selector(Who::Named(vec!["*".into()]))
 }
 
 impl Selector {
     /// The nodes at the end of a link. Only names and regions are known before a run begins.
-    pub(in crate::scenario) fn fixed_nodes(&self, infos: &[NodeInfo]) -> Option<Vec<usize>> {
+    pub(crate) fn fixed_nodes(&self, infos: &[NodeInfo]) -> Option<Vec<usize>> {
         let all = || infos.iter().enumerate();
         match &self.0 {
             Who::Named(names) => {

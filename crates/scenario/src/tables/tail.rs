@@ -4,8 +4,8 @@
 //! quantile of a share `p` is `median * exp(sigma * z(p))` with `sigma = ln(p99 / median) / z(0.99)`. The table is made
 //! with `libm`, which computes the same bits on every machine, when a scenario is loaded; the engine only reads it.
 
-use crate::engine::Span;
-use crate::engine::law::{Law, Quantiles};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::law::{Law, Quantiles};
 
 /// Steps of the table. The last one stands for the share 1 - 1/8192, so the longest draw is near the 99.99th percentile.
 const STEPS: u32 = 1024;
@@ -44,8 +44,8 @@ fn normal_quantile(share: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::metrics::Histogram;
-    use crate::engine::random::{Domain, Fate};
+    use faultlab_core::engine::metrics::Histogram;
+    use faultlab_core::engine::random::{Domain, Fate};
 
     #[test]
     fn draws_have_the_median_and_the_p99_that_were_asked_for() {

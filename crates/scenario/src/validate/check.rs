@@ -1,12 +1,12 @@
 //! Bounds of a check that contradict each other, and schedules that no run can follow.
 
 use super::{Collector, names_nobody, node_names};
-use crate::check::exhaustive::bounds::{MOST_ALIKE, MOST_NAMED};
-use crate::engine::trace::NodeInfo;
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::about::About;
-use crate::scenario::reading::diagnostic::help_for;
-use crate::scenario::tables::check::{CheckTable, Clocks, Most};
+use crate::file::own::Common;
+use crate::pattern::about::About;
+use crate::reading::diagnostic::help_for;
+use crate::tables::check::{CheckTable, Clocks, Most};
+use faultlab_check::exhaustive::bounds::{MOST_ALIKE, MOST_NAMED};
+use faultlab_core::engine::trace::NodeInfo;
 
 /// Each step of a schedule is looked at for each message.
 const MOST_STEPS: usize = 20_000;

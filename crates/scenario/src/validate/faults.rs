@@ -1,19 +1,19 @@
 //! Faults outside the run, without effect, or without nodes.
 
 use super::{Collector, names_nobody};
-use crate::engine::Span;
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::NodeInfo;
-use crate::scenario::faults::kinds::{FaultKind, Tables, Whom, messages};
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::times::{MOST_FAULTS, strikes};
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::about::About;
-use crate::scenario::reading::diagnostic::help_for;
-use crate::scenario::tables::network;
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::Who;
-use crate::sim::some_of::SomeOf;
+use crate::faults::kinds::{FaultKind, Tables, Whom, messages};
+use crate::faults::table::FaultTable;
+use crate::faults::times::{MOST_FAULTS, strikes};
+use crate::file::own::Common;
+use crate::pattern::about::About;
+use crate::reading::diagnostic::help_for;
+use crate::tables::network;
+use crate::tables::select::Selector;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::some_of::SomeOf;
 
 /// What is wrong with faults whatever the cluster.
 pub(super) fn timetables(file: &Common, about: &About, found: &mut Collector<'_>) {

@@ -1,10 +1,10 @@
 //! Settings of nodes, disks and clocks that cannot be meant.
 
 use super::{Collector, names_nobody};
-use crate::engine::trace::NodeInfo;
-use crate::scenario::file::own::Common;
-use crate::scenario::tables::machines;
-use crate::scenario::tables::select::Selector;
+use crate::file::own::Common;
+use crate::tables::machines;
+use crate::tables::select::Selector;
+use faultlab_core::engine::trace::NodeInfo;
 
 /// What is wrong with settings whatever the cluster.
 pub(super) fn settings(file: &Common, found: &mut Collector<'_>) {

@@ -15,11 +15,11 @@ use super::running::struck::EVERY_FAULT;
 use super::tables::expect::Limit;
 use super::tables::measure::Unit;
 use super::tables::select::Selector;
-use crate::check::exhaustive::replay::{FOLLOWED, LIVE};
-use crate::check::{NO_PANIC, PROGRESS, SETTLING};
-use crate::engine::trace::NodeInfo;
-use crate::sim::fault::Who;
-use crate::sim::names;
+use faultlab_check::exhaustive::replay::{FOLLOWED, LIVE};
+use faultlab_check::{NO_PANIC, PROGRESS, SETTLING};
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::names;
 use std::ops::Range;
 
 type Locate<'a> = &'a dyn Fn(&[&str]) -> Range<usize>;

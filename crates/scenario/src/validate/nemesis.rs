@@ -2,12 +2,12 @@
 
 use super::Collector;
 use super::faults::victim;
-use crate::engine::Span;
-use crate::engine::trace::NodeInfo;
-use crate::scenario::faults::nemesis::{Kind, NemesisTable, Run};
-use crate::scenario::faults::times::MOST_FAULTS;
-use crate::scenario::file::own::Common;
-use crate::scenario::pattern::about::About;
+use crate::faults::nemesis::{Kind, NemesisTable, Run};
+use crate::faults::times::MOST_FAULTS;
+use crate::file::own::Common;
+use crate::pattern::about::About;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::trace::NodeInfo;
 
 /// Fewer gaps than this make more faults than a run takes.
 const SHORTEST_GAP: Span = Span::from_millis(1);

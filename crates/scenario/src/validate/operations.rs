@@ -1,10 +1,10 @@
 //! Operations that no client can perform.
 
 use super::{Collector, node_names};
-use crate::engine::trace::NodeInfo;
-use crate::scenario::file::own::Common;
-use crate::scenario::reading::diagnostic::help_for;
-use crate::scenario::running::configured::{AnyConfigured, Refusal};
+use crate::file::own::Common;
+use crate::reading::diagnostic::help_for;
+use crate::running::configured::{AnyConfigured, Refusal};
+use faultlab_core::engine::trace::NodeInfo;
 
 /// What is wrong with the list of operations in this cluster.
 pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, infos: &[NodeInfo], found: &mut Collector<'_>) {

@@ -6,8 +6,8 @@
 
 use super::mix::Mix;
 use super::outcome::Outcome;
-use crate::engine::digest::Digest;
-use crate::scenario::{AnyScenario, Orders};
+use faultlab_core::engine::digest::Digest;
+use faultlab_scenario::{AnyScenario, Orders};
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufRead};
 use std::ops::Range;

@@ -4,8 +4,8 @@
 //! is a mix. The class of a seed follows from the seed and the mix alone: neither the size of a sweep nor the part of it
 //! that is run changes it.
 
-use crate::engine::random::{Domain, Fate};
-use crate::scenario::Class;
+use faultlab_core::engine::random::{Domain, Fate};
+use faultlab_scenario::Class;
 use std::fmt;
 use std::str::FromStr;
 

@@ -6,10 +6,10 @@
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* claim that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use crate::check::{Judged, Kind, Standing, Verdict};
-use crate::engine::ordered::Sorting;
-use crate::scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
-use crate::sim::End;
+use faultlab_check::{Judged, Kind, Standing, Verdict};
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::sim::End;
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -99,7 +99,7 @@ impl Outcome {
         };
         let mut broken = broken.into_iter();
         let stats = &report.stats;
-        let quantile = |per_mille| stats.latency.quantile(per_mille).map(crate::engine::Span::as_nanos);
+        let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
         Self {
             seed: report.seed,
             class,
@@ -113,7 +113,7 @@ impl Outcome {
             operations: [stats.ok, stats.failed, stats.unknown],
             latency_p50_ns: quantile(500),
             latency_p99_ns: quantile(990),
-            availability_ppm: report.availability().map(crate::engine::Share::as_ppm),
+            availability_ppm: report.availability().map(faultlab_core::engine::Share::as_ppm),
             counters: report.counters.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),
             troubles: report.troubles.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),
             digest: report.digest.to_string(),

@@ -8,7 +8,7 @@ use super::mix::Mix;
 use super::statistics::wilson;
 use super::sweep::Sweep;
 use super::tally::{Property, Tally};
-use crate::scenario::{AnyPattern, AnyScenario, Bug, Orders, ScenarioError};
+use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, ScenarioError};
 use std::ops::{ControlFlow, Range};
 
 /// How many finds settle how often a bug is found: the share is then known to within some 20 %.

@@ -5,8 +5,8 @@
 //! quantiles that of the order statistics, which assumes nothing about the distribution.
 
 use super::statistics::wilson;
-use crate::engine::Span;
-use crate::scenario::study::{Case, Measurement, Model, Prediction, Published, Statistic, Study, Values};
+use faultlab_core::engine::Span;
+use faultlab_scenario::study::{Case, Measurement, Model, Prediction, Published, Statistic, Study, Values};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 

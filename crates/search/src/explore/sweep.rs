@@ -6,8 +6,8 @@
 
 use super::mix::Mix;
 use super::outcome::Outcome;
-use crate::engine::ordered::OrderedMap;
-use crate::scenario::{AnyScenario, Orders};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_scenario::{AnyScenario, Orders};
 use std::ops::{ControlFlow, Range};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;

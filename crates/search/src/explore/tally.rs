@@ -6,10 +6,10 @@
 use super::journal::Header;
 use super::outcome::Outcome;
 use super::statistics::wilson;
-use crate::check::Verdict;
-use crate::engine::Span;
-use crate::engine::metrics::Histogram;
-use crate::scenario::{Class, troubles};
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::metrics::Histogram;
+use faultlab_scenario::{Class, troubles};
 use serde::Serialize;
 use std::collections::BTreeMap;
 

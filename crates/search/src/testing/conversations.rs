@@ -1,6 +1,6 @@
 //! Golden conversations: scripts that move messages by hand, with the recorded answers of the nodes.
 //!
-//! A conversation is a text file. Lines that start in the first column are the script; [`sim::script`](crate::sim::script) lists its
+//! A conversation is a text file. Lines that start in the first column are the script; [`sim::script`](faultlab_core::sim::script) lists its
 //! verbs. The indented lines below each of them are the answers of the nodes:
 //!
 //! ```text
@@ -17,14 +17,12 @@
 //! One test plays all conversations of a folder and compares the answers with the recorded ones:
 //!
 //! ```
-//! # #[cfg(feature = "patterns")] {
 //! use faultlab::patterns::lock::Lock;
 //! use faultlab::testing::conversations::Conversations;
 //!
 //! // In a test: #[test] fn nodes_answer_as_recorded() {
 //! Conversations::of(&Lock, "src/patterns/consensus/lock/conversations").check();
 //! // }
-//! # }
 //! ```
 //!
 //! **To write one**, write the script only, and run the test with `FAULTLAB_CONVERSATIONS=overwrite` in the environment: it adds the
@@ -40,9 +38,9 @@ mod settings;
 mod tests;
 
 use super::again;
-use crate::actor::{Durable, Node, Protocol};
-use crate::scenario::Pattern;
-use crate::sim::script::{Script, Stage, VERBS};
+use faultlab_core::actor::{Durable, Node, Protocol};
+use faultlab_core::sim::script::{Script, Stage, VERBS};
+use faultlab_scenario::Pattern;
 use std::fs;
 use std::marker::PhantomData;
 use std::path::PathBuf;
@@ -166,7 +164,7 @@ fn report(wrong: &[String], different: &[String], all: usize) -> Result<(), Stri
     Err(report)
 }
 
-/// Shows messages, writes and answers as `Debug` does, and states as [`Actor::show`](crate::actor::Actor::show) does.
+/// Shows messages, writes and answers as `Debug` does, and states as [`Actor::show`](faultlab_core::actor::Actor::show) does.
 pub struct Plain<T>(PhantomData<fn() -> T>);
 
 impl<T: Pattern> Stage<T::Protocol> for Plain<T> {

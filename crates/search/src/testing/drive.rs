@@ -6,9 +6,9 @@
 //!
 //! An assertion of the function is a property of the run: [`ASSERTIONS`]. It breaks at the moment when the assertion failed.
 
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Monitor};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::sim::World;
 use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};

@@ -3,9 +3,9 @@
 use super::regressions::{self, Regressions};
 use super::search::{card, page_name};
 use super::{Test, Trouble, again};
-use crate::check::Verdict;
-use crate::check::exhaustive::{Coverage, Ending, Options, Strategy};
-use crate::scenario::{AnyPattern, CheckReport, Counterexample};
+use faultlab_check::Verdict;
+use faultlab_check::exhaustive::{Coverage, Ending, Options, Strategy};
+use faultlab_scenario::{AnyPattern, CheckReport, Counterexample};
 use std::fmt::Write as _;
 
 /// A test that does not say gives up here, at about a gigabyte. Counting states and not seconds gives the same verdict on every machine.
@@ -24,15 +24,15 @@ impl Test {
     /// The same test in every order of events, as `faultlab check` tries them. Seeds and mixes play no part in it.
     ///
     /// ```
-    /// # #[cfg(feature = "patterns")] {
     /// use faultlab::patterns::lock::Lock;
     /// use faultlab::testing::Test;
     ///
     /// Test::of(&Lock).scenario("check = { timers = 2, crashes = 1 }").exhaustive().check();
-    /// # }
     /// ```
     pub fn exhaustive(self) -> Exhaustive {
-        Exhaustive { options: Options { only: self.only.clone(), ..Options::default() }, test: self, states: STATES }
+        let mut options = Options::default();
+        options.only = self.only.clone();
+        Exhaustive { options, test: self, states: STATES }
     }
 }
 

@@ -1,14 +1,12 @@
 //! Property tests in an ordinary `#[test]`: of a pattern, or of actors of one's own.
 //!
 //! ```
-//! # #[cfg(feature = "patterns")] {
 //! use faultlab::patterns::echo::Echo;
 //! use faultlab::testing::Test;
 //!
 //! // In a test: #[test] fn every_request_takes_effect_once() {
 //! Test::of(&Echo).scenario("duration = '2s'").seeds(20).check();
 //! // }
-//! # }
 //! ```
 //!
 //! A [`Test`] draws a plan from each seed, as `faultlab sweep` does, and runs it. When a property breaks, the plan is
@@ -17,7 +15,7 @@
 //! broken once is looked at first from then on, as with proptest's regressions; when it is mended, the file is a test that
 //! costs a millisecond.
 //!
-//! **Actors of one's own** need a [`Pattern`](crate::scenario::Pattern): what its nodes are, what they are asked, what must
+//! **Actors of one's own** need a [`Pattern`](faultlab_scenario::Pattern): what its nodes are, what they are asked, what must
 //! hold. `faultlab new NAME` writes a crate that has one. A [`System`] is the same as a value, with settings in its fields. What most tests share is here: a client that asks a server
 //! ([`service`]), and the questions and the judge of a store ([`store`]). The examples `primary_backup`, `lock_service`,
 //! `job_queue` and `token_bucket` are whole tests, and `wrapped_crate` tests a crate that exists.
@@ -70,11 +68,11 @@ pub use foreign::Foreign;
 pub use outcome::{Broken, Found, Passed, Trouble};
 pub use property::{Always, always, invariant};
 
-use crate::actor::Protocol;
-use crate::check::Monitor;
 use crate::explore::mix::Mix;
-use crate::scenario::{AnyPattern, Class, System, SystemPattern};
-use crate::sim::World;
+use faultlab_check::Monitor;
+use faultlab_core::actor::Protocol;
+use faultlab_core::sim::World;
+use faultlab_scenario::{AnyPattern, Class, System, SystemPattern};
 use regressions::Regressions;
 use serde::Serialize;
 use std::path::PathBuf;
@@ -161,7 +159,6 @@ impl Test {
     /// Adds a property beside those of the pattern. `monitor` makes one for each run:
     ///
     /// ```
-    /// # #[cfg(feature = "patterns")] {
     /// use faultlab::patterns::raft::{Msg, Raft};
     /// use faultlab::sim::World;
     /// use faultlab::testing::{Test, always};
@@ -172,7 +169,6 @@ impl Test {
     /// });
     /// // Raft allows two leaders, in different terms.
     /// Test::of(&Raft).scenario("duration = '5s'").also(few).must_break("one-leader");
-    /// # }
     /// ```
     ///
     /// The test fails if the monitor is for another protocol than that of the pattern.
@@ -187,7 +183,6 @@ impl Test {
     /// Lets a function drive the world of each run: it waits until it sees something, and then crashes a node, holds messages or asks a client.
     ///
     /// ```
-    /// # #[cfg(feature = "patterns")] {
     /// use faultlab::patterns::raft::{Msg, Raft};
     /// use faultlab::prelude::*;
     /// use faultlab::sim::World;
@@ -207,7 +202,6 @@ impl Test {
     ///     })
     ///     .seeds(20)
     ///     .check();
-    /// # }
     /// ```
     ///
     /// The function runs under each seed. An assertion that fails in it is a violation like any other: it is shrunk, explained and kept. So the

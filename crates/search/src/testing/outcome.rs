@@ -1,6 +1,6 @@
 //! What a test comes to.
 
-use crate::scenario::Class;
+use faultlab_scenario::Class;
 use std::fmt;
 use std::io;
 use std::ops::Range;

@@ -4,7 +4,7 @@
 //! the test names the one command that does it.
 
 use super::again;
-use crate::scenario::{AnyScenario, RunReport};
+use faultlab_scenario::{AnyScenario, RunReport};
 
 /// The line of a failure that leads to its page.
 #[cfg(feature = "page")]
@@ -24,8 +24,8 @@ pub(super) fn line(_: &dyn AnyScenario, _: &RunReport, _: &str) -> String {
 
 #[cfg(feature = "page")]
 fn write(scenario: &dyn AnyScenario, report: &RunReport, name: &str) -> std::io::Result<std::path::PathBuf> {
-    use crate::report::explorer::{Extent, Shown, page};
-    use crate::scenario::{RunOptions, Summary};
+    use faultlab_render::explorer::{Extent, Shown, page};
+    use faultlab_scenario::{RunOptions, Summary};
 
     let trace = report.trace.as_ref().ok_or_else(|| std::io::Error::other("the run has no trace"))?;
     let extent = Extent::of(trace, None);

@@ -1,8 +1,8 @@
 //! A property that is one function.
 
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::sim::World;
 
 /// Demands that `holds` is `Ok` after every event. Its error says what was seen.
 ///

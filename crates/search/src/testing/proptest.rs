@@ -4,7 +4,6 @@
 //! with proptest already, or want a part of a plan to be drawn by rules of their own. Behind the feature `proptest`.
 //!
 //! ```
-//! # #[cfg(feature = "patterns")] {
 //! use faultlab::patterns::echo::Echo;
 //! use faultlab::testing::Test;
 //! use faultlab::testing::proptest::{faults, settings};
@@ -18,7 +17,6 @@
 //! proptest!(ProptestConfig::with_cases(16), |(faults in faults(&test(), 4), settings in settings(&test()))| {
 //!     test().with(&faults).with(&settings).once()?;
 //! });
-//! # }
 //! ```
 //!
 //! **How they shrink.** Faults and operations become fewer, earlier and simpler; settings go back to what the test's scenario
@@ -30,13 +28,13 @@
 
 use super::search::card;
 use super::{Broken, Found, Passed, Test, Trouble, again};
-use crate::check::Verdict;
-use crate::engine::Span;
 use crate::explore::outcome::Outcome;
-use crate::scenario::{AnyScenario, Class, Document, Orders};
 use ::proptest::collection::vec;
 use ::proptest::prelude::{Strategy, any};
 use ::proptest::sample::subsequence;
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_scenario::{AnyScenario, Class, Document, Orders};
 use std::fmt::{self, Debug};
 use toml::{Table, Value};
 
@@ -158,7 +156,7 @@ pub fn faults(test: &Test, most: usize) -> impl Strategy<Value = Part> + use<> {
 }
 
 /// From 1 to `most` operations in place of what the pattern's workload asks: `asked` draws what, and its `Debug` must be what
-/// [`Pattern::read_op`](crate::scenario::Pattern::read_op) reads.
+/// [`Pattern::read_op`](faultlab_scenario::Pattern::read_op) reads.
 ///
 /// # Panics
 /// If the test's scenario has mistakes.

@@ -4,13 +4,13 @@ use super::drive::{self, ASSERTIONS};
 use super::outcome::{Broken, Found, Passed, Trouble};
 use super::regressions::{self, Regressions};
 use super::{EVENTS, MOST_SEEDS, SEEDS, Test, again, page};
-use crate::check::exhaustive::replay::FOLLOWED;
-use crate::check::{NO_PANIC, Verdict};
-use crate::engine::ordered::OrderedMap;
 use crate::explore::outcome::Outcome;
 use crate::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 use crate::explore::sweep::Sweep;
-use crate::scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
+use faultlab_check::exhaustive::replay::FOLLOWED;
+use faultlab_check::{NO_PANIC, Verdict};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 

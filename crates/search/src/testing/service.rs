@@ -3,11 +3,11 @@
 //! What is interesting in a test of a service is the service. Its protocol says which message asks and which one answers
 //! ([`Service`]), and [`Client`] is the rest.
 
-use crate::actor::{Actor, Context, OpId, Protocol};
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span};
-use crate::sim::workload::Workload;
+use faultlab_core::actor::{Actor, Context, OpId, Protocol};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::workload::Workload;
 
 /// A protocol in which clients ask a server and are answered.
 pub trait Service: Protocol {

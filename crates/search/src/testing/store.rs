@@ -4,12 +4,12 @@
 //! The example `primary_backup` tests a store in this way.
 
 use super::service::{Asking, Service};
-use crate::actor::Protocol;
-use crate::check::history::Datum;
-use crate::check::models::key_value::KeyValue;
-use crate::check::{Calls, Linearizable, Words};
-use crate::engine::random::Stream;
-use crate::sim::workload::Workload;
+use faultlab_check::{Calls, Linearizable, Words};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::sim::workload::Workload;
+use faultlab_history::history::Datum;
+use faultlab_history::models::key_value::KeyValue;
 use serde::Deserialize;
 
 /// What a client asks.

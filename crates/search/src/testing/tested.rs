@@ -1,8 +1,8 @@
 //! The pattern of a test, with what the test adds to each run.
 
-use crate::check::Claim;
-use crate::scenario::study::Study;
-use crate::scenario::{Added, AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo};
+use faultlab_check::Claim;
+use faultlab_scenario::study::Study;
+use faultlab_scenario::{Added, AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo};
 use std::sync::Arc;
 use toml::{Table, Value};
 

@@ -1,19 +1,19 @@
 //! What a test says about itself when it is written wrongly, and what becomes of an assertion that fails.
 
 use super::{Found, Test, Trouble, always};
-use crate::actor::{Actor, Context};
-use crate::check::Monitor;
-use crate::engine::{NodeId, Span};
-use crate::scenario::System;
-use crate::sim::{Cluster, World};
+use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::System;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Beat;
-crate::protocol!(Beat);
+faultlab_core::protocol!(Beat);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Other;
-crate::protocol!(Other);
+faultlab_core::protocol!(Other);
 
 /// Counts its heartbeats.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -104,7 +104,7 @@ fn mistakes_in_a_test_are_told() {
     };
     let said = refused(test().also(|| always("none", "It holds", |_: &World<Other>| Ok(()))));
     assert!(said.contains("`body` has the protocol") && said.contains("Other"), "{said}");
-    let said = refused(test().scenario("[config]\n").config(crate::scenario::NoSettings {}));
+    let said = refused(test().scenario("[config]\n").config(faultlab_scenario::NoSettings {}));
     assert!(said.contains("`config` is said twice"), "{said}");
 }
 

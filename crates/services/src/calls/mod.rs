@@ -13,8 +13,8 @@ use super::deeds::{Deed, Transcript};
 use super::message::{Alarm, Asked, Attempt, Msg, Status};
 use super::places::{Places, Ticket};
 use super::{CALLS, HEDGES, HELD_BACK, RETRIES};
-use crate::actor::{Context, Counter};
-use crate::engine::LocalTime;
+use faultlab_core::actor::{Context, Counter};
+use faultlab_core::engine::LocalTime;
 use std::collections::VecDeque;
 
 pub use route::{Dropping, Plan, Route};

@@ -7,13 +7,13 @@ use super::super::fixed::Fixed;
 use super::super::message::Attempt;
 use super::super::places::Ticket;
 use super::Split;
-use crate::actor::Choices;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::policy::calling::{
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_policy::calling::{
     Backoff, Balancer, Breaker, Budget, Deadlines, GoZeroBreaker, Outliers, RetriesAtOnce, Ring, State, Throttle,
     Zones, hashing,
 };
-use crate::policy::serving::TokenBucket;
+use faultlab_policy::serving::TokenBucket;
 
 /// What a route is, for the whole run.
 #[derive(Clone, Debug)]

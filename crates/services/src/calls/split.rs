@@ -1,8 +1,8 @@
 //! Two versions of a service side by side: which of them a request goes to.
 
-use crate::actor::Choices;
-use crate::engine::Share;
-use crate::policy::scaling::user_gets_new;
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::Share;
+use faultlab_policy::scaling::user_gets_new;
 
 /// How requests are shared between versions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

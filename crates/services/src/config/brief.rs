@@ -105,14 +105,14 @@ macro_rules! brief_settings {
             }
         }
 
-        $crate::patterns::services::graph::config::brief::short_form! { $name, $first: $first_kind, as in $example }
+        $crate::config::brief::short_form! { $name, $first: $first_kind, as in $example }
     };
 }
 
 /// Lets one setting of a table stand for the whole.
 macro_rules! short_form {
     ($name:ident, $first:ident: $first_kind:ty, as in $example:literal) => {
-        impl $crate::patterns::services::graph::config::brief::Short for $name {
+        impl $crate::config::brief::Short for $name {
             const EXPECTS: &'static str = $example;
 
             fn read(text: &str) -> Result<Self, String> {

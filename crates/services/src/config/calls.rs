@@ -2,8 +2,8 @@
 
 use super::brief::{Brief, Short, brief_settings};
 use super::profile::CallProfile;
-use crate::engine::{Rate, Share, Span};
-use crate::policy::calling::Choose;
+use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_policy::calling::Choose;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{SeqAccess, Visitor, value::SeqAccessDeserializer};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

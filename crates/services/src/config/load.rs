@@ -1,13 +1,13 @@
 //! `[workload]` of a scenario: what clients ask for.
 
 use super::calls::CallSettings;
-use crate::engine::Rate;
-use crate::scenario::{MAX_CLIENTS, Pace};
+use faultlab_core::engine::Rate;
+use faultlab_scenario::{MAX_CLIENTS, Pace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a graph of services.
     pub struct Load in "workload" {
         /// How many clients there are. Each chooses instances by itself.

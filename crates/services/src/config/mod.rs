@@ -14,10 +14,10 @@ mod vary;
 use super::bugs::Bug;
 use super::healing::settings::{Breaks, Directory, Healing};
 use super::mesh::settings::Mesh;
-use crate::engine::{Share, Span, SpanRange};
-use crate::scenario::{Latency, with_profiles};
 use brief::{Brief, brief_settings};
 use calls::{CallSettings, Limit, Stage};
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::Latency;
 use operations::{Probe, Release, Scale};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -61,7 +61,7 @@ impl Default for Config {
     }
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// A service.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

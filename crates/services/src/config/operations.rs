@@ -2,13 +2,12 @@
 
 use super::brief::{Brief, brief_settings, short_form};
 use super::profile::{ProbeProfile, ScaleProfile};
-use crate::engine::{Share, Span};
-use crate::policy::scaling::{Change, Hpa, Rules};
-use crate::scenario::with_profiles;
+use faultlab_core::engine::{Share, Span};
+use faultlab_policy::scaling::{Change, Hpa, Rules};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// How instances are probed. The defaults are those of Kubernetes, unless `profile` names another product.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
@@ -39,7 +38,7 @@ impl Default for Probe {
 
 short_form! { Probe, every: Span, as in "\"10s\" or { every = \"10s\", restart = true }" }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// How the number of instances follows their load.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

@@ -4,9 +4,9 @@ use super::super::{healing, mesh};
 use super::calls::{Call, CallSettings, Stage};
 use super::operations::Release;
 use super::{Config, Load, ScaleProfile, Service};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{Share, Span};
-use crate::scenario::{Mistake, help_for};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{Share, Span};
+use faultlab_scenario::{Mistake, help_for};
 
 /// The most nodes of a graph.
 const MOST_NODES: u64 = 20_000;

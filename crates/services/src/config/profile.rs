@@ -4,7 +4,7 @@ use super::brief::Brief;
 use super::calls::{Backoff, Balancing, Budget, CallSettings, Ejection, RetriesAtOnce, Throttling};
 use super::operations::{Probe, Scale};
 use super::{Service, Shedding};
-use crate::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

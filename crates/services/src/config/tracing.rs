@@ -1,8 +1,8 @@
 //! `[config.tracing]` and `[config.on_call]`: what is known about a run to those who operate the services.
 
 use super::brief::{Brief, brief_settings};
-use crate::engine::{Rate, Share, Span};
-use crate::patterns::services::graph::context::Propagation;
+use crate::context::Propagation;
+use faultlab_core::engine::{Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -8,9 +8,9 @@ use super::calls::{
 };
 use super::operations::{Probe, Release, Scale};
 use super::{Cache, Config, Connections, Order, ScaleProfile, Service, Shedding};
-use crate::engine::random::Stream;
-use crate::engine::{Rate, Share, Span, SpanRange};
-use crate::scenario::Class;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Rate, Share, Span, SpanRange};
+use faultlab_scenario::Class;
 use std::collections::BTreeMap;
 
 /// True once in so many times.

@@ -7,7 +7,7 @@ use super::super::healing::settings::Action;
 use super::super::message::{Alarm, Msg};
 use super::super::{ACTIONS, ACTIONS_HELD_BACK, RESTARTS};
 use super::{Controller, Known};
-use crate::actor::Context;
+use faultlab_core::actor::Context;
 
 impl Controller {
     /// Does what a runbook asks for, unless it is impossible or forbidden.

@@ -7,9 +7,9 @@ use super::super::calls::Need;
 use super::super::message::{Alarm, Asked, Msg, Status};
 use super::super::{PROBES_FAILED, RESTARTS};
 use super::{Controller, Known};
-use crate::actor::Context;
-use crate::engine::{LocalTime, Span};
-use crate::policy::serving::Probe;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, Span};
+use faultlab_policy::serving::Probe;
 
 /// How instances are probed.
 #[derive(Clone, Copy, Debug)]

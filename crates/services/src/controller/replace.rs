@@ -3,9 +3,9 @@
 use super::super::bugs::Bug;
 use super::super::message::{Alarm, Msg};
 use super::{Controller, Known, REPEAT, Stage};
-use crate::actor::Context;
-use crate::engine::{Share, Span};
-use crate::policy::scaling::{Instance, Rollout, Step};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{Share, Span};
+use faultlab_policy::scaling::{Instance, Rollout, Step};
 
 /// How long an instance that is not needed any more still serves, if no release says otherwise.
 const DRAIN: Span = Span::from_secs(5);

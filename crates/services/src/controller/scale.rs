@@ -5,9 +5,9 @@
 use super::super::deeds::Deed;
 use super::super::message::{Alarm, Msg};
 use super::{Controller, Known};
-use crate::actor::Context;
-use crate::engine::{LocalTime, Share, Span};
-use crate::policy::scaling::{Hpa, Kpa};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, Share, Span};
+use faultlab_policy::scaling::{Hpa, Kpa};
 
 /// How a service is scaled.
 #[derive(Clone, Copy, Debug)]

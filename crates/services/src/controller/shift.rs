@@ -8,9 +8,9 @@ use super::super::bugs::Bug;
 use super::super::deeds::Deed;
 use super::super::message::{Alarm, Msg};
 use super::{Controller, Known, ReleasePlan, Stage};
-use crate::actor::Context;
-use crate::engine::Share;
-use crate::policy::scaling::{Canary, Verdict};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::Share;
+use faultlab_policy::scaling::{Canary, Verdict};
 use std::sync::Arc;
 
 /// How far a shift is.

@@ -6,7 +6,7 @@
 use super::super::ROLLED_BACK;
 use super::super::message::{Installed, Msg, Progress};
 use super::{Controller, Known, Stage};
-use crate::actor::Context;
+use faultlab_core::actor::Context;
 
 impl Controller {
     /// Writes down what has changed, before any instance is told of it.

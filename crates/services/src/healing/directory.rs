@@ -15,10 +15,10 @@
 
 use super::settings::Directory as Table;
 use super::{Plan, Talk};
-use crate::actor::{Actor, Context, Sheet};
-use crate::engine::NodeId;
-use crate::patterns::services::graph::fixed::Fixed;
-use crate::patterns::services::graph::message::{Alarm, Installed, Msg};
+use crate::fixed::Fixed;
+use crate::message::{Alarm, Installed, Msg};
+use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 /// What a worker does.

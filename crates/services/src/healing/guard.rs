@@ -2,9 +2,9 @@
 
 use super::Order;
 use super::settings::{Action, Healing, Runbook};
-use crate::engine::{LocalTime, Span};
-use crate::patterns::services::graph::bugs::Bug;
-use crate::patterns::services::graph::fixed::Fixed;
+use crate::bugs::Bug;
+use crate::fixed::Fixed;
+use faultlab_core::engine::{LocalTime, Span};
 
 /// The rules, for the whole run.
 #[derive(Clone, Debug)]

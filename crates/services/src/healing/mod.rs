@@ -28,7 +28,7 @@ pub mod runbook;
 pub mod settings;
 pub mod watch;
 
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 /// What nodes send each other for this.

@@ -2,13 +2,13 @@
 
 use super::guard::{Answer, Entry};
 use super::settings::Action;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::services::graph::controller::Controller;
-use crate::patterns::services::graph::deeds::Deed;
-use crate::patterns::services::graph::message::Msg;
-use crate::sim::World;
+use crate::controller::Controller;
+use crate::deeds::Deed;
+use crate::message::Msg;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
 
 const RECORDED: Claim = Claim::always(
     "actions-are-recorded",

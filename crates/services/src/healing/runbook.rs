@@ -3,10 +3,10 @@
 use super::settings::{Action, Runbook as Table};
 use super::watch::{Watch, sums};
 use super::{Groups, Order, Talk, Told};
-use crate::actor::{Actor, Context, Sheet};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::services::graph::fixed::Fixed;
-use crate::patterns::services::graph::message::{Alarm, Installed, Msg};
+use crate::fixed::Fixed;
+use crate::message::{Alarm, Installed, Msg};
+use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// What a runbook is, for the whole run.
 #[derive(Clone, Debug)]

@@ -2,8 +2,8 @@
 
 use super::super::config::brief::{Brief, brief_settings};
 use super::super::config::{Config, Service};
-use crate::engine::{Share, Span};
-use crate::scenario::{Latency, Mistake, help_for};
+use faultlab_core::engine::{Share, Span};
+use faultlab_scenario::{Latency, Mistake, help_for};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow;

@@ -2,8 +2,8 @@
 
 use super::settings::{Gauge, Rule, Runbook};
 use super::{Groups, Told};
-use crate::engine::{LocalTime, Span};
-use crate::policy::detecting::{Cusum, EwmaChart, Learning, Normal, Side, ThreeSigma};
+use faultlab_core::engine::{LocalTime, Span};
+use faultlab_policy::detecting::{Cusum, EwmaChart, Learning, Normal, Side, ThreeSigma};
 
 /// What a group of instances did between two looks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -5,10 +5,10 @@ use super::super::config::calls::Limit;
 use super::super::config::{Service, Shedding};
 use super::super::message::Msg;
 use super::super::{LIMITED, NO_CONNECTION, SHED};
-use crate::actor::Context;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId, Share, Span};
-use crate::policy::serving::{AdaptiveShedder, Aimd, Codel, Gradient2, TokenBucket, Vegas};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
+use faultlab_policy::serving::{AdaptiveShedder, Aimd, Codel, Gradient2, TokenBucket, Vegas};
 
 /// The rules of an instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

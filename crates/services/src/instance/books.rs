@@ -1,7 +1,7 @@
 //! What came to an instance and what left it, for its controller and for properties.
 
 use super::super::message::Status;
-use crate::engine::LocalTime;
+use faultlab_core::engine::LocalTime;
 
 /// The books of an instance since it last started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -6,8 +6,8 @@ use super::super::message::{Attempt, Msg, Status};
 use super::super::places::Ticket;
 use super::super::{CACHE_HITS, CACHE_MISSES};
 use super::{Instance, Job};
-use crate::actor::Context;
-use crate::policy::serving::{Cache, Found};
+use faultlab_core::actor::Context;
+use faultlab_policy::serving::{Cache, Found};
 
 /// The answers, by endpoint and key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

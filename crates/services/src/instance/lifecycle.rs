@@ -4,8 +4,8 @@ use super::super::CUT_OFF;
 use super::super::message::{Alarm, Installed, Msg, Status, Version};
 use super::super::places::Ticket;
 use super::Instance;
-use crate::actor::Context;
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{NodeId, Span};
 
 /// How often an instance that starts asks for what it needs.
 const ASK_AGAIN: Span = Span::from_millis(200);

@@ -18,11 +18,11 @@ use super::healing::{Talk, Told};
 use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
 use super::places::{Places, Ticket};
 use super::{CANCELLED, DROPPED_LATE, OUT_OF_SERVICE, PROXIED, REFUSED};
-use crate::actor::{Actor, Context, Sheet};
-use crate::engine::law::Law;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::{LocalTime, NodeId, Share, Span, SpanRange};
-use crate::policy::serving::{Next, Queue, Usage};
+use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span, SpanRange};
+use faultlab_policy::serving::{Next, Queue, Usage};
 
 pub use admission::Admission;
 pub use books::Books;

@@ -3,8 +3,8 @@
 use super::super::UNREADABLE;
 use super::super::message::Msg;
 use super::Instance;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Share, Span};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 /// What is wrong with the new version, beside the share of requests that it fails.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

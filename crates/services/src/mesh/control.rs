@@ -1,10 +1,10 @@
 //! The control plane: it tells proxies which instances there are.
 
-use crate::actor::{Actor, Context, Sheet};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::services::graph::fixed::Fixed;
-use crate::patterns::services::graph::message::{Alarm, Installed, Msg};
+use crate::fixed::Fixed;
+use crate::message::{Alarm, Installed, Msg};
+use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 /// The control plane. Controllers tell it what has changed, and repeat it every few seconds, so it needs no disk.

@@ -19,7 +19,7 @@ pub mod settings;
 use super::config::brief::Brief;
 use super::config::calls::{Call, CallSettings, Stage};
 use super::config::{Config, Endpoint, Service};
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 use settings::{Mesh, Placing};
 use std::borrow::Cow;
 
@@ -96,7 +96,7 @@ impl Mesh {
             instances,
             workers: self.workers,
             queue: 10_000,
-            time: crate::engine::SpanRange::exactly(self.time).into(),
+            time: faultlab_core::engine::SpanRange::exactly(self.time).into(),
             blocking: false,
             startup: self.startup,
             ..Service::default()

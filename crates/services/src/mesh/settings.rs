@@ -3,8 +3,8 @@
 use super::super::config::brief::Short;
 use super::super::config::calls::CallSettings;
 use super::super::config::{CallProfile, Config};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::{Mistake, with_profiles};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::Mistake;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -55,7 +55,7 @@ impl MeshProfile {
     }
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
     /// Proxies that make the calls of services, with the settings of `[config.calls]`.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

@@ -7,9 +7,9 @@ use super::super::message::{Alarm, Asked, Msg, Status};
 use super::super::places::Ticket;
 use super::attempts::CANCELS;
 use super::{Event, Ledger, Streak, demand};
-use crate::check::Claim;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, Share};
+use faultlab_check::Claim;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, Share};
 
 const TRUE: Claim = Claim::always(
     "answers-are-true",

@@ -8,8 +8,8 @@ use super::avoidance::Avoidance;
 use super::callers::Policies;
 use super::requests::Meter;
 use super::{Event, Ledger, demand};
-use crate::check::Claim;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_check::Claim;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 const REAL: Claim = Claim::always(
     "an-answer-belongs-to-its-request",

@@ -5,10 +5,10 @@ use super::super::client::Client;
 use super::super::controller::{Controller, Scaling};
 use super::super::deeds::Deed;
 use super::super::message::Msg;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Share};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Share};
+use faultlab_core::sim::World;
 
 const BOUNDS: Claim = Claim::always(
     "instances-within-bounds",

@@ -5,8 +5,8 @@ use super::super::config::calls::Throttling;
 use super::super::message::Msg;
 use super::callers::{ASKS, ROUTED};
 use super::{Event, Streak, demand};
-use crate::check::Claim;
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_check::Claim;
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 pub(super) const AVOIDS: Claim = Claim::always(
     "failures-are-avoided",

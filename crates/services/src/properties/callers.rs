@@ -4,9 +4,9 @@ use super::super::calls::Route;
 use super::super::config::calls::Balancing;
 use super::super::message::Msg;
 use super::{Event, demand};
-use crate::check::Claim;
-use crate::engine::LocalTime;
-use crate::engine::ordered::OrderedMap;
+use faultlab_check::Claim;
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::ordered::OrderedMap;
 
 const BUDGET: Claim = Claim::always(
     "retries-stay-within-the-budget",

@@ -7,8 +7,8 @@ use super::actions::Actions;
 use super::listing::{HEALTH, LISTED, Listing};
 use super::verdicts::{EVIDENCE, Verdicts};
 use super::{Event, demand};
-use crate::check::Claim;
-use crate::engine::LocalTime;
+use faultlab_check::Claim;
+use faultlab_core::engine::LocalTime;
 
 const KEPT: Claim = Claim::always(
     "decisions-survive-a-restart",

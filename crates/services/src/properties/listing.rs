@@ -5,7 +5,7 @@ use super::super::deeds::Deed;
 use super::super::healing::Talk;
 use super::super::message::{Alarm, Msg, Status};
 use super::{Event, demand};
-use crate::check::Claim;
+use faultlab_check::Claim;
 
 pub(super) const LISTED: Claim = Claim::always(
     "healthy-instances-are-listed",

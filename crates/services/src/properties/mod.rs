@@ -29,9 +29,9 @@ mod verdicts;
 
 use super::message::{Alarm, Msg};
 use super::places::Ticket;
-use crate::check::{Claim, Findings};
-use crate::engine::{LocalTime, NodeId, Share};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::{LocalTime, NodeId, Share};
+use faultlab_core::sim::World;
 use std::fmt;
 
 pub(super) use nodes::Nodes;

@@ -19,11 +19,11 @@ use super::phases::{self, Phases};
 use super::recovery::{ANSWERED, RECOVERS, Recovery};
 use super::requests::{self, Requests};
 use super::{Event, callers, demand};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
 /// An audit goes through all that a node waits for. The next one comes after so many events, and later if this one was long.
 const AUDIT: usize = 23;

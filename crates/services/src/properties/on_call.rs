@@ -20,12 +20,12 @@ use super::super::context::Served;
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::{Msg, Status};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor, Remark};
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::cmp::Reverse;
 
 const FOUND: Claim = Claim::at_end(

@@ -4,10 +4,10 @@ use super::super::controller::{Controller, Known};
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::Msg;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 const ENOUGH: Claim = Claim::always(
     "enough-instances-stay",

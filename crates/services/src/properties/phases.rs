@@ -6,9 +6,9 @@ use super::super::instance::Instance;
 use super::super::instance::Phase::{self, Absent, Draining, Finishing, Ready, Starting};
 use super::super::message::{Alarm, Installed, Msg, Status, Version};
 use super::{Event, demand};
-use crate::actor::Actor;
-use crate::check::{Claim, Fork};
-use crate::engine::{LocalTime, Span};
+use faultlab_check::{Claim, Fork};
+use faultlab_core::actor::Actor;
+use faultlab_core::engine::{LocalTime, Span};
 
 const OBEYS: Claim = Claim::always(
     "instances-follow-orders",

@@ -4,10 +4,10 @@
 //! begin in a tenth of the run. Otherwise a service whose callers all wait for ever would seem to work.
 
 use super::super::message::Msg;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, Time};
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, Time};
 
 pub(super) const RECOVERS: Claim = Claim {
     name: "it-recovers",

@@ -7,9 +7,9 @@ use super::super::instance::Instance;
 use super::super::message::{Msg, Status};
 use super::phases::REPORTS;
 use super::{Event, demand};
-use crate::check::Claim;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId, Share, Span};
+use faultlab_check::Claim;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 const ADDS_UP: Claim = Claim::always(
     "requests-add-up",

@@ -10,14 +10,14 @@ use super::super::context::Served;
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::Msg;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor, Remark};
-use crate::engine::digest::Digest;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{LocalTime, NodeId, Share, Span};
-use crate::policy::tracing::{Adaptive, Guaranteed, RateLimited, Ratio, Tail};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
+use faultlab_core::sim::World;
+use faultlab_policy::tracing::{Adaptive, Guaranteed, RateLimited, Ratio, Tail};
 
 const KEPT: Claim = Claim::always(
     "bad-requests-leave-traces",

@@ -5,8 +5,8 @@ use super::super::deeds::Deed;
 use super::super::message::{Alarm, Msg};
 use super::control::CONVERGES;
 use super::{Event, demand};
-use crate::check::Claim;
-use crate::engine::Share;
+use faultlab_check::Claim;
+use faultlab_core::engine::Share;
 
 pub(super) const EVIDENCE: Claim = Claim::always(
     "a-release-follows-its-checks",

@@ -2,9 +2,9 @@
 
 use super::formulas::{in_turn, memory, noise, supermarket};
 use super::lab::Station;
-use crate::engine::Span;
-use crate::policy::calling::{Balancer, Choose};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
+use faultlab_core::engine::Span;
+use faultlab_policy::calling::{Balancer, Choose};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 /// The supermarket model.
 pub(super) const SUPERMARKET: Model = Model::new(

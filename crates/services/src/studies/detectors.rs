@@ -1,8 +1,8 @@
 //! Detectors: how many samples pass until a false alarm, and until a real one.
 
-use crate::engine::random::{Domain, Stream};
-use crate::policy::detecting::{Cusum, EwmaChart, Normal, Side, ThreeSigma};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_policy::detecting::{Cusum, EwmaChart, Normal, Side, ThreeSigma};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// Samples until an alarm.
 pub(super) const RUN_LENGTHS: Model = Model::new(

@@ -1,8 +1,8 @@
 //! How evenly a ring of hashes spreads keys, and how many move.
 
-use crate::engine::Span;
-use crate::policy::calling::Ring;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::Span;
+use faultlab_policy::calling::Ring;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// How evenly keys are spread.
 pub(super) const RING_HASH: Model = Model::new(

@@ -4,19 +4,19 @@
 //! gives a measurement. How long requests stay is not taken from single requests. By Little's law it is the number of those who are there,
 //! over time, divided by how many come.
 
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::services::graph::Services;
-use crate::patterns::services::graph::client::Client;
-use crate::patterns::services::graph::config::{Config, Load};
-use crate::patterns::services::graph::instance::Instance;
-use crate::patterns::services::graph::message::{Msg, Visit};
-use crate::patterns::services::graph::topology::Topology;
-use crate::policy::calling::Balancer;
-use crate::scenario::{Latency, Pattern, made};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Cluster, Limits, Setup, World};
+use crate::Services;
+use crate::client::Client;
+use crate::config::{Config, Load};
+use crate::instance::Instance;
+use crate::message::{Msg, Visit};
+use crate::topology::Topology;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Cluster, Limits, Setup, World};
+use faultlab_policy::calling::Balancer;
+use faultlab_scenario::{Latency, Pattern, made};
 use std::any::Any;
 
 /// The mean time between two requests, wherever only ratios count.
@@ -182,7 +182,7 @@ impl Part {
 
     /// The share that was refused.
     pub(super) fn refused(&self) -> Span {
-        crate::scenario::study::ratio(self.refused, self.came)
+        faultlab_scenario::study::ratio(self.refused, self.came)
     }
 
     fn mean(&self, sum: u64) -> Span {

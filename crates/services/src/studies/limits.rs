@@ -1,8 +1,8 @@
 //! What limiters let in when a client asks as often as it can.
 
-use crate::engine::{LocalTime, Rate, Span};
-use crate::policy::serving::{FixedWindow, Gcra, SlidingCounter, SlidingLog, TokenBucket};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, ratio};
+use faultlab_core::engine::{LocalTime, Rate, Span};
+use faultlab_policy::serving::{FixedWindow, Gcra, SlidingCounter, SlidingLog, TokenBucket};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, ratio};
 
 /// Bursts and a rate.
 pub(super) const TOKEN_BUCKET: Model = Model::new(

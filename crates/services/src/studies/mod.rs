@@ -30,7 +30,7 @@ mod tails;
 mod throttles;
 mod tracing;
 
-use crate::scenario::study::Model;
+use faultlab_scenario::study::Model;
 
 /// All of them.
 pub(super) const ALL: &[Model] = &[

@@ -3,7 +3,7 @@
 use super::balancing::BUSY;
 use super::formulas::{erlang_b, erlang_c, full, noise, one_worker, waiting};
 use super::lab::{Part, Station, Work};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 const WORKERS: Parameter = Parameter::count("workers", "How many requests are worked on at once", 10, 1, 100);
 const TAIL: Parameter = Parameter::number(

@@ -1,12 +1,12 @@
 //! Releases: how many instances there are meanwhile, how long a canary takes, and what its checks can tell.
 
 use super::lab::{config, moments, world};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Share, Span, Time};
-use crate::patterns::services::graph::controller::{Controller, Stage};
-use crate::patterns::services::graph::instance::{Instance, Phase};
-use crate::policy::scaling::{Canary, Verdict};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, ratio};
+use crate::controller::{Controller, Stage};
+use crate::instance::{Instance, Phase};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_policy::scaling::{Canary, Verdict};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, ratio};
 
 /// Kubernetes' rolling update.
 pub(super) const ROLLING_UPDATE: Model = Model::new(
@@ -29,7 +29,7 @@ pub(super) const ROLLING_UPDATE: Model = Model::new(
         );
         let mut world = world(&config(&text), None, vec![Time::ZERO + Span::from_secs(1)], seed);
         let places = world.len() as u32 - 2;
-        let count = |world: &crate::sim::World<_>, is: fn(Phase) -> bool| {
+        let count = |world: &faultlab_core::sim::World<_>, is: fn(Phase) -> bool| {
             let phase = |place| world.actor::<Instance>(NodeId(place)).map(Instance::phase);
             (1..=places).filter_map(phase).filter(|phase| is(*phase)).count() as u64
         };

@@ -1,9 +1,9 @@
 //! Automatic repair: how much of the time a service works whose instances fail and are restarted by a runbook.
 
 use super::lab::{config, world};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::services::graph::instance::Instance;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use crate::instance::Instance;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// Availability with a runbook.
 pub(super) const REPAIR: Model = Model::new(

@@ -1,11 +1,11 @@
 //! What retries do to a service that fails: how many requests they make of one, and when it never recovers.
 
 use super::lab::{config, moments, world};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::services::graph::instance::Instance;
-use crate::patterns::services::graph::message::Msg;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::World;
+use crate::instance::Instance;
+use crate::message::Msg;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const ATTEMPTS: Parameter = Parameter::count("attempts", "How often a caller asks at most", 3, 1, 10);
 const FOUR_ATTEMPTS: Parameter = Parameter::count("attempts", ATTEMPTS.about, 4, 1, 10);

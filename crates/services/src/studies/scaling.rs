@@ -1,9 +1,9 @@
 //! Autoscalers: how many instances they ask for, and when.
 
 use super::lab::moments;
-use crate::engine::{LocalTime, Share, Span, Time};
-use crate::policy::scaling::{Hpa, KeepAlive, Kpa};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::{LocalTime, Share, Span, Time};
+use faultlab_policy::scaling::{Hpa, KeepAlive, Kpa};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use std::cell::Cell;
 
 /// How often Kubernetes looks.

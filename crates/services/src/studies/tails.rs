@@ -1,10 +1,10 @@
 //! One slow or missing server among many: what it does to requests that need all, and to those that remain.
 
 use super::lab::{config, world};
-use crate::actor::history::HistoryEvent;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::services::graph::instance::Instance;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use crate::instance::Instance;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// Waiting for the slowest.
 pub(super) const FAN_OUT: Model = Model::new(

@@ -1,10 +1,10 @@
 //! Callers that hold back: throttles that drop requests, one that ends retries, and how few servers can show an outlier.
 
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{LocalTime, Rate, Share, Span};
-use crate::policy::calling::{Ejection, GoZeroBreaker, Outliers, RetryThrottle, Throttle};
-use crate::policy::serving::TokenBucket;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{LocalTime, Rate, Share, Span};
+use faultlab_policy::calling::{Ejection, GoZeroBreaker, Outliers, RetryThrottle, Throttle};
+use faultlab_policy::serving::TokenBucket;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// Dropping requests before they are sent.
 pub(super) const CLIENT_THROTTLE: Model = Model::new(
@@ -88,7 +88,7 @@ fn sent(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let per_second: Rate = format!("{}.{:03}/s", capacity / 1_000, capacity % 1_000).parse().expect("a rate was read");
     let mut service = TokenBucket::new(per_second, (capacity / 1_000).max(1));
     let mut chance = Stream::new(seed, Domain::Node, case as u64);
-    let gaps = crate::engine::law::Law::memoryless(Span::from_nanos(1_000_000_000_000 / values.parts("rate")));
+    let gaps = faultlab_core::engine::law::Law::memoryless(Span::from_nanos(1_000_000_000_000 / values.parts("rate")));
     let (mut now, mut sent) = (LocalTime::default(), 0);
     let end = LocalTime::default() + WINDOW.times(WINDOWS);
     let begin = LocalTime::default() + WINDOW.times(WINDOWS / 10);

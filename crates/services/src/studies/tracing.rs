@@ -1,9 +1,9 @@
 //! Which traces are kept: samplers that decide for a whole trace or for each span, and how fast Jaeger's share follows the load.
 
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Rate, Share, Span};
-use crate::policy::tracing::{Adaptive, Ratio};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_policy::tracing::{Adaptive, Ratio};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// A share of all traces.
 pub(super) const HEAD_SAMPLING: Model = Model::new(

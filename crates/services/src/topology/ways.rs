@@ -9,12 +9,12 @@ use super::super::healing::settings::Healing;
 use super::super::instance::Step;
 use super::super::mesh::{self, settings::Placing};
 use super::Topology;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::policy::calling::{
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_policy::calling::{
     Backoff, Balancer, Breaker, Budget, Choose, Ejection, GoZeroBreaker, Outliers, RetriesAtOnce, Throttle, Zones,
 };
-use crate::policy::serving::TokenBucket;
+use faultlab_policy::serving::TokenBucket;
 
 /// The routes of one node. Calls of the same service with the same settings share one, and with it a balancer and a breaker.
 pub(super) struct Ways<'t, 'c> {
@@ -129,8 +129,13 @@ impl<'t, 'c> Ways<'t, 'c> {
 
 /// The rules by which a caller leaves out instances.
 fn ejection(table: &calls_table::Ejection) -> Ejection {
-    let usual = Ejection::default();
-    let deviations = if table.by_rate { usual.deviations } else { 0 };
-    let always_one = table.always_one;
-    Ejection { in_a_row: table.failures, first: table.rest, share: table.most, always_one, deviations, ..usual }
+    let mut ejection = Ejection::default();
+    ejection.in_a_row = table.failures;
+    ejection.first = table.rest;
+    ejection.share = table.most;
+    ejection.always_one = table.always_one;
+    if !table.by_rate {
+        ejection.deviations = 0;
+    }
+    ejection
 }

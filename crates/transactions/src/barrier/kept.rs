@@ -1,7 +1,7 @@
 //! A table whose rows are deleted when they are old enough, as databases of long-lived services need one.
 
-use crate::engine::LocalTime;
-use crate::engine::table::{Numbered, Table};
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::table::{Numbered, Table};
 use std::collections::VecDeque;
 
 /// Rows by key, and the order in which they were first written.

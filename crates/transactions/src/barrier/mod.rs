@@ -27,9 +27,9 @@
 //! **What it is not.** It does not lock anything, and it knows nothing of the transaction's outcome. Rows may only be
 //! [forgotten](Barrier::forget) when no copy of a call can be under way any more; dtm keeps them for seven days.
 
-use crate::actor::Data;
-use crate::engine::LocalTime;
-use crate::engine::table::Numbered;
+use faultlab_core::actor::Data;
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::table::Numbered;
 use std::fmt;
 
 mod kept;

@@ -10,7 +10,7 @@
 use super::deal::Party;
 use super::ledger::{Ledger, Totals};
 use super::setting::Business;
-use crate::check::{Claim, Findings, Kind};
+use faultlab_check::{Claim, Findings, Kind};
 
 /// No money appears or vanishes.
 pub const MONEY: &str = "money-is-conserved";

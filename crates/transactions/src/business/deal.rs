@@ -2,9 +2,9 @@
 
 use super::lines::Lines;
 use super::setting::Business;
-use crate::engine::NodeId;
-use crate::engine::ordered::Sorting;
-use crate::engine::table::Numbered;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::table::Numbered;
 use std::fmt;
 use std::sync::Arc;
 

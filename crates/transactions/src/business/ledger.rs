@@ -2,7 +2,7 @@
 
 use super::deal::{Amount, Change, DealId, Item, Line};
 use super::lines::Lines;
-use crate::engine::table::{Table, find_even};
+use faultlab_core::engine::table::{Table, find_even};
 
 /// What the books say about one item.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -11,14 +11,14 @@ use super::audit::{MONEY, ORDERS};
 use super::deal::{Amount, Deal, DealId, Item, Party};
 use super::ledger::Ledger;
 use super::setting::Business;
-use crate::actor::history::HistoryEvent;
-use crate::actor::{OpId, Protocol};
-use crate::check::{Claim, Findings};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::table::Table;
-use crate::engine::trace::Outcome;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
 /// No deal takes effect twice.
 pub const TWICE: Claim = Claim::always(

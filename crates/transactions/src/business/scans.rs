@@ -3,10 +3,10 @@
 //! A call that stays due is either never repeated, or repeated at every scan. This shows only while the receiver does not answer, so no
 //! property of the calm can see it.
 
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const PUT_OFF: Claim = Claim::always(
     "retries-keep-their-interval",
@@ -28,7 +28,7 @@ struct Overdue {
 }
 
 /// Watches the nodes that scan for calls to repeat.
-pub(in crate::patterns) struct Scans<P: Protocol> {
+pub(crate) struct Scans<P: Protocol> {
     timer: P::Timer,
     earliest: Earliest<P>,
     interval: Span,
@@ -39,7 +39,7 @@ pub(in crate::patterns) struct Scans<P: Protocol> {
 
 impl<P: Protocol> Scans<P> {
     /// This timer starts a scan, at least once in this interval.
-    pub(in crate::patterns) fn new(timer: P::Timer, interval: Span, earliest: Earliest<P>) -> Self {
+    pub(crate) fn new(timer: P::Timer, interval: Span, earliest: Earliest<P>) -> Self {
         Self { timer, earliest, interval, look_at: Time::ZERO, overdue: Vec::new() }
     }
 

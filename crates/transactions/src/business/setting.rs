@@ -2,7 +2,7 @@
 
 use super::deal::{Amount, Item, Party};
 use super::ledger::{Ledger, Totals};
-use crate::scenario::SettingProblem;
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

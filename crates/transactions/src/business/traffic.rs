@@ -2,12 +2,12 @@
 
 use super::deal::Deal;
 use super::setting::Business;
-use crate::actor::Protocol;
-use crate::engine::Share;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::scenario::SettingProblem;
-use crate::sim::workload::Workload;
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::Share;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::Workload;
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -155,11 +155,11 @@ impl Traffic {
 }
 
 /// The workload of every pattern of this business: one deal after the other.
-pub(in crate::patterns) struct Deals<A> {
-    pub(in crate::patterns) business: Business,
-    pub(in crate::patterns) traffic: Traffic,
+pub(crate) struct Deals<A> {
+    pub(crate) business: Business,
+    pub(crate) traffic: Traffic,
     /// What an answer says about the effect.
-    pub(in crate::patterns) outcome: fn(&A) -> Outcome,
+    pub(crate) outcome: fn(&A) -> Outcome,
 }
 
 impl<P: Protocol<Op = Deal>> Workload<P> for Deals<P::Ret> {

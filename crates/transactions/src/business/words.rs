@@ -2,7 +2,8 @@
 
 use super::deal::{Change, Deal, Item, Line, Part, Party};
 use super::ledger::{Balance, Ledger, Refusal};
-use crate::engine::{NodeId, debug_as_display};
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
 use std::fmt::{Debug, Display, Formatter, Result as Written};
 use std::str::FromStr;
 

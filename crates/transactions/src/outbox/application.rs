@@ -4,10 +4,10 @@ use super::GIVEN_UP;
 use super::config::Config;
 use super::disk::{Disk, Write};
 use super::message::{Answer, Event, Events, Msg, Timer};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::{self, Policy, Requests};
-use crate::patterns::business::{Business, Deal, DealId, Lines, Part};
+use crate::business::{Business, Deal, DealId, Lines, Part};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::{self, Policy, Requests};
 
 /// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

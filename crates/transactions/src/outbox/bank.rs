@@ -5,10 +5,10 @@ use super::config::{Config, Consuming, Publishing};
 use super::disk::{Disk, Write};
 use super::message::{Event, EventId, Events, Msg, Timer};
 use super::{CONSUMED, DUPLICATES_IGNORED, PUBLISHED, PUBLISHED_AGAIN};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::business::{DealId, Ledger, Lines, Party};
+use crate::business::{DealId, Ledger, Lines, Party};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// More than a transfer has events: with fresh numbers for every copy, what is left over tells which event it is.
 pub(super) const FRESH: u16 = 128;

@@ -5,8 +5,8 @@ use super::config::Config;
 use super::disk::{Disk, Write};
 use super::message::{Event, EventId, Msg, Timer};
 use super::{DELIVERED_AGAIN, PUBLISHED_TWICE};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
 
 /// The broker's memory: nothing but its settings.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -5,10 +5,10 @@ use super::disk::Pending;
 use super::message::{Answer, Msg, Timer};
 use super::words::Id;
 use super::{DELIVERED_AGAIN, PUBLISHED_AGAIN, PUBLISHED_TWICE};
-use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::business::Scans;
-use crate::sim::World;
+use crate::business::Scans;
+use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks an application waits for.
 const STEPS: u64 = 6;

@@ -1,9 +1,9 @@
 //! The settings of scenario files.
 
 use super::bugs::Bug;
-use crate::engine::{Share, Span, SpanRange};
-use crate::patterns::business::{Business, Traffic};
-use crate::scenario::{MAX_CLIENTS, Pace, SettingProblem};
+use crate::business::{Business, Traffic};
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::{MAX_CLIENTS, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +30,7 @@ pub enum Consuming {
     Naive,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of an outbox scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -55,7 +55,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of an outbox scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

@@ -2,10 +2,10 @@
 
 use super::known::Known;
 use super::message::{Event, EventId, Events};
-use crate::actor::{Durable, Journal};
-use crate::engine::LocalTime;
-use crate::engine::table::Table;
-use crate::patterns::business::{DealId, Ledger, Lines};
+use crate::business::{DealId, Ledger, Lines};
+use faultlab_core::actor::{Durable, Journal};
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::table::Table;
 use std::collections::BTreeMap;
 
 /// A disk; each kind of node uses its own part of it.

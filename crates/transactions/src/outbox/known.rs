@@ -2,9 +2,9 @@
 
 use super::bank::FRESH;
 use super::message::EventId;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::table::Table;
-use crate::patterns::business::DealId;
+use crate::business::DealId;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::table::Table;
 
 /// A set of events. Those of a transfer are bits in one row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

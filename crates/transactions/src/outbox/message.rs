@@ -1,11 +1,11 @@
 //! What applications, banks and the broker say to each other.
 
 use super::disk::Disk;
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::kit::client;
-use crate::patterns::business::{Deal, DealId, Lines};
+use crate::business::{Deal, DealId, Lines};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_kit::client;
 use std::sync::Arc;
 
 /// An event: money is on its way to another bank. Its number says whether it has been seen before.

@@ -30,7 +30,7 @@ pub use bugs::Bug;
 pub use config::{Config, Consuming, Load, Publishing};
 pub use pattern::Outbox;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// times an event was sent to the broker
     PUBLISHED = "published";
     /// of these, repetitions because the broker had not answered

@@ -9,13 +9,13 @@ use super::config::{Config, Publishing};
 use super::disk::{Entry, Mark};
 use super::message::{Answer, Event, EventId, Msg};
 use super::words::Id;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind, Memory, Monitor};
-use crate::engine::table::Table;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::business::receipts::TWICE;
-use crate::patterns::business::{self, Audit, DealId, Party, Receipts, Totals};
-use crate::sim::World;
+use crate::business::receipts::TWICE;
+use crate::business::{self, Audit, DealId, Party, Receipts, Totals};
+use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const LOST: Claim = Claim::always(
     "no-event-is-lost",

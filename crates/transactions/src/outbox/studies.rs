@@ -4,15 +4,15 @@ use super::PUBLISHED_TWICE;
 use super::config::{Config, Load, Publishing};
 use super::message::Msg;
 use super::pattern::Outbox;
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::business::Business;
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Measurement, Published, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Setup, World};
+use crate::business::Business;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
 /// All studies.
 pub(super) const ALL: &[Study] = &[CRASHES];

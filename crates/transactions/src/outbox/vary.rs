@@ -1,9 +1,9 @@
 //! Settings of a sweep's plans: which ones let bugs show.
 
 use super::config::{Config, Load};
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::{Class, Pace};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.
 pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {

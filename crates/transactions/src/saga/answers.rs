@@ -5,10 +5,10 @@
 
 use super::application::Application;
 use super::message::Msg;
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::business::DealId;
-use crate::sim::World;
+use crate::business::DealId;
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const HEARD: Claim = Claim::always(
     "requests-are-heard",

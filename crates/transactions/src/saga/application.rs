@@ -6,10 +6,10 @@ use super::config::{Config, Coordination};
 use super::disk::{Disk, Write};
 use super::message::{Answer, Msg, Timer};
 use super::slip::Slip;
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::kit::client::{Event, Policy, Requests};
-use crate::patterns::business::{Deal, DealId};
+use crate::business::{Deal, DealId};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_kit::client::{Event, Policy, Requests};
 
 /// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

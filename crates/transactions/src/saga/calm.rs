@@ -6,10 +6,10 @@ use super::disk::Due;
 use super::message::{Answer, Msg, Timer};
 use super::policies::Policies;
 use super::{CALLS_AGAIN, CALLS_FAILED, SAGAS_STARTED, STEPS_FAILED, STEPS_TRIED, STEPS_UNKNOWN};
-use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
-use crate::engine::{NodeId, Share};
-use crate::patterns::business::{DealId, Scans};
-use crate::sim::{Stats, World};
+use crate::business::{DealId, Scans};
+use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Stats, World};
 
 /// How many delays of messages and disks a step takes, there and back.
 const STEPS: u64 = 8;

@@ -15,10 +15,10 @@ use super::{
     CALLS_AGAIN, CALLS_FAILED, COMPENSATIONS, SAGAS_COMPENSATED, SAGAS_DONE, SAGAS_STARTED, SAGAS_TURNED_BACK,
     STEPS_FAILED, STEPS_TRIED,
 };
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::DealId;
+use crate::barrier::Phase;
+use crate::business::DealId;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 /// A saga on its way to a participant.
 #[derive(Clone, Debug)]

@@ -1,9 +1,9 @@
 //! The settings of scenario files.
 
 use super::bugs::Bug;
-use crate::engine::{Share, Span, SpanRange};
-use crate::patterns::business::{Business, Traffic};
-use crate::scenario::{MAX_CLIENTS, Pace, SettingProblem};
+use crate::business::{Business, Traffic};
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::{MAX_CLIENTS, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -48,7 +48,7 @@ pub enum Isolation {
     SemanticLock,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of a saga scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -94,7 +94,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a saga scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

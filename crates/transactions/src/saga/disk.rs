@@ -1,11 +1,11 @@
 //! What must survive a crash: a log of sagas, a participant's books and barrier, an application's starts.
 
 use super::slip::Slip;
-use crate::actor::{Durable, Journal};
-use crate::engine::table::Table;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::barrier::{Barrier, Phase};
-use crate::patterns::business::{DealId, Ledger, Lines};
+use crate::barrier::{Barrier, Phase};
+use crate::business::{DealId, Ledger, Lines};
+use faultlab_core::actor::{Durable, Journal};
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A disk; each kind of node uses its own part of it.

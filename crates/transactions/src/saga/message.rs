@@ -2,11 +2,11 @@
 
 use super::disk::Disk;
 use super::slip::Slip;
-use crate::actor::Protocol;
-use crate::engine::trace::Outcome;
-use crate::kit::client;
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::{Deal, DealId, Lines};
+use crate::barrier::Phase;
+use crate::business::{Deal, DealId, Lines};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_kit::client;
 
 /// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -37,7 +37,7 @@ pub use bugs::Bug;
 pub use config::{Concurrency, Config, Coordination, Isolation, Load, Order};
 pub use pattern::Saga;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// sagas that were started
     SAGAS_STARTED = "sagas_started";
     /// sagas that completed all steps

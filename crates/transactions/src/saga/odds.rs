@@ -5,9 +5,9 @@
 
 use super::CALLS_FAILED;
 use super::config::Config;
-use crate::check::{Claim, Findings};
-use crate::patterns::business::Part;
-use crate::sim::Stats;
+use crate::business::Part;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::sim::Stats;
 
 pub(super) const ODDS: Claim = Claim::always(
     "calls-fail-by-their-odds",

@@ -14,10 +14,10 @@ use super::{
     CALLS_AGAIN, CALLS_FAILED, COMPENSATIONS, SAGAS_COMPENSATED, SAGAS_DONE, SAGAS_STARTED, SAGAS_TURNED_BACK,
     STEPS_FAILED, STEPS_TRIED, STEPS_UNKNOWN,
 };
-use crate::actor::{Actor, Context, Line};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::DealId;
+use crate::barrier::Phase;
+use crate::business::DealId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// The orchestrator's memory: nothing but its settings. All it knows is in its log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

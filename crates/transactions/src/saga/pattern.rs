@@ -9,14 +9,14 @@ use super::orchestrator::Orchestrator;
 use super::participant::Participant;
 use super::properties::Promises;
 use super::{COUNTERS, calm, studies, vary};
-use crate::check::Monitor;
-use crate::engine::NodeId;
-use crate::engine::random::Stream;
-use crate::patterns::business::{Deal, Deals, Party};
-use crate::scenario::study::Study;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem};
-use crate::sim::workload::{Pace, Workload};
-use crate::sim::{Cluster, World};
+use crate::business::{Deal, Deals, Party};
+use faultlab_check::Monitor;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::sim::workload::{Pace, Workload};
+use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::study::Study;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -113,7 +113,7 @@ impl Pattern for Saga {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -8,15 +8,15 @@ use super::disk::Write;
 use super::message::Msg;
 use super::odds::{ODDS, Odds};
 use super::slip::Slip;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::table::Table;
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::DealId;
-use crate::sim::World;
-use crate::sim::ailment::Ailment;
-use crate::sim::fault::Action;
+use crate::barrier::Phase;
+use crate::business::DealId;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::table::Table;
+use faultlab_core::sim::World;
+use faultlab_core::sim::ailment::Ailment;
+use faultlab_core::sim::fault::Action;
 
 const REASON: Claim = Claim::always(
     "sagas-turn-back-for-a-reason",

@@ -7,15 +7,15 @@ use super::application::Application;
 use super::config::{Config, Coordination};
 use super::disk::{Disk, Entry, Log, Mark};
 use super::message::{Answer, Msg};
-use crate::actor::Journal;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::engine::table::Table;
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::receipts::TWICE;
-use crate::patterns::business::{self, Audit, DealId, Party, Receipts, Totals};
-use crate::sim::World;
+use crate::barrier::Phase;
+use crate::business::receipts::TWICE;
+use crate::business::{self, Audit, DealId, Party, Receipts, Totals};
+use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_core::actor::Journal;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::table::Table;
+use faultlab_core::sim::World;
 
 const RECORD: Claim = Claim::always(
     "no-step-without-a-record",

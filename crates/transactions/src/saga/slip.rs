@@ -1,9 +1,9 @@
 //! The steps of a saga, in their order.
 
 use super::config::Order;
-use crate::engine::NodeId;
-use crate::engine::ordered::Sorting;
-use crate::patterns::business::{Business, Deal, Part};
+use crate::business::{Business, Deal, Part};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::Sorting;
 use std::sync::Arc;
 
 /// The steps of a saga, shared rather than copied: the log, the messages and the participants hold the same.

@@ -3,13 +3,13 @@
 use super::config::{Config, Isolation, Load};
 use super::pattern::Saga;
 use super::{COMPENSATIONS, SAGAS_DONE, STEPS_TRIED};
-use crate::engine::law::Law;
-use crate::engine::{NodeId, Share, Span, Time};
-use crate::patterns::business::{Business, Deal};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Measurement, Published, Statistic, Study};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Setup, Stats, World};
+use crate::business::{Business, Deal};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Setup, Stats, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
 /// All studies.
 pub(super) const ALL: &[Study] = &[SUCCESS, STEPS, COMPENSATIONS_OF_DTM, COMPENSATIONS_OF_GO_SAGA];

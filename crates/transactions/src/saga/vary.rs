@@ -6,9 +6,9 @@
 //! its isolation.
 
 use super::config::{Concurrency, Config, Coordination, Isolation, Load, Order};
-use crate::engine::random::Stream;
-use crate::engine::{Share, Span, SpanRange};
-use crate::scenario::{Class, Pace};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.
 pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {

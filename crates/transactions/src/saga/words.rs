@@ -3,7 +3,7 @@
 use super::disk::{Hop, Write};
 use super::message::{Answer, Msg};
 use super::slip::Slip;
-use crate::patterns::barrier::Phase;
+use crate::barrier::Phase;
 use std::fmt::{Debug, Formatter, Result};
 
 /// What a participant is asked to do with its step.

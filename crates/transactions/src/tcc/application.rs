@@ -8,10 +8,10 @@ use super::config::Config;
 use super::disk::{Disk, Write};
 use super::message::{Answer, Msg, Parts, Timer, node_of};
 use super::{GIVEN_UP, TRIES_REFUSED, TRIES_TIMED_OUT};
-use crate::actor::{Actor, Context, Line, OpId};
-use crate::engine::NodeId;
-use crate::engine::table::Table;
-use crate::patterns::business::{Deal, DealId};
+use crate::business::{Deal, DealId};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::table::Table;
 
 /// What a transaction waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -5,10 +5,10 @@ use super::disk::{Global, Status};
 use super::expiry::Expiry;
 use super::message::{Answer, Msg};
 use super::{CALLS_AGAIN, CANCELLATIONS, EXPIRIES, TIMEOUTS, TRIES_REFUSED, TRIES_TIMED_OUT};
-use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
-use crate::engine::NodeId;
-use crate::patterns::business::DealId;
-use crate::sim::{Stats, World};
+use crate::business::DealId;
+use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::{Stats, World};
 
 /// How many delays of messages and disks an application waits for: to begin, to try and to decide, each there and back.
 const STEPS: u64 = 12;

@@ -1,9 +1,9 @@
 //! The settings of scenario files, with the defaults of dtm.
 
 use super::bugs::Bug;
-use crate::engine::{Span, SpanRange};
-use crate::patterns::business::{Business, Traffic};
-use crate::scenario::{MAX_CLIENTS, Pace, SettingProblem};
+use crate::business::{Business, Traffic};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::{MAX_CLIENTS, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ pub enum OnExpiry {
     Release,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of a TCC scenario. Lengths of time are as in dtm's `dtmsvr/config/config.go` unless another source is named.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -52,7 +52,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a TCC scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

@@ -1,11 +1,11 @@
 //! What must survive a crash: the manager's log of transactions, a participant's books and barrier, an application's starts.
 
 use super::message::Parts;
-use crate::actor::{Durable, Journal};
-use crate::engine::table::Table;
-use crate::engine::{LocalTime, Span};
-use crate::patterns::barrier::{Barrier, Kept, Phase};
-use crate::patterns::business::{DealId, Ledger, Lines};
+use crate::barrier::{Barrier, Kept, Phase};
+use crate::business::{DealId, Ledger, Lines};
+use faultlab_core::actor::{Durable, Journal};
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{LocalTime, Span};
 
 /// A disk; each kind of node uses its own part of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -7,11 +7,11 @@ use super::EXPIRIES;
 use super::config::{Config, OnExpiry};
 use super::disk::Write;
 use super::message::{Msg, Timer};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::DealId;
-use crate::sim::World;
+use crate::barrier::Phase;
+use crate::business::DealId;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const ON_TIME: Claim = Claim::always(
     "reservations-expire-on-time",

@@ -10,10 +10,10 @@ use super::config::Config;
 use super::disk::{Global, Standing, Status, Write};
 use super::message::{Msg, Parts, Timer, node_of};
 use super::{BROKEN_PROMISES, CALLS_AGAIN, CANCELLATIONS, CONFIRMATIONS, TIMEOUTS};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::table::Table;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::business::DealId;
+use crate::business::DealId;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// The manager's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

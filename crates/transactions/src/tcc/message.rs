@@ -1,9 +1,9 @@
 //! What applications, the manager and participants say to each other.
 
-use crate::actor::Protocol;
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::patterns::business::{Deal, DealId, Lines, Part};
+use crate::business::{Deal, DealId, Lines, Part};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
 use std::sync::Arc;
 
 pub use super::disk::Disk;

@@ -31,7 +31,7 @@ pub use bugs::Bug;
 pub use config::{Config, Load, OnExpiry};
 pub use pattern::Tcc;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// decisions of the manager to confirm
     CONFIRMATIONS = "confirmations";
     /// decisions of the manager to cancel

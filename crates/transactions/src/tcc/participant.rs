@@ -5,10 +5,10 @@ use super::config::{Config, OnExpiry};
 use super::disk::{Disk, Write};
 use super::message::{Msg, Timer};
 use super::{EMPTY_CANCELS, EXPIRIES, HANGING_TRIES};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::barrier::{Entry, Phase};
-use crate::patterns::business::{DealId, Ledger, Lines, Party};
+use crate::barrier::{Entry, Phase};
+use crate::business::{DealId, Ledger, Lines, Party};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// A participant's memory: nothing but its settings. All it knows is on its disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

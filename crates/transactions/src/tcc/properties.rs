@@ -7,14 +7,14 @@ use super::application::Application;
 use super::disk::{Entry, Log, Mark, Standing, Status};
 use super::manager::Manager;
 use super::message::{Answer, Msg};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind, Memory, Monitor};
-use crate::engine::table::Table;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::barrier::Phase;
-use crate::patterns::business::receipts::TWICE;
-use crate::patterns::business::{self, Audit, Business, DealId, Party, Receipts, Totals};
-use crate::sim::World;
+use crate::barrier::Phase;
+use crate::business::receipts::TWICE;
+use crate::business::{self, Audit, Business, DealId, Party, Receipts, Totals};
+use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 
 const EMPTY: Claim = Claim::always(
     "an-empty-cancel-changes-nothing",

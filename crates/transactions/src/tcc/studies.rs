@@ -5,13 +5,13 @@ use super::bugs::Bug;
 use super::config::{Config, Load};
 use super::message::Msg;
 use super::pattern::Tcc;
-use crate::engine::law::Law;
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::business::Business;
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Measurement, Published, Statistic, Study};
-use crate::sim::workload::{Asking, Load as Asked};
-use crate::sim::{Setup, World};
+use crate::business::Business;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::workload::{Asking, Load as Asked};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
 /// All studies.
 pub(super) const ALL: &[Study] = &[BARRIER];

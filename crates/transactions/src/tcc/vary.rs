@@ -4,9 +4,9 @@
 //! Accounts with little in them refuse, and few of them are met by many.
 
 use super::config::{Config, Load, OnExpiry};
-use crate::engine::random::Stream;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::{Class, Pace};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.
 pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {

@@ -2,7 +2,7 @@
 
 use super::disk::Write;
 use super::message::{Answer, Msg};
-use crate::patterns::barrier::Phase;
+use crate::barrier::Phase;
 use std::fmt::{Debug, Formatter, Result};
 
 fn decision(confirm: bool) -> &'static str {

@@ -6,10 +6,10 @@ use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::stalls::Stalls;
 use super::{IDLE_ABORTS, INQUIRIES, LOCK_REFUSALS, LOCK_WAITS, RESENDS, RETRIES, TIMEOUTS};
-use crate::actor::Counter;
-use crate::check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
-use crate::engine::NodeId;
-use crate::sim::{Stats, World};
+use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
+use faultlab_core::actor::Counter;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::{Stats, World};
 
 /// How many delays of messages and disks a client waits for: locks, votes and the decision, each there and back, and once for those
 /// whom it meets.

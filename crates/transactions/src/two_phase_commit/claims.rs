@@ -1,7 +1,7 @@
 //! The promises, as sentences. [`properties`](super::properties) watches them.
 
-use crate::check::{Claim, Kind};
-use crate::patterns::business::{self, receipts::TWICE};
+use crate::business::{self, receipts::TWICE};
+use faultlab_check::{Claim, Kind};
 
 pub(super) const FINAL: Claim = Claim::always(
     "a-decision-never-changes",

@@ -5,9 +5,9 @@ use super::disk::Write;
 use super::message::{Alarm, Answer, Msg};
 use super::txn::Serial;
 use super::{GIVEN_UP, RETRIES};
-use crate::actor::{Actor, Context, OpId};
-use crate::engine::{NodeId, Span};
-use crate::patterns::business::Deal;
+use crate::business::Deal;
+use faultlab_core::actor::{Actor, Context, OpId};
+use faultlab_core::engine::{NodeId, Span};
 use std::collections::VecDeque;
 
 /// How many deals may wait for their turn; more are given up at once.

@@ -2,9 +2,9 @@
 
 use super::bugs::Bug;
 use super::locks::Waiting;
-use crate::engine::Span;
-use crate::patterns::business::{Business, Traffic};
-use crate::scenario::{MAX_CLIENTS, Pace, SettingProblem};
+use crate::business::{Business, Traffic};
+use faultlab_core::engine::Span;
+use faultlab_scenario::{MAX_CLIENTS, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +28,7 @@ pub enum Termination {
     Cooperative,
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[config]` of a two-phase commit.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -66,7 +66,7 @@ crate::settings! {
     }
 }
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a two-phase commit.
     pub struct Load in "workload" {
         /// How many clients there are.

@@ -9,10 +9,10 @@ use super::message::{Alarm, Answer, Msg, Seen, Vote};
 use super::participant::force;
 use super::txn::{Decision, Serial, Ticket, Txn, Why};
 use super::{ABORTS, COMMITS, RESENDS, TIMEOUTS};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::NodeId;
-use crate::engine::table::Table;
-use crate::patterns::business::{Amount, Deal, Lines, Part};
+use crate::business::{Amount, Deal, Lines, Part};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::table::Table;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

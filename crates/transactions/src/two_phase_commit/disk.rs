@@ -15,10 +15,10 @@
 //! in no log was aborted.
 
 use super::txn::{Serial, Txn};
-use crate::actor::Durable;
-use crate::engine::NodeId;
-use crate::engine::table::Table;
-use crate::patterns::business::{Ledger, Lines};
+use crate::business::{Ledger, Lines};
+use faultlab_core::actor::Durable;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::table::Table;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -259,7 +259,7 @@ pub(super) fn latest<T>(known: &mut BTreeMap<NodeId, (Serial, T)>, client: NodeI
 
 /// Whether two parts cannot be under way at once: they share an item, and one of them changes it.
 pub fn conflict(one: &Lines, other: &Lines) -> bool {
-    let clash = |line: &crate::patterns::business::Line| {
+    let clash = |line: &crate::business::Line| {
         other.iter().any(|known| known.item == line.item && !(known.only_looks() && line.only_looks()))
     };
     one.iter().any(clash)

@@ -18,9 +18,9 @@ use super::message::{Alarm, Msg};
 use super::participant::{Participant, force, micros};
 use super::txn::{Decision, Txn};
 use super::{CONCLUDED, IN_DOUBT_US, INQUIRIES, LOCK_TIME_US};
-use crate::actor::Context;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A transaction that a participant has voted for without knowing the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

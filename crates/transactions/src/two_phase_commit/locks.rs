@@ -5,7 +5,7 @@
 //! ever; [`Waiting`] says what is done about it.
 
 use super::txn::Txn;
-use crate::patterns::business::Item;
+use crate::business::Item;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;

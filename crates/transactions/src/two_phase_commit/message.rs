@@ -2,10 +2,10 @@
 
 use super::disk::{Disk, State};
 use super::txn::{Decision, Serial, Ticket, Txn, Why};
-use crate::actor::{OpId, Protocol};
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::patterns::business::{Amount, Deal, Lines};
+use crate::business::{Amount, Deal, Lines};
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
 use std::sync::Arc;
 
 /// What a participant saw in the accounts that it was asked to look at, in their order; `None` if it was asked to change

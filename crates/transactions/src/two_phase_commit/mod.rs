@@ -45,7 +45,7 @@ pub use bugs::Bug;
 pub use config::{Config, Load, Phases, Termination};
 pub use pattern::TwoPhaseCommit;
 
-crate::counters! {
+faultlab_kit::counters! {
     /// transactions committed
     COMMITS = "commits";
     /// transactions aborted

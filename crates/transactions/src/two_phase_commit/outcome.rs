@@ -10,8 +10,8 @@ use super::message::{Alarm, Answer, Msg};
 use super::participant::force;
 use super::txn::{Decision, Txn, Why};
 use super::{ABORTS, COMMITS};
-use crate::actor::Context;
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{NodeId, Span};
 
 impl Coordinator {
     /// Three-phase commit: a participant is ready to commit without being told.

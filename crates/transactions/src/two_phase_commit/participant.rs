@@ -13,10 +13,10 @@ use super::message::{Alarm, Msg};
 use super::txn::{Decision, Serial, Ticket, Txn, Why};
 use super::vote::answered;
 use super::{FORCED_WRITES, IDLE_ABORTS, LOCK_REFUSALS, LOCK_TIME_US, LOCK_WAITS};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::table::Table;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::business::{Ledger, Lines, Party};
+use crate::business::{Ledger, Lines, Party};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
 /// A participant's memory.

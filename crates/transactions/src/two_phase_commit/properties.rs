@@ -13,13 +13,13 @@ use super::disk::{Disk, State, Write, conflict};
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::txn::{Decision, Serial, Txn, Why};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedSet;
-use crate::engine::table::Table;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::business::{Audit, DealId, Party, Receipts, Totals};
-use crate::sim::World;
+use crate::business::{Audit, DealId, Party, Receipts, Totals};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// Locks that are held for longer than this when the run ends are reported.
 const TOO_LONG: Span = Span::from_secs(5);

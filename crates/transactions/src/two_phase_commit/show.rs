@@ -7,8 +7,9 @@ use super::disk::{Disk, Write};
 use super::message::{Alarm, Answer, Msg, Seen, Vote};
 use super::participant::Participant;
 use super::txn::{Decision, Serial, Txn, Why};
-use crate::actor::Line;
-use crate::engine::{NodeId, debug_as_display};
+use faultlab_core::actor::Line;
+use faultlab_core::debug_as_display;
+use faultlab_core::engine::NodeId;
 use std::fmt::{Debug, Display, Formatter, Result};
 
 impl Display for Txn {

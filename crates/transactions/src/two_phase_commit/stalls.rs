@@ -9,11 +9,11 @@ use super::message::{Alarm, Answer, Msg};
 use super::participant::Participant;
 use super::txn::{Txn, Why};
 use super::{GIVEN_UP, IDLE_ABORTS, INQUIRIES, RESENDS};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const MOVES: Claim = Claim::always(
     "no-stall-in-the-calm",

@@ -5,17 +5,17 @@ use super::locks::Waiting;
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::pattern::TwoPhaseCommit;
-use crate::actor::history::HistoryEvent;
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::business::{Business, Deal};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Figure, Law as Shares, Line, Measurement, Published, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::workload::{self, Asking, Pace, Workload};
-use crate::sim::{Setup, World};
+use crate::business::{Business, Deal};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::workload::{self, Asking, Pace, Workload};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Figure, Law as Shares, Line, Measurement, Published, Statistic, Study};
 
 /// All studies.
 pub(super) const ALL: &[Study] = &[MESSAGES, FORCED_WRITES, BLOCKING, BLOCKED_TIME, HOT_ROW];

@@ -1,7 +1,7 @@
 //! Transactions: their numbers, their outcomes, and why one may have been given up.
 
-use crate::engine::table::Numbered;
-use crate::patterns::business::{DealId, Refusal};
+use crate::business::{DealId, Refusal};
+use faultlab_core::engine::table::Numbered;
 
 /// A transaction, numbered by its coordinator.
 ///

@@ -5,10 +5,10 @@
 
 use super::config::{Config, Load, Termination};
 use super::locks::Waiting;
-use crate::engine::random::Stream;
-use crate::engine::{Rate, Share, Span};
-use crate::patterns::business::{DealMix, Traffic};
-use crate::scenario::{Class, Pace};
+use crate::business::{DealMix, Traffic};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.
 ///

@@ -9,9 +9,9 @@ use super::doubt::Doubt;
 use super::message::{Alarm, Msg, Seen, Vote};
 use super::participant::{Participant, Work, force};
 use super::txn::{Serial, Ticket, Txn, Why};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::business::{Amount, Ledger, Lines};
+use crate::business::{Amount, Ledger, Lines};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 use std::cmp::Ordering;
 use std::sync::Arc;
 
@@ -124,6 +124,6 @@ pub(super) fn answered(disk: &Disk, (client, serial): (NodeId, Serial)) -> Optio
 /// What the accounts of these lines hold, if they are only looked at.
 fn see(ledger: &Ledger, lines: &Lines) -> Seen {
     let looks = lines.iter().all(|line| line.only_looks());
-    let amount = |line: &crate::patterns::business::Line| -> Amount { ledger.balance(line.item).free };
+    let amount = |line: &crate::business::Line| -> Amount { ledger.balance(line.item).free };
     looks.then(|| lines.iter().map(amount).collect())
 }

@@ -10,9 +10,9 @@ use super::log::{Content, Index, Proposal};
 use super::membership::Refusal;
 use super::message::{CoreRet, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::{Context, OpId};
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::DUPLICATES_ANSWERED;
+use crate::raft::counters::DUPLICATES_ANSWERED;
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::NodeId;
 
 impl<S: StateMachine> Core<S> {
     /// Handles a client's command. The leader appends it to the log and answers when the entry has been applied there.

@@ -13,9 +13,9 @@ pub use super::log::{Content, Entries, Entry, Index, Position, Proposal, Term};
 use super::StateMachine;
 use super::membership::Membership;
 use super::session::Replica;
-use crate::actor::Durable;
-use crate::engine::NodeId;
-use crate::engine::digest::Digest;
+use faultlab_core::actor::Durable;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
 use std::hash::Hash;
 use std::sync::Arc;
 

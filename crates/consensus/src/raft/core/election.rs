@@ -14,9 +14,9 @@ use super::log::{Content, Position, Term};
 use super::message::{CoreTimer, Message};
 use super::slots::Slots;
 use super::{Core, Reads, Role, StateMachine};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::{CANDIDACIES, ELECTIONS, PRE_VOTES};
+use crate::raft::counters::{CANDIDACIES, ELECTIONS, PRE_VOTES};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl<S: StateMachine> Core<S> {
     /// Nothing was heard of a leader for too long, or an election came to nothing: try to become the leader.

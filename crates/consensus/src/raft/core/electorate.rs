@@ -5,7 +5,7 @@
 use super::log::{Content, Entry, Index};
 use super::membership::{Change, Membership};
 use super::slots::Slots;
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 
 /// The same as [`Membership`] in slots, which is quick to count by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -8,9 +8,9 @@ use super::disk::RaftWrite;
 use super::log::{Entries, Entry, Index, Position, Term};
 use super::message::{Appending, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::{APPENDS_EARLY, LOG_TRUNCATIONS};
+use crate::raft::counters::{APPENDS_EARLY, LOG_TRUNCATIONS};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl<S: StateMachine> Core<S> {
     /// The sender acts as the leader of `term`. Returns whether this server accepts it as its leader. If not, the necessary

@@ -6,8 +6,8 @@ use super::membership_change::ChangeUnderWay;
 use super::progress::Progress;
 use super::read::WaitingRead;
 use super::transfer::Transfer;
-use crate::actor::OpId;
-use crate::engine::LocalTime;
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::LocalTime;
 use std::collections::VecDeque;
 
 /// A leader's memory of its term.

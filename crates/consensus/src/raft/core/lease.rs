@@ -10,9 +10,9 @@ use super::bugs::Bug;
 use super::message::{CoreTimer, Message};
 use super::slots::Slots;
 use super::{Core, Reads, Role, Settings, StateMachine};
-use crate::actor::Context;
-use crate::engine::{LocalTime, Span};
-use crate::patterns::raft::counters::QUORUMS_LOST;
+use crate::raft::counters::QUORUMS_LOST;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// How long a leader may answer by itself.

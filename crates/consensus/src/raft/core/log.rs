@@ -1,7 +1,7 @@
 //! The log's vocabulary: terms, positions and entries.
 
 use super::membership::Membership;
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::ops::Deref;
 use std::sync::Arc;
 

@@ -10,7 +10,7 @@
 //! *Learners* get the log and have no say. A newcomer begins as one, so that the majority does not have to wait for a
 //! server with an empty log.
 
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use serde::{Deserialize, Serialize};
 
 /// Who takes part, as an entry of the log says it. All lists ascend.

@@ -16,9 +16,9 @@ use super::message::{CoreRet, Message};
 use super::progress::Progress;
 use super::slots::Slots;
 use super::{Core, Role, StateMachine};
-use crate::actor::{Context, OpId};
-use crate::engine::LocalTime;
-use crate::patterns::raft::counters::{LEADERS_REMOVED, MEMBERSHIP_CHANGES, MEMBERSHIP_ENTRIES};
+use crate::raft::counters::{LEADERS_REMOVED, MEMBERSHIP_CHANGES, MEMBERSHIP_ENTRIES};
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::LocalTime;
 use std::sync::Arc;
 
 /// After so many rounds a newcomer is too slow (section 4.2.1 of the dissertation).

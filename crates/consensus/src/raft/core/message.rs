@@ -8,8 +8,8 @@ use super::disk::RaftDisk;
 use super::log::{Entries, Index, Position, Term};
 use super::membership::{Change, Refusal};
 use super::snapshot::Snapshot;
-use crate::actor::{OpId, Protocol};
-use crate::engine::NodeId;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 /// A message between servers.

@@ -71,12 +71,12 @@ mod transfer;
 pub use settings::{Reads, Settings};
 pub use state_machine::StateMachine;
 
-use crate::actor::{Context, Input, OpId};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::counters::LEADER_STEP_DOWNS;
+use crate::raft::counters::LEADER_STEP_DOWNS;
 use bugs::Bug;
 use disk::RaftWrite;
 use electorate::{Electorate, Memberships, Parts};
+use faultlab_core::actor::{Context, Input, OpId};
+use faultlab_core::engine::{LocalTime, NodeId};
 use leader::Leader;
 use log::{Entry, Index, Term};
 use message::{CoreOp, CoreRet, CoreTimer, Message};

@@ -7,7 +7,7 @@ use super::disk::RaftWrite;
 use super::log::{Content, Entries, Entry, Position, Proposal};
 use super::membership::{Membership, Refusal};
 use super::message::{Appending, Message};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::fmt::{Debug, Display, Formatter, Result};
 
 /// A value, or what stands for none.
@@ -107,7 +107,7 @@ impl Debug for Appending {
 
 impl<S: StateMachine> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        use crate::actor::Protocol;
+        use faultlab_core::actor::Protocol;
         write!(f, "{}", self.kind())?;
         match self {
             Self::RequestVote { term, last, transfer, .. } => {

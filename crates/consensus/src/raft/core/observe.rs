@@ -2,8 +2,8 @@
 
 use super::log::Index;
 use super::{Core, Role, StateMachine};
-use crate::actor::OpId;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 impl<S: StateMachine> Core<S> {
     /// A word for the role: `follower`, `pre-candidate`, `candidate` or `leader`; `learner` and `standby` for servers

@@ -14,7 +14,7 @@
 //! the next but one, the leader considers everything in flight lost, and probes again.
 
 use super::log::Index;
-use crate::engine::LocalTime;
+use faultlab_core::engine::LocalTime;
 use std::collections::VecDeque;
 
 /// So many refusals mean that the append which they wait for is lost rather than late. TCP says three; networks here shuffle

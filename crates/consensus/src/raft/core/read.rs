@@ -11,10 +11,10 @@ use super::log::{Content, Index};
 use super::membership::Refusal;
 use super::message::{CoreRet, Message};
 use super::{Core, Reads, Role, StateMachine};
-use crate::actor::{Context, OpId};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::counters::{FOLLOWER_READS, LEASE_READS};
+use crate::raft::counters::{FOLLOWER_READS, LEASE_READS};
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// A question that waits for the leader to be sure that it leads.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -7,7 +7,7 @@
 //! leader slower than one that waits.
 
 use super::log::{Entries, Index, Term};
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// What came early, of one term: a leader's log only grows, so all of it belongs to the same log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -12,8 +12,8 @@ use super::message::{Appending, CoreTimer, Message};
 use super::progress::Refused;
 use super::slots::Slots;
 use super::{Core, Role, StateMachine};
-use crate::actor::Context;
-use crate::patterns::raft::counters::{APPEND_CONFLICTS, APPENDS_RESENT, QUORUMS_LOST};
+use crate::raft::counters::{APPEND_CONFLICTS, APPENDS_RESENT, QUORUMS_LOST};
+use faultlab_core::actor::Context;
 use std::mem;
 
 impl<S: StateMachine> Core<S> {

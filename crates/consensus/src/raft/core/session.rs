@@ -7,8 +7,8 @@
 
 use super::StateMachine;
 use super::log::{Index, Proposal};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The latest command of a client that took effect.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

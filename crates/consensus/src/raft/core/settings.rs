@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use super::membership::{CatchUp, Changes};
 use super::progress::Limits;
-use crate::engine::{Share, Span, SpanRange};
+use faultlab_core::engine::{Share, Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
 /// How questions are answered.

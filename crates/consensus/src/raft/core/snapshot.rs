@@ -20,9 +20,9 @@ use super::disk::RaftWrite;
 use super::log::{Entries, Index, Position};
 use super::message::{Appending, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::{SNAPSHOTS_IGNORED, SNAPSHOTS_INSTALLED, SNAPSHOTS_SENT, SNAPSHOTS_TAKEN};
+use crate::raft::counters::{SNAPSHOTS_IGNORED, SNAPSHOTS_INSTALLED, SNAPSHOTS_SENT, SNAPSHOTS_TAKEN};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 impl<S: StateMachine> Core<S> {

@@ -1,6 +1,6 @@
 //! What a cluster replicates.
 
-use crate::actor::Data;
+use faultlab_core::actor::Data;
 
 /// What is replicated. Two machines that apply the same commands in the same order must be equal, and must have
 /// answered equally. `Sync`, because entries and snapshots are shared between messages and disks.

@@ -4,10 +4,10 @@
 use super::disk::RaftDisk;
 use super::log::Content;
 use super::{Core, Role, StateMachine};
-use crate::actor::Sheet;
-use crate::actor::line::Words;
-use crate::engine::NodeId;
-use crate::engine::digest::Digest;
+use faultlab_core::actor::Sheet;
+use faultlab_core::actor::line::Words;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
 
 /// How many entries at the end of the log are told. What servers disagree about is there.
 const ENTRIES: usize = 4;

@@ -6,8 +6,8 @@
 
 use super::message::{CoreTimer, Message};
 use super::{Core, StateMachine};
-use crate::actor::Context;
-use crate::engine::{Span, SpanRange};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{Span, SpanRange};
 
 impl<S: StateMachine> Core<S> {
     /// Sets a timer: after exactly so long, or at the tick that ends so many ticks.

@@ -9,9 +9,9 @@ use super::log::Term;
 use super::membership::Refusal;
 use super::message::{CoreRet, CoreTimer, Message};
 use super::{Core, Role, StateMachine};
-use crate::actor::{Context, OpId};
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::{TRANSFERS, TRANSFERS_TIMED_OUT};
+use crate::raft::counters::{TRANSFERS, TRANSFERS_TIMED_OUT};
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::NodeId;
 
 /// A transfer under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

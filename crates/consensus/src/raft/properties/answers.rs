@@ -11,15 +11,15 @@
 use super::replay::Replay;
 use super::tail::Tail;
 use super::watch::{Look, Watcher};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::patterns::raft::disk::{Index, RaftDisk};
-use crate::patterns::raft::{Answer, Command, Core, Key, Msg, Op, Output, Store, Value};
-use crate::sim::World;
+use crate::raft::disk::{Index, RaftDisk};
+use crate::raft::{Answer, Command, Core, Key, Msg, Op, Output, Store, Value};
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
 const FRESH: &str = "reads-are-fresh";
 const RIGHT: &str = "answers-match-the-log";

@@ -4,13 +4,13 @@
 //! property.
 
 use super::quiescence::{leader, leadership, suffice, voters};
-use crate::check::{Backlog, Monitor, Service, Task};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::raft::disk::RaftDisk;
-use crate::patterns::raft::message::CoreTimer;
-use crate::patterns::raft::server::{Timer, core_of};
-use crate::patterns::raft::{Config, Core, Msg, Reads, Store};
-use crate::sim::World;
+use crate::raft::disk::RaftDisk;
+use crate::raft::message::CoreTimer;
+use crate::raft::server::{Timer, core_of};
+use crate::raft::{Config, Core, Msg, Reads, Store};
+use faultlab_check::{Backlog, Monitor, Service, Task};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks make up the longest way from a question to its answer: two redirections, an append that is
 /// refused once, and a read that waits for the leader's first entry.

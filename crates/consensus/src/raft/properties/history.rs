@@ -1,8 +1,8 @@
 //! What clients ask, in the words of the key-value model, so that their history can be judged by it.
 
-use crate::check::history::Datum;
-use crate::check::{Calls, Words};
-use crate::patterns::raft::{Answer, Command, Key, Msg, Op, Output, Value};
+use crate::raft::{Answer, Command, Key, Msg, Op, Output, Value};
+use faultlab_check::{Calls, Words};
+use faultlab_history::history::Datum;
 
 /// How the operations and answers of the service are called.
 pub(crate) const CALLS: Calls<Msg> = Calls { asked, answered };

@@ -5,13 +5,13 @@
 //! members or the leadership causes elections, at once or when a late message arrives. So a run is judged until the first such request.
 
 use super::quiescence::leader;
-use crate::actor::Counter;
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
-use crate::patterns::raft::disk::Term;
-use crate::patterns::raft::{Config, Msg};
-use crate::sim::World;
+use crate::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
+use crate::raft::disk::Term;
+use crate::raft::{Config, Msg};
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::actor::Counter;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const STAYS: Claim = Claim::always(
     "leaders-stay-in-the-calm",

@@ -4,12 +4,12 @@
 //! its term and the memberships in its log.
 
 use super::watch::{Look, Watcher};
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span};
-use crate::patterns::raft::StateMachine;
-use crate::patterns::raft::disk::{Content, Index, Term};
+use crate::raft::StateMachine;
+use crate::raft::disk::{Content, Index, Term};
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span};
 use std::mem;
 
 const ONE_AT_A_TIME: &str = "one-change-at-a-time";

@@ -13,7 +13,7 @@
 //! | `rules` | single steps: what a node must send, answer and set when it receives an input |
 //! | [`answers`] | what the clients of the key-value service receive |
 //!
-//! `history` translates the requests of clients for [`Linearizable`](crate::check::Linearizable), which judges them without
+//! `history` translates the requests of clients for [`Linearizable`](faultlab_check::Linearizable), which judges them without
 //! looking at the servers. `quiescence` says what a cluster still waits for, and `replay` what a log comes to.
 
 pub mod answers;

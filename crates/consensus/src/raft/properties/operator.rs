@@ -3,15 +3,15 @@
 //! An operator that is told that a server has left switches it off. So each request that is reported as carried out is compared with who
 //! took part, and who led, while the operator asked.
 
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Time};
-use crate::patterns::raft::admin::{Admin, Wish};
-use crate::patterns::raft::disk::{Content, Index};
-use crate::patterns::raft::membership::Membership;
-use crate::patterns::raft::server::core_of;
-use crate::patterns::raft::{Config, Msg};
-use crate::sim::World;
+use crate::raft::admin::{Admin, Wish};
+use crate::raft::disk::{Content, Index};
+use crate::raft::membership::Membership;
+use crate::raft::server::core_of;
+use crate::raft::{Config, Msg};
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
 
 const TOLD: Claim = Claim::always(
     "the-operator-is-told-the-truth",

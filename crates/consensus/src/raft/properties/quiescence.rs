@@ -1,11 +1,11 @@
 //! What a cluster waits for: a leader that can reach a majority, and its log.
 
-use crate::engine::NodeId;
-use crate::patterns::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
-use crate::patterns::raft::disk::{Content, RaftDisk};
-use crate::patterns::raft::server::core_of;
-use crate::patterns::raft::{Core, Msg, Store};
-use crate::sim::World;
+use crate::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
+use crate::raft::disk::{Content, RaftDisk};
+use crate::raft::server::core_of;
+use crate::raft::{Core, Msg, Store};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 /// The server that leads in the latest term, with its core and its disk.
 pub(super) fn leader(world: &World<Msg>) -> Option<(NodeId, &Core<Store>, &RaftDisk<Store>)> {

@@ -3,11 +3,11 @@
 //! A monitor that replayed the log with the servers' table of sessions would share their mistakes. This one follows from what a client
 //! may rely on: its commands take effect in the order of their numbers, each at its first place in the log.
 
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::StateMachine;
-use crate::patterns::raft::core::session::Replica;
-use crate::patterns::raft::disk::{Index, Proposal};
+use crate::raft::StateMachine;
+use crate::raft::core::session::Replica;
+use crate::raft::disk::{Index, Proposal};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The state after a part of the log.
 #[derive(Clone, Debug, Hash)]

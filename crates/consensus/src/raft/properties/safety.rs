@@ -12,14 +12,14 @@
 
 use super::tail::Tail;
 use super::watch::{Look, Watcher};
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::RecordId;
-use crate::patterns::raft::disk::{Index, RaftDisk, Term};
-use crate::patterns::raft::{Core, StateMachine};
-use crate::sim::World;
+use crate::raft::disk::{Index, RaftDisk, Term};
+use crate::raft::{Core, StateMachine};
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_core::sim::World;
 use std::mem;
 
 const ELECTION_SAFETY: &str = "election-safety";

@@ -7,14 +7,14 @@
 use super::replay::Replay;
 use super::tail::Tail;
 use super::watch::{Look, Watcher};
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::StateMachine;
-use crate::patterns::raft::disk::{Content, Entry, Index};
-use crate::patterns::raft::membership::Membership;
-use crate::patterns::raft::snapshot::Snapshot;
+use crate::raft::StateMachine;
+use crate::raft::disk::{Content, Entry, Index};
+use crate::raft::membership::Membership;
+use crate::raft::snapshot::Snapshot;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! The end of a sequence that is numbered from 1 and forgets its beginning: what monitors remember of logs.
 
-use crate::patterns::raft::disk::Index;
+use crate::raft::disk::Index;
 use std::collections::VecDeque;
 
 /// The items after index `start`.

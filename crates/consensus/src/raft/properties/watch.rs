@@ -3,12 +3,12 @@
 //! Most events leave a server unchanged, except for the time when it last heard its leader. So a [`Watch`] compares a few
 //! numbers, and calls its watchers only if one of them changed. A run with checks costs little more than one without.
 
-use crate::actor::Protocol;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::disk::{Index, RaftDisk};
-use crate::patterns::raft::{Core, StateMachine};
-use crate::sim::World;
+use crate::raft::disk::{Index, RaftDisk};
+use crate::raft::{Core, StateMachine};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 use std::mem;
 
 /// Where a node keeps its core and the core's disk; `None` if it is not a server.

@@ -4,10 +4,10 @@ use super::answers::Answers;
 use super::members::Members;
 use super::watch::{Servers, Watcher};
 use super::{Safety, Snapshots};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::patterns::raft::server::core_of;
-use crate::patterns::raft::{Config, Msg, Store};
-use crate::sim::World;
+use crate::raft::server::core_of;
+use crate::raft::{Config, Msg, Store};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::sim::World;
 
 /// Does what a [`Watch`](super::watch::Watch) with these four watchers does.
 #[derive(Clone, Hash)]

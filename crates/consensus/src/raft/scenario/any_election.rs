@@ -1,9 +1,9 @@
 //! How often votes split and how long elections take, for any cluster, timeout and latency.
 
 use super::studies::{ELECTION_TIME, SPLIT_VOTES, elected, election};
-use crate::engine::law::Law;
-use crate::engine::{Span, SpanRange, Time};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 /// All of them.
 pub(super) const ALL: &[Model] = &[SPLITS, TIMES];
@@ -92,7 +92,7 @@ fn problem(values: &Values) -> Option<(String, String)> {
 fn elected_at(values: &Values, seed: u64) -> Option<(Time, u64)> {
     let timeout = values.length("timeout");
     let timeouts = SpanRange::new(timeout, timeout.times(2));
-    elected(&mut crate::sim::World::new(election(
+    elected(&mut faultlab_core::sim::World::new(election(
         values.count("servers"),
         alive(values),
         timeouts,

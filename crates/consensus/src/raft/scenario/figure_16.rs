@@ -19,17 +19,17 @@
 use super::Raft;
 use super::studies::elected;
 use super::workload::Load;
-use crate::actor::Durable as _;
-use crate::engine::law::Law;
-use crate::engine::network::window::{Change, Selection, Treatment, Which};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{NodeId, Span, SpanRange, Time};
-use crate::patterns::raft::disk::{Content, Entries, Entry, Position, RaftWrite};
-use crate::patterns::raft::{Config, Disk, Msg, Write};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Links, Who};
-use crate::sim::{Setup, World};
+use crate::raft::disk::{Content, Entries, Entry, Position, RaftWrite};
+use crate::raft::{Config, Disk, Msg, Write};
+use faultlab_core::actor::Durable as _;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Links, Who};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
 
 /// How long there is no leader.
 pub(super) const FIGURE_16: Study = Study {

@@ -16,23 +16,23 @@ pub(super) mod timetable;
 mod vary;
 pub mod workload;
 
-use crate::check::models::key_value::KeyValue;
-use crate::check::{Linearizable, Monitor};
-use crate::engine::NodeId;
-use crate::engine::random::Stream;
-use crate::patterns::raft::admin::Admin;
-use crate::patterns::raft::counters::COUNTERS;
-use crate::patterns::raft::properties::history::CALLS;
-use crate::patterns::raft::properties::quiescence;
-use crate::patterns::raft::properties::rules::Rules;
-use crate::patterns::raft::properties::watchers::Watchers;
-use crate::patterns::raft::properties::{Leadership, Operator, calm};
-use crate::patterns::raft::server::core_of;
-use crate::patterns::raft::{Bug, Client, Config, Msg, Op, Server};
-use crate::scenario::study::{Model, Study};
-use crate::scenario::{self, Class, Counter, Gauge, MAX_CLIENTS, Pattern, SettingProblem, Tolerance};
-use crate::sim::workload::{Pace, Workload};
-use crate::sim::{Cluster, World};
+use crate::raft::admin::Admin;
+use crate::raft::counters::COUNTERS;
+use crate::raft::properties::history::CALLS;
+use crate::raft::properties::quiescence;
+use crate::raft::properties::rules::Rules;
+use crate::raft::properties::watchers::Watchers;
+use crate::raft::properties::{Leadership, Operator, calm};
+use crate::raft::server::core_of;
+use crate::raft::{Bug, Client, Config, Msg, Op, Server};
+use faultlab_check::{Linearizable, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::sim::workload::{Pace, Workload};
+use faultlab_core::sim::{Cluster, World};
+use faultlab_history::models::key_value::KeyValue;
+use faultlab_scenario::study::{Model, Study};
+use faultlab_scenario::{Class, Counter, Gauge, MAX_CLIENTS, Pattern, SettingProblem, Tolerance};
 use workload::{Load, Questions};
 
 /// A replicated key-value service.
@@ -135,7 +135,7 @@ impl Pattern for Raft {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -3,13 +3,13 @@
 use super::Raft;
 use super::figure_16::FIGURE_16;
 use super::workload::Load;
-use crate::engine::law::Law;
-use crate::engine::{Span, SpanRange, Time};
-use crate::patterns::raft::{Config, Core, Msg, Server};
-use crate::scenario::Pattern;
-use crate::scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::{Setup, World};
+use crate::raft::{Config, Core, Msg, Server};
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
 
 /// All studies.
 pub(super) const ALL: &[Study] = &[SPLIT_VOTES, ELECTION_TIME, FIGURE_16];

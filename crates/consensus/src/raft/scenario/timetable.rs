@@ -1,9 +1,9 @@
 //! How scenarios write what an operator wants, and when.
 
-use crate::engine::{NodeId, Span};
-use crate::patterns::raft::admin::{Step, Wish};
-use crate::patterns::raft::{Changes, Config};
-use crate::scenario::SettingProblem;
+use crate::raft::admin::{Step, Wish};
+use crate::raft::{Changes, Config};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

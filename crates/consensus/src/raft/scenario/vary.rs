@@ -7,10 +7,10 @@
 
 use super::timetable::{Handover, Reconfigure};
 use super::workload::{Load, Mix};
-use crate::engine::random::Stream;
-use crate::engine::{Share, Span, SpanRange};
-use crate::patterns::raft::{CatchUp, Changes, Config, Reads};
-use crate::scenario::{Class, Pace};
+use crate::raft::{CatchUp, Changes, Config, Reads};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 const fn millis(min: u64, max: u64) -> SpanRange {
     SpanRange { min: Span::from_millis(min), max: Span::from_millis(max) }

@@ -1,13 +1,13 @@
 //! What clients ask.
 
 use super::timetable::{Handover, Reconfigure};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, SpanRange};
-use crate::patterns::raft::{Answer, Command, Key, Msg, Op, Value};
-use crate::scenario::Pace;
-use crate::sim::workload::Workload;
+use crate::raft::{Answer, Command, Key, Msg, Op, Value};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::workload::Workload;
+use faultlab_scenario::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

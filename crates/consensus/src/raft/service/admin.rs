@@ -6,10 +6,10 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer};
-use crate::actor::{Actor, Context, Input, Line, OpId, Transcript};
-use crate::engine::{LocalTime, NodeId, Span, SpanRange};
-use crate::patterns::raft::Change;
-use crate::patterns::raft::counters::{ADMIN_GIVEN_UP, ADMIN_REFUSALS, ADMIN_STEPS};
+use crate::raft::Change;
+use crate::raft::counters::{ADMIN_GIVEN_UP, ADMIN_REFUSALS, ADMIN_STEPS};
+use faultlab_core::actor::{Actor, Context, Input, Line, OpId, Transcript};
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::sync::Arc;
 
 /// A set of servers by number.

@@ -11,10 +11,10 @@
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer, Write};
-use crate::actor::{Actor, Context, Input, OpId, Sheet, Transcript};
-use crate::engine::{NodeId, Span, SpanRange};
-use crate::patterns::raft::Reads;
-use crate::patterns::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
+use crate::raft::Reads;
+use crate::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
+use faultlab_core::actor::{Actor, Context, Input, OpId, Sheet, Transcript};
+use faultlab_core::engine::{NodeId, Span, SpanRange};
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,12 +1,12 @@
 //! The settings of the pattern, as a scenario writes them.
 
 use super::profile::Profile;
-use crate::engine::{Share, Span, SpanRange};
-use crate::patterns::raft::{Bug, CatchUp, Changes, Reads, Settings};
-use crate::scenario::{SettingProblem, with_profiles};
+use crate::raft::{Bug, CatchUp, Changes, Reads, Settings};
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::SettingProblem;
 use serde::{Deserialize, Serialize};
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of a Raft cluster and its clients. The defaults are the paper's, with pre-votes and quorum checks on, unless
 /// `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, schemars::JsonSchema)]

@@ -18,8 +18,8 @@ pub(super) mod profile;
 pub mod server;
 pub(super) mod store;
 
-use crate::actor::{Protocol, Transcript};
-use crate::engine::NodeId;
+use faultlab_core::actor::{Protocol, Transcript};
+use faultlab_core::engine::NodeId;
 
 /// Whether the rules of single steps judge a node. All servers run the same code, and so do all clients, so every third node is enough.
 pub(super) fn records(node: NodeId) -> bool {

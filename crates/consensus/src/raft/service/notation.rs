@@ -5,8 +5,8 @@
 use super::admin::Wish;
 use super::server::{Answer, Msg, Op, Reply, Serial, Timer, Write};
 use super::store::{Command, Key, Output, Value};
-use crate::engine::debug_as_display;
-use crate::patterns::raft::core::notation::Or;
+use crate::raft::core::notation::Or;
+use faultlab_core::debug_as_display;
 use std::fmt::{Debug, Display, Formatter, Result};
 
 impl Debug for Wish {

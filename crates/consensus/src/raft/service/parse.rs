@@ -3,7 +3,7 @@
 use super::admin::Wish;
 use super::server::Op;
 use super::store::{Command, Key, Value};
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::str::FromStr;
 
 fn key(word: &str) -> Result<Key, String> {

@@ -5,8 +5,8 @@
 //! where it stands there. Where a system has no setting that corresponds, the default of this pattern stays.
 
 use super::config::Config;
-use crate::engine::{Span, SpanRange};
-use crate::patterns::raft::{CatchUp, Changes, Reads};
+use crate::raft::{CatchUp, Changes, Reads};
+use faultlab_core::engine::{Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
 /// A system whose defaults apply.

@@ -6,15 +6,15 @@
 use super::admin::Wish;
 use super::config::Config;
 use super::store::{Command, Key, Output, Query, Store};
-use crate::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet, Transcript};
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::patterns::raft::Core;
-use crate::patterns::raft::core::summary::standing;
-use crate::patterns::raft::disk::{Index, RaftDisk, RaftWrite};
-use crate::patterns::raft::membership::Refusal;
-use crate::patterns::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use crate::sim::World;
+use crate::raft::Core;
+use crate::raft::core::summary::standing;
+use crate::raft::disk::{Index, RaftDisk, RaftWrite};
+use crate::raft::membership::Refusal;
+use crate::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
+use faultlab_core::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet, Transcript};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
 /// Everything that goes over the wire.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -318,7 +318,7 @@ impl Actor<Msg> for Server {
     }
 }
 
-/// Where the service's servers keep their cores, for [`Watch`](crate::patterns::raft::watch::Watch).
+/// Where the service's servers keep their cores, for [`Watch`](crate::raft::watch::Watch).
 #[inline]
 pub fn core_of(world: &World<Msg>, node: NodeId) -> Option<(&Core<Store>, &RaftDisk<Store>)> {
     Some((world.actor::<Server>(node)?.core(), &world.node(node).disk().raft))

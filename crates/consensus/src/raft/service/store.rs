@@ -1,7 +1,7 @@
 //! The state machine of the key-value service: small numbered keys, each with a value or none.
 
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::StateMachine;
+use crate::raft::StateMachine;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::fmt;
 
 /// A key: `k3`.

@@ -11,9 +11,9 @@ mod map;
 mod set;
 mod sorting;
 
-pub(crate) use map::OrderedMap;
-pub(crate) use set::OrderedSet;
-pub(crate) use sorting::Sorting;
+pub use map::OrderedMap;
+pub use set::OrderedSet;
+pub use sorting::Sorting;
 
 #[cfg(test)]
 fn chance(seed: u64) -> super::random::Stream {

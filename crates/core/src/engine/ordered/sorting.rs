@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 /// Sorting for lists that are short, or sorted seldom.
-pub(crate) trait Sorting<T> {
+pub trait Sorting<T> {
     /// Sorts as [`slice::sort_by_key`] does.
     fn order_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K);
 }

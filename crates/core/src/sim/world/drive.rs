@@ -237,7 +237,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// Notes that an assertion of the test failed here, so that a property can break by it.
-    pub(crate) fn object(&mut self, text: String) {
+    #[doc(hidden)]
+    pub fn object(&mut self, text: String) {
         match self.end {
             None => self.act(Act::Object(text)),
             Some(_) => self.driven.done.push(Done { after: u64::MAX, at: self.now, act: Act::Object(text) }),
@@ -245,7 +246,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// The assertion of the test that has failed, if one has.
-    pub(crate) fn objection(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn objection(&self) -> Option<&str> {
         let at_the_end = self.driven.again.front().filter(|_| self.end.is_some()).map(|done| &done.act);
         match (&self.driven.objection, at_the_end) {
             (Some(text), _) | (None, Some(Act::Object(text))) => Some(text),

@@ -1,15 +1,15 @@
 //! What clients are told, compared with what the replicas have done.
 
 use super::{Broken, KEPT, Observer, Open, TRUE, merged};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Findings, Remark};
-use crate::engine::NodeId;
-use crate::engine::trace::Outcome;
-use crate::patterns::crdt::client::Client;
-use crate::patterns::crdt::message::Msg;
+use crate::crdt::client::Client;
+use crate::crdt::message::Msg;
+use faultlab_check::{Findings, Remark};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::Outcome;
 
-use crate::patterns::crdt::Answer;
-use crate::sim::World;
+use crate::crdt::Answer;
+use faultlab_core::sim::World;
 
 impl Observer {
     pub(super) fn listen(&mut self, world: &World<Msg>, event: &HistoryEvent<Msg>) -> Result<(), Broken> {

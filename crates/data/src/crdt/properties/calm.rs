@@ -2,11 +2,11 @@
 
 use super::model::{Vector, lacking};
 use super::replica;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::crdt::message::Msg;
-use crate::patterns::crdt::{Config, OVERFLOWS};
-use crate::sim::World;
+use crate::crdt::message::Msg;
+use crate::crdt::{Config, OVERFLOWS};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const SPREADS: Claim = Claim::always(
     "replicas-converge",

@@ -1,11 +1,11 @@
 //! Buffers and traffic stay within what the settings allow.
 
 use super::replica;
-use crate::check::{Claim, Findings, Monitor};
-use crate::patterns::crdt::message::Msg;
-use crate::patterns::crdt::replica::JOURNAL;
-use crate::patterns::crdt::{Config, HELD_BACK, OVERFLOWS, Replication, STATES};
-use crate::sim::World;
+use crate::crdt::message::Msg;
+use crate::crdt::replica::JOURNAL;
+use crate::crdt::{Config, HELD_BACK, OVERFLOWS, Replication, STATES};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::sim::World;
 
 const BOUNDED: Claim = Claim::always(
     "overhead-is-bounded",

@@ -21,11 +21,11 @@ use super::message::Msg;
 use super::replica::Replica;
 use super::types::{Document, Dot};
 use super::{Answer, Config, Op};
-use crate::actor::OpId;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
 use model::{Event, Model};
 
 const UNIQUE: Claim = Claim::always(

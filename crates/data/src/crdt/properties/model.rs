@@ -1,10 +1,10 @@
 //! What the value must be, given the updates. This specification shares no code with the data types, and has no merge.
 
-use crate::engine::LocalTime;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::crdt::types::{Dot, Identity};
-use crate::patterns::crdt::{Answer, Op};
-use crate::patterns::keyspace::{self, Key, Value};
+use crate::crdt::types::{Dot, Identity};
+use crate::crdt::{Answer, Op};
+use crate::keyspace::{self, Key, Value};
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::cmp::Reverse;
 use std::sync::Arc;
 

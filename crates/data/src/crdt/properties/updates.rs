@@ -2,14 +2,14 @@
 
 use super::model::{has, lacking};
 use super::{Broken, CAUSAL, CONVERGENT, Made, Observer, SPECIFIED, TRUE, UNIQUE, View, replica};
-use crate::check::Findings;
-use crate::engine::NodeId;
-use crate::engine::ordered::Sorting;
-use crate::patterns::crdt::Op;
-use crate::patterns::crdt::message::Msg;
-use crate::patterns::crdt::replica::Replica;
-use crate::patterns::crdt::types::Dot;
-use crate::sim::World;
+use crate::crdt::Op;
+use crate::crdt::message::Msg;
+use crate::crdt::replica::Replica;
+use crate::crdt::types::Dot;
+use faultlab_check::Findings;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::sim::World;
 
 /// With more keys than this, an exchange is judged by the keys of its updates. All keys are compared at the end.
 const FEW_KEYS: usize = 32;

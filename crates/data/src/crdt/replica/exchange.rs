@@ -1,11 +1,11 @@
 //! How updates get from one replica to another: exactly once, and in causal order.
 
 use super::Replica;
-use crate::actor::{Context, Protocol};
-use crate::engine::NodeId;
-use crate::patterns::crdt::message::{Change, Msg};
-use crate::patterns::crdt::types::Dots;
-use crate::patterns::crdt::{BYTES, Bug, HELD_BACK, OVERFLOWS, STATES};
+use crate::crdt::message::{Change, Msg};
+use crate::crdt::types::Dots;
+use crate::crdt::{BYTES, Bug, HELD_BACK, OVERFLOWS, STATES};
+use faultlab_core::actor::{Context, Protocol};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 pub(super) fn send(peer: NodeId, changes: Vec<Arc<Change>>, ctx: &mut Context<Msg>) {

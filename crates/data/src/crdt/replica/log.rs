@@ -1,7 +1,7 @@
 //! The latest deltas or operations of a replica, for peers that have missed them.
 
-use crate::patterns::crdt::message::Change;
-use crate::patterns::crdt::types::{Document, Dots};
+use crate::crdt::message::Change;
+use crate::crdt::types::{Document, Dots};
 use std::collections::VecDeque;
 use std::sync::Arc;
 

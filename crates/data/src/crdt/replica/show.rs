@@ -1,9 +1,9 @@
 //! The state of a replica in words.
 
 use super::Replica;
-use crate::actor::Line;
-use crate::patterns::crdt::{Data, Op};
-use crate::patterns::keyspace::{self, Key};
+use crate::crdt::{Data, Op};
+use crate::keyspace::{self, Key};
+use faultlab_core::actor::Line;
 
 /// More entries than this are not listed.
 const LISTED: usize = 12;

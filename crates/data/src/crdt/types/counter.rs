@@ -1,8 +1,8 @@
 //! The PN-counter: two sums for each replica, which only grow.
 
 use super::Identity;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::crdt::Bug;
+use crate::crdt::Bug;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The increments and the decrements of each author. A single sum could fall, and a merge could not tell which one is newer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,6 +1,6 @@
 //! The names of updates, and sets of them.
 
-use crate::engine::debug_as_display;
+use faultlab_core::debug_as_display;
 use std::fmt;
 use std::ops::RangeInclusive;
 

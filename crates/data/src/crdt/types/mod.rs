@@ -12,9 +12,9 @@ pub use dots::Identity;
 pub(super) use dots::{Dot, Dots};
 
 use super::{Answer, Bug, Op};
-use crate::engine::LocalTime;
-use crate::patterns::keyspace::{self, Key, Value};
+use crate::keyspace::{self, Key, Value};
 use counter::Counter;
+use faultlab_core::engine::LocalTime;
 use set::{Map, Set};
 use text::{Letter, Text};
 

@@ -4,10 +4,10 @@
 //! replica has seen and has no entry for was removed.
 
 use super::{Dot, Dots, Identity};
-use crate::engine::LocalTime;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::crdt::Bug;
-use crate::patterns::keyspace::{Key, Value};
+use crate::crdt::Bug;
+use crate::keyspace::{Key, Value};
+use faultlab_core::engine::LocalTime;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// A set of keys in which each addition carries a `T`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

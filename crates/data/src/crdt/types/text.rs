@@ -4,8 +4,8 @@
 //! newest comes first. An erased letter stays as a tombstone, because a concurrent insertion may name it.
 
 use super::Identity;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::crdt::Bug;
+use crate::crdt::Bug;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// A Lamport timestamp: larger than that of every letter that the author had seen.
 pub(super) type Id = (u32, Identity);

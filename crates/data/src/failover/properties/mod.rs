@@ -4,15 +4,15 @@ mod patience;
 
 use super::message::{Msg, Write};
 use super::{CANDIDACIES, Config};
-use crate::check::{Backlog, Claim, Findings, GoodPath, Monitor, Service};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::keyspace::{Audit, Guarantee, Key, Load};
-use crate::patterns::replication::REFUSALS;
-use crate::patterns::replication::log::Term;
-use crate::patterns::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
-use crate::patterns::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
-use crate::sim::World;
+use crate::keyspace::{Audit, Guarantee, Key, Load};
+use crate::replication::REFUSALS;
+use crate::replication::log::Term;
+use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
+use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
+use faultlab_check::{Backlog, Claim, Findings, GoodPath, Monitor, Service};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 const FENCED: Claim = Claim::always(
     "fences-hold",

@@ -1,12 +1,12 @@
 //! Measures, on the clock of each monitor, how long it has watched a primary before it votes against it.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::failover::Config;
-use crate::patterns::failover::message::Msg;
-use crate::patterns::replication::log::Term;
-use crate::sim::World;
+use crate::failover::Config;
+use crate::failover::message::Msg;
+use crate::replication::log::Term;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 
 const WAIT: Claim = Claim::always(
     "monitors-wait-before-voting",

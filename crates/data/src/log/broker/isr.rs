@@ -4,12 +4,12 @@
 //! controller has, so it waits for the members of both until it hears the decision.
 
 use super::Replica;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::log::Bug;
-use crate::patterns::log::protocol::records::Position;
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::protocol::{Fetched, Msg, Offset, Timer};
+use crate::log::Bug;
+use crate::log::protocol::records::Position;
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Fetched, Msg, Offset, Timer};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Isr {

@@ -3,12 +3,12 @@
 use super::Replica;
 use super::isr::Isr;
 use super::producers::Producers;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::log::protocol::records::{Batch, BatchId, Entry};
-use crate::patterns::log::protocol::{Delivery, Error, Msg, Offset};
-use crate::patterns::log::{Acks, Bug, DEDUPLICATED, Isolation};
+use crate::log::protocol::records::{Batch, BatchId, Entry};
+use crate::log::protocol::{Delivery, Error, Msg, Offset};
+use crate::log::{Acks, Bug, DEDUPLICATED, Isolation};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// What a broker knows for one epoch in which it leads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

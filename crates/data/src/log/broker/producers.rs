@@ -2,10 +2,10 @@
 //!
 //! All of it follows from the log. So a new leader recognises a batch that the old one has appended.
 
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::patterns::log::protocol::records::{BatchId, Body, Entry};
-use crate::patterns::log::protocol::{Epoch, Error, Offset};
-use crate::patterns::log::{Bug, Config};
+use crate::log::protocol::records::{BatchId, Body, Entry};
+use crate::log::protocol::{Epoch, Error, Offset};
+use crate::log::{Bug, Config};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

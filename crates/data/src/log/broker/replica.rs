@@ -3,12 +3,12 @@
 //! A follower's high watermark is one fetch behind the leader's, so committed records may lie above it. The follower therefore keeps
 //! its whole log until the leader says where the two differ. Leader epochs identify that place (KIP-101).
 
-use crate::actor::Context;
-use crate::patterns::log::protocol::disk::{Change, Disk};
-use crate::patterns::log::protocol::metadata::Leadership;
-use crate::patterns::log::protocol::records::{Entry, Position, ReplicaLog};
-use crate::patterns::log::protocol::{Fetched, Msg, Offset, Partition, Timer};
-use crate::patterns::log::{Bug, Config, TRUNCATED};
+use crate::log::protocol::disk::{Change, Disk};
+use crate::log::protocol::metadata::Leadership;
+use crate::log::protocol::records::{Entry, Position, ReplicaLog};
+use crate::log::protocol::{Fetched, Msg, Offset, Partition, Timer};
+use crate::log::{Bug, Config, TRUNCATED};
+use faultlab_core::actor::Context;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

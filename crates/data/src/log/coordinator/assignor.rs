@@ -1,9 +1,9 @@
 //! Which consumer reads which partition. The numbers of partitions differ by at most one.
 
-use crate::engine::ordered::Sorting;
-use crate::patterns::log::protocol::disk::Member;
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::{Bug, Config};
+use crate::log::protocol::disk::Member;
+use crate::log::protocol::set::Set;
+use crate::log::{Bug, Config};
+use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
 
 /// Each member keeps what it owns, up to its quota, and fills the quota with partitions that have no owner.

@@ -4,13 +4,13 @@
 //! heartbeat. When all have joined again, a new generation begins. Only its members can commit offsets.
 
 use super::assignor;
-use crate::actor::{Context, Line};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::log::protocol::disk::{Change, Disk, Generation, Member};
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::protocol::{Msg, Offsets, Ticket, Timer, words};
-use crate::patterns::log::{Config, EXPIRED, REBALANCES, Rebalance};
+use crate::log::protocol::disk::{Change, Disk, Generation, Member};
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Msg, Offsets, Ticket, Timer, words};
+use crate::log::{Config, EXPIRED, REBALANCES, Rebalance};
+use faultlab_core::actor::{Context, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

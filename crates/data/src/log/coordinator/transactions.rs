@@ -3,15 +3,15 @@
 //! Every transaction has an epoch of its own (KIP-890), so a late request cannot affect the next one. A producer that takes a
 //! transactional id over aborts what its predecessor has left open. The markers then fence the predecessor at the brokers.
 
-use crate::actor::{Context, OpId};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::log::protocol::disk::{Change, Phase, Transaction};
-use crate::patterns::log::protocol::metadata::{Metadata, Routes};
-use crate::patterns::log::protocol::records::{Batch, BatchId};
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::protocol::{Error, Msg, Offset, Partition, Step, Timer};
-use crate::patterns::log::{ABORTS, Bug, COMMITS, Config};
+use crate::log::protocol::disk::{Change, Phase, Transaction};
+use crate::log::protocol::metadata::{Metadata, Routes};
+use crate::log::protocol::records::{Batch, BatchId};
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Error, Msg, Offset, Partition, Step, Timer};
+use crate::log::{ABORTS, Bug, COMMITS, Config};
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,10 +1,10 @@
 //! Collects records into batches, and repeats each batch until a leader acknowledges it.
 
-use crate::actor::{Context, OpId};
-use crate::patterns::log::protocol::metadata::{Metadata, Routes};
-use crate::patterns::log::protocol::records::{Batch, BatchId, Body, Record};
-use crate::patterns::log::protocol::{Epoch, Error, Msg, Offset, Partition, Timer};
-use crate::patterns::log::{ACKNOWLEDGED, Acks, Config, Op, RETRIES};
+use crate::log::protocol::metadata::{Metadata, Routes};
+use crate::log::protocol::records::{Batch, BatchId, Body, Record};
+use crate::log::protocol::{Epoch, Error, Msg, Offset, Partition, Timer};
+use crate::log::{ACKNOWLEDGED, Acks, Config, Op, RETRIES};
+use faultlab_core::actor::{Context, OpId};
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -3,9 +3,9 @@
 //! It repeats its last request until the coordinator reports the next epoch. So it also learns of an abort that it did not ask for.
 
 use super::Producer;
-use crate::actor::Context;
-use crate::patterns::log::protocol::{Epoch, Msg, Step, Timer};
-use crate::patterns::log::{Answer, FENCED, Op};
+use crate::log::protocol::{Epoch, Msg, Step, Timer};
+use crate::log::{Answer, FENCED, Op};
+use faultlab_core::actor::Context;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Stage {

@@ -1,6 +1,6 @@
 //! What a log promises.
 
-use crate::check::Claim;
+use faultlab_check::Claim;
 
 pub(super) const KEPT: Claim = Claim::always(
     "no-acknowledged-record-is-lost",

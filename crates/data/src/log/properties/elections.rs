@@ -1,11 +1,11 @@
 //! Compares each decision of the controller with the one before it.
 
 use super::claims::ELECTED;
-use crate::check::Findings;
-use crate::patterns::log::Config;
-use crate::patterns::log::protocol::Partition;
-use crate::patterns::log::protocol::metadata::{Incarnation, Metadata};
-use crate::patterns::log::protocol::set::Set;
+use crate::log::Config;
+use crate::log::protocol::Partition;
+use crate::log::protocol::metadata::{Incarnation, Metadata};
+use crate::log::protocol::set::Set;
+use faultlab_check::Findings;
 
 pub(super) fn check(config: &Config, before: &Metadata, after: &Metadata, findings: &mut Findings) {
     if let Some(broker) = before.registered.iter().zip(&after.registered).position(|(old, new)| new < old) {

@@ -5,15 +5,15 @@
 use super::claims::{BALANCED, EXCLUSIVE, HANDOVER, READ};
 use super::ledger::Ledger;
 use super::transactions::Transactions;
-use crate::check::{Findings, Remark};
-use crate::engine::NodeId;
-use crate::patterns::log::consumer::Consumer;
-use crate::patterns::log::protocol::disk::{Change, Generation, Member};
-use crate::patterns::log::protocol::records::Entry;
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::protocol::{Delivery, Msg, Offset, Partition, words};
-use crate::patterns::log::{Config, Isolation, Rebalance};
-use crate::sim::World;
+use crate::log::consumer::Consumer;
+use crate::log::protocol::disk::{Change, Generation, Member};
+use crate::log::protocol::records::Entry;
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Delivery, Msg, Offset, Partition, words};
+use crate::log::{Config, Isolation, Rebalance};
+use faultlab_check::{Findings, Remark};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 #[derive(Clone, Hash)]

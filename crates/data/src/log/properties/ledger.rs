@@ -1,12 +1,12 @@
 //! The log of a partition's latest leader, and how far each replica agrees with it.
 
 use super::claims::{AGREE, COMPLETE, ELECTED, OFFSETS, WRITTEN};
-use crate::check::Findings;
-use crate::engine::NodeId;
-use crate::patterns::log::Config;
-use crate::patterns::log::protocol::records::{Entry, Record};
-use crate::patterns::log::protocol::{Epoch, Msg, Offset, Partition};
-use crate::sim::World;
+use crate::log::Config;
+use crate::log::protocol::records::{Entry, Record};
+use crate::log::protocol::{Epoch, Msg, Offset, Partition};
+use faultlab_check::Findings;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 /// All counts are in entries.

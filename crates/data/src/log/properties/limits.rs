@@ -1,14 +1,14 @@
 //! Holds producers to their settings: how much they keep and send at once, and when they give up.
 
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::log::producer::Producer;
-use crate::patterns::log::protocol::Msg;
-use crate::patterns::log::{Answer, Config, Op};
-use crate::sim::World;
-use crate::sim::fault::Action;
+use crate::log::producer::Producer;
+use crate::log::protocol::Msg;
+use crate::log::{Answer, Config, Op};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
+use faultlab_core::sim::fault::Action;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,14 +1,14 @@
 //! What producers, consumers and the coordinator would do next. Their timers repeat every request, and so hide a missing message.
 
-use crate::actor::{Input, OpId};
-use crate::check::{Claim, Fork, Lookahead, Output, Ruling};
-use crate::engine::NodeId;
-use crate::patterns::log::consumer::Consumer;
-use crate::patterns::log::coordinator::Coordinator;
-use crate::patterns::log::producer::Producer;
-use crate::patterns::log::protocol::disk::Phase;
-use crate::patterns::log::protocol::{Error, Msg, Step, Timer};
-use crate::patterns::log::{Config, Op};
+use crate::log::consumer::Consumer;
+use crate::log::coordinator::Coordinator;
+use crate::log::producer::Producer;
+use crate::log::protocol::disk::Phase;
+use crate::log::protocol::{Error, Msg, Step, Timer};
+use crate::log::{Config, Op};
+use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_core::actor::{Input, OpId};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 const PROMPT: Claim = Claim::always(

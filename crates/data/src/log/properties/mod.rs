@@ -23,11 +23,11 @@ use super::protocol::Msg;
 use super::protocol::disk::Change;
 use super::protocol::metadata::Metadata;
 use super::{Config, Load};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::sim::World;
 pub(super) use calm::unfinished;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 use ledger::Ledger;
 use std::sync::Arc;
 

@@ -2,13 +2,13 @@
 
 use super::claims::{KEPT, OFFSETS, ONCE, ORDERED, TRUE};
 use super::ledger::Ledger;
-use crate::actor::OpId;
-use crate::check::{Findings, Remark};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::log::protocol::records::{Entry, Record};
-use crate::patterns::log::protocol::{Offset, Partition};
-use crate::patterns::log::{Acks, Answer, Config, Op};
+use crate::log::protocol::records::{Entry, Record};
+use crate::log::protocol::{Offset, Partition};
+use crate::log::{Acks, Answer, Config, Op};
+use faultlab_check::{Findings, Remark};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
 
 #[derive(Clone, Hash)]

@@ -3,14 +3,14 @@
 use super::claims::{ATOMIC, FENCING, TRUE};
 use super::ledger::Ledger;
 use super::records::Records;
-use crate::actor::OpId;
-use crate::check::Findings;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::patterns::log::protocol::disk::{Change, Phase};
-use crate::patterns::log::protocol::records::{BatchId, Body, Entry};
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::protocol::{Epoch, Partition};
-use crate::patterns::log::{Answer, Op};
+use crate::log::protocol::disk::{Change, Phase};
+use crate::log::protocol::records::{BatchId, Body, Entry};
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Epoch, Partition};
+use crate::log::{Answer, Op};
+use faultlab_check::Findings;
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// Producer id and epoch.
 type Name = (u32, Epoch);

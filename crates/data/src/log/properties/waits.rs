@@ -2,15 +2,15 @@
 //!
 //! Drawn faults end, so a sweep never sees a server wait for ever for a dead node. This rule finds such waits while the node lives.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::patterns::log::Config;
-use crate::patterns::log::broker::Broker;
-use crate::patterns::log::coordinator::Coordinator;
-use crate::patterns::log::producer::Producer;
-use crate::patterns::log::protocol::disk::Phase;
-use crate::patterns::log::protocol::{Msg, Timer};
-use crate::sim::World;
+use crate::log::Config;
+use crate::log::broker::Broker;
+use crate::log::coordinator::Coordinator;
+use crate::log::producer::Producer;
+use crate::log::protocol::disk::Phase;
+use crate::log::protocol::{Msg, Timer};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 const BOUNDED: Claim = Claim::always(

@@ -4,9 +4,9 @@ use super::metadata::{Incarnation, Metadata};
 use super::records::{Entry, ReplicaLog};
 use super::set::Set;
 use super::{Epoch, Offset, Partition, Ticket};
-use crate::actor::{Durable, OpId};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Durable, OpId};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
 /// The disk of any node. Each kind of node uses its own part.

@@ -2,9 +2,9 @@
 
 use super::set::Set;
 use super::{Epoch, Msg, Partition};
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::log::Config;
+use crate::log::Config;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
 /// One life of a node, from a start to a crash. Later ones are greater.

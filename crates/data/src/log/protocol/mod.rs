@@ -7,8 +7,8 @@ pub(super) mod records;
 pub(super) mod set;
 pub(super) mod words;
 
-use crate::actor::{OpId, Protocol};
-use crate::engine::NodeId;
+use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::NodeId;
 use metadata::{Incarnation, Metadata};
 use records::{Batch, BatchId, Entry, Position};
 use set::Set;

@@ -1,7 +1,7 @@
 //! Records, the batches in which they travel, and the log of a replica.
 
 use super::{Epoch, Offset};
-use crate::actor::OpId;
+use faultlab_core::actor::OpId;
 use std::sync::Arc;
 
 /// A record. Its value is the operation that wrote it, so no two records are equal.

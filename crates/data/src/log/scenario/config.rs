@@ -2,13 +2,12 @@
 
 use super::bugs::Bug;
 use super::profile::Profile;
-use crate::engine::{NodeId, Span, SpanRange};
-use crate::patterns::log::protocol::Partition;
-use crate::scenario::with_profiles;
+use crate::log::protocol::Partition;
+use faultlab_core::engine::{NodeId, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of a replicated log. The defaults are safe and have short timeouts, unless `profile` names a product whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

@@ -1,14 +1,14 @@
 //! `[workload]`: what producers are asked to write.
 
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{Share, Span};
-use crate::patterns::log::protocol::Msg;
-use crate::patterns::log::{Answer, Op};
-use crate::scenario::{MAX_CLIENTS, Pace};
-use crate::sim::workload::Workload;
+use crate::log::protocol::Msg;
+use crate::log::{Answer, Op};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Share, Span};
+use faultlab_core::sim::workload::Workload;
+use faultlab_scenario::{MAX_CLIENTS, Pace};
 
-crate::settings! {
+faultlab_kit::settings! {
     /// `[workload]` of a log scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {

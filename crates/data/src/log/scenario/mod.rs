@@ -14,12 +14,12 @@ use super::coordinator::Coordinator;
 use super::producer::Producer;
 use super::protocol::{Msg, words};
 use super::{Bug, COUNTERS, Config, Load, Op, properties, studies};
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::scenario::study::Model;
-use crate::scenario::{self, Class, Counter, Gauge, Pattern, SettingProblem, Tolerance, read_debug};
-use crate::sim::{Cluster, World, workload};
+use faultlab_check::Monitor;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::study::Model;
+use faultlab_scenario::{Class, Counter, Gauge, Pattern, SettingProblem, Tolerance, read_debug};
 use std::sync::Arc;
 
 /// A replicated log with its producers and consumers.
@@ -130,7 +130,7 @@ impl Pattern for Log {
         GAUGES
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

@@ -1,10 +1,9 @@
 //! Settings and operations that cannot work, with cause and cure.
 
-use crate::engine::{Share, Span};
-use crate::kit;
-use crate::patterns::log::protocol::set::Set;
-use crate::patterns::log::{Acks, Config, Load, Op};
-use crate::scenario::{MAX_CLIENTS, SettingProblem};
+use crate::log::protocol::set::Set;
+use crate::log::{Acks, Config, Load, Op};
+use faultlab_core::engine::{Share, Span};
+use faultlab_scenario::{MAX_CLIENTS, SettingProblem};
 
 pub(super) fn of(config: &Config, load: &Load) -> Vec<SettingProblem> {
     let ranges: Vec<_> =
@@ -28,9 +27,9 @@ fn counts(config: &Config) -> impl Iterator<Item = SettingProblem> {
         ("transactional_ids", config.transactional_ids.unwrap_or(1), 1, MAX_CLIENTS),
         ("consumers", config.consumers, 0, 100),
     ];
-    counts
-        .into_iter()
-        .filter_map(|(name, value, least, most)| kit::problem(["config", name], &value, &[], &[least], &[most]))
+    counts.into_iter().filter_map(|(name, value, least, most)| {
+        faultlab_kit::problem(["config", name], &value, &[], &[least], &[most])
+    })
 }
 
 fn lengths(config: &Config) -> impl Iterator<Item = SettingProblem> {
@@ -53,7 +52,7 @@ fn lengths(config: &Config) -> impl Iterator<Item = SettingProblem> {
     ];
     lengths
         .into_iter()
-        .filter_map(move |(name, value, least)| kit::problem(["config", name], &value, &[], &[least], &[day]))
+        .filter_map(move |(name, value, least)| faultlab_kit::problem(["config", name], &value, &[], &[least], &[day]))
 }
 
 /// Timeouts that end before what they wait for.

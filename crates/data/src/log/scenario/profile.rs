@@ -1,7 +1,7 @@
 //! The defaults of this pattern, and those of Kafka.
 
 use super::config::{Acks, Config, Isolation, Rebalance};
-use crate::engine::{Span, SpanRange};
+use faultlab_core::engine::{Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
 /// A product whose defaults apply.

@@ -2,10 +2,10 @@
 //!
 //! Settings that give up durability are not drawn, because a record that is lost under them shows no bug.
 
-use crate::engine::random::Stream;
-use crate::engine::{Rate, Share, Span};
-use crate::patterns::log::{Acks, Config, Isolation, Load, Rebalance};
-use crate::scenario::{Class, Pace};
+use crate::log::{Acks, Config, Isolation, Load, Rebalance};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_scenario::{Class, Pace};
 
 /// A profile stands for written settings, so it stays as it is.
 pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {

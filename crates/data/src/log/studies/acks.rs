@@ -1,11 +1,11 @@
 //! What a producer risks if it waits for the leader alone, and what it pays for the followers.
 
 use super::{acknowledged, lost, one_partition, setup};
-use crate::engine::{Rate, Span, Time};
-use crate::patterns::log::{Acks, Config, Load};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::{World, workload};
+use crate::log::{Acks, Config, Load};
+use faultlab_core::engine::{Rate, Span, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::{World, workload};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use workload::Pace;
 
 const CASES: [Acks; 2] = [Acks::Leader, Acks::All];

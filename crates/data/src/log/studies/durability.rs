@@ -1,12 +1,12 @@
 //! How many disks may be lost before an acknowledged record is.
 
 use super::{acknowledged, lost, one_partition, setup};
-use crate::engine::{NodeId, Span};
-use crate::patterns::log::{Config, Op};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::World;
-use crate::sim::ailment::Ailment;
-use crate::sim::fault::{Action, Who};
+use crate::log::{Config, Op};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::World;
+use faultlab_core::sim::ailment::Ailment;
+use faultlab_core::sim::fault::{Action, Who};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const RECORDS: u32 = 10;
 

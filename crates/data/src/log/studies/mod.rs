@@ -6,14 +6,14 @@ mod rebalance;
 
 use super::protocol::Msg;
 use super::{Answer, Config, Load, Log};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::engine::law::Law;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::{Span, Time};
-use crate::scenario::Pattern;
-use crate::scenario::study::Model;
-use crate::sim::{Setup, World};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::Model;
 
 pub(super) const ALL: &[Model] =
     &[acks::LOSS, acks::LATENCY, durability::DURABILITY, rebalance::REBALANCE, rebalance::DETECTION];

@@ -1,13 +1,13 @@
 //! What a new consumer costs its group, and how long a dead one goes unnoticed.
 
 use super::setup;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange};
-use crate::patterns::log::consumer::Consumer;
-use crate::patterns::log::protocol::Msg;
-use crate::patterns::log::{Config, EXPIRED, REBALANCES, REVOKED, Rebalance};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::World;
+use crate::log::consumer::Consumer;
+use crate::log::protocol::Msg;
+use crate::log::{Config, EXPIRED, REBALANCES, REVOKED, Rebalance};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::World;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const DELAY_MILLIS: u32 = 1;
 const HEARTBEAT: Parameter = Parameter::length(

@@ -2,16 +2,16 @@
 
 use super::repairs::{Mechanism, crashes};
 use super::{Broken, COMPLETE, Observer, PLACED, SEEN, Write, includes, outcome};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Findings, Remark};
-use crate::engine::{LocalTime, NodeId, Time};
-use crate::patterns::keyspace::{Answer, Key};
-use crate::patterns::quorum::client::Client;
-use crate::patterns::quorum::message::Msg;
-use crate::patterns::quorum::object::{Dot, Version};
-use crate::patterns::quorum::server::Server;
-use crate::patterns::quorum::{ReadRepair, Timestamps};
-use crate::sim::World;
+use crate::keyspace::{Answer, Key};
+use crate::quorum::client::Client;
+use crate::quorum::message::Msg;
+use crate::quorum::object::{Dot, Version};
+use crate::quorum::server::Server;
+use crate::quorum::{ReadRepair, Timestamps};
+use faultlab_check::{Findings, Remark};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::{LocalTime, NodeId, Time};
+use faultlab_core::sim::World;
 
 /// An operation that has not ended.
 pub(super) struct Open {

@@ -2,12 +2,12 @@
 
 use super::repairs::Mechanism;
 use super::{Broken, DELIVERED, FORWARD, Observer, PLACED, covers, includes};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::disk::Record;
-use crate::patterns::quorum::message::Msg;
-use crate::patterns::quorum::object::{Dot, Object, Version};
-use crate::sim::World;
+use crate::keyspace::Key;
+use crate::quorum::disk::Record;
+use crate::quorum::message::Msg;
+use crate::quorum::object::{Dot, Object, Version};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 impl Observer {
     pub(super) fn judge_record(&mut self, world: &World<Msg>, server: NodeId, record: &Record) -> Result<(), Broken> {

@@ -1,15 +1,15 @@
 //! What a client does when its coordinator fails.
 
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::keyspace::Answer;
-use crate::patterns::quorum::client::Client;
-use crate::patterns::quorum::message::{Msg, Timer};
-use crate::patterns::quorum::{Config, RETRIES};
-use crate::sim::World;
+use crate::keyspace::Answer;
+use crate::quorum::client::Client;
+use crate::quorum::message::{Msg, Timer};
+use crate::quorum::{Config, RETRIES};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 
 const PERSISTS: Claim = Claim::always(
     "clients-fail-over",

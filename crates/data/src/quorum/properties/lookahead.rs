@@ -1,13 +1,13 @@
 //! What a server would do with a request, a repair or a comparison. Three mechanisms repair a replica, and each hides the others.
 
-use crate::check::{Claim, Fork, Lookahead, Ruling};
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::merkle::Branch;
-use crate::patterns::quorum::message::{Msg, Reply, Timer};
-use crate::patterns::quorum::object::Object;
-use crate::patterns::quorum::server::Server;
-use crate::patterns::quorum::{Config, ReadRepair};
+use crate::keyspace::Key;
+use crate::quorum::merkle::Branch;
+use crate::quorum::message::{Msg, Reply, Timer};
+use crate::quorum::object::Object;
+use crate::quorum::server::Server;
+use crate::quorum::{Config, ReadRepair};
+use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_core::engine::NodeId;
 
 const WORKS: Claim = Claim::always(
     "each-mechanism-works-alone",

@@ -28,13 +28,13 @@ pub(super) use trees::Roots;
 use super::message::Msg;
 use super::object::{Dot, Object, Version};
 use super::{Config, Conflicts};
-use crate::actor::OpId;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId, Time};
-use crate::patterns::keyspace::{Guarantee, Key, Load};
-use crate::sim::World;
+use crate::keyspace::{Guarantee, Key, Load};
 use clients::Open;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId, Time};
+use faultlab_core::sim::World;
 use repairs::Debt;
 
 const PLACED: Claim = Claim::always(

@@ -2,14 +2,14 @@
 
 use super::service::{all_up, is_quick};
 use super::{DELIVERED, Observer, REPAIRED, includes};
-use crate::check::Findings;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::message::Msg;
-use crate::patterns::quorum::object::Version;
-use crate::patterns::quorum::server::Server;
-use crate::patterns::quorum::{Config, ReadRepair};
-use crate::sim::World;
+use crate::keyspace::Key;
+use crate::quorum::message::Msg;
+use crate::quorum::object::Version;
+use crate::quorum::server::Server;
+use crate::quorum::{Config, ReadRepair};
+use faultlab_check::Findings;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const LOOK_EVERY: Span = Span::from_millis(100);
 

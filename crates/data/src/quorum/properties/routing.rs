@@ -1,12 +1,12 @@
 //! Which servers a coordinator asks, and when it refuses. This matters only while servers fail, so the calm cannot show it.
 
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::quorum::message::{Msg, Timer};
-use crate::patterns::quorum::server::{Purpose, Round, Server};
-use crate::patterns::quorum::{Config, HINTS, Timestamps};
-use crate::sim::World;
+use crate::quorum::message::{Msg, Timer};
+use crate::quorum::server::{Purpose, Round, Server};
+use crate::quorum::{Config, HINTS, Timestamps};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const ROUTED: Claim = Claim::always(
     "requests-go-to-healthy-servers",

@@ -1,12 +1,12 @@
 //! While nothing goes wrong, clients are served and servers finish their work.
 
-use crate::check::{Backlog, Service, Task};
-use crate::engine::{NodeId, Span};
-use crate::patterns::quorum::Config;
-use crate::patterns::quorum::message::Msg;
-use crate::patterns::quorum::object::Version;
-use crate::patterns::quorum::server::Server;
-use crate::sim::World;
+use crate::quorum::Config;
+use crate::quorum::message::Msg;
+use crate::quorum::object::Version;
+use crate::quorum::server::Server;
+use faultlab_check::{Backlog, Service, Task};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks the answer of a replica may take.
 const ROUND: u64 = 6;

@@ -1,12 +1,12 @@
 //! The Merkle trees of two replicas, compared with their data.
 
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::patterns::quorum::Config;
-use crate::patterns::quorum::merkle::Branch;
-use crate::patterns::quorum::message::Msg;
-use crate::patterns::quorum::server::Server;
-use crate::sim::World;
+use crate::quorum::Config;
+use crate::quorum::merkle::Branch;
+use crate::quorum::message::Msg;
+use crate::quorum::server::Server;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 const MATCHING: Claim = Claim::always(
     "trees-match-the-data",

@@ -3,11 +3,11 @@
 //! The server that begins sends its objects. It gets those of the other server when that one begins. Neither keeps any state for this.
 
 use super::Server;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::quorum::TRANSFERS;
-use crate::patterns::quorum::merkle::Branch;
-use crate::patterns::quorum::message::{Batch, Msg};
+use crate::quorum::TRANSFERS;
+use crate::quorum::merkle::Branch;
+use crate::quorum::message::{Batch, Msg};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl Server {
     pub(super) fn offer_roots(&self, ctx: &mut Context<Msg>) {

@@ -2,13 +2,13 @@
 
 use super::Server;
 use super::round::{Purpose, Round, Slot};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::disk::Record;
-use crate::patterns::quorum::message::{Msg, Reply};
-use crate::patterns::quorum::object::Object;
-use crate::patterns::quorum::{Bug, FALLBACKS, Timestamps, UNAVAILABLE};
+use crate::keyspace::Key;
+use crate::quorum::disk::Record;
+use crate::quorum::message::{Msg, Reply};
+use crate::quorum::object::Object;
+use crate::quorum::{Bug, FALLBACKS, Timestamps, UNAVAILABLE};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 pub(super) fn reply((client, number): (NodeId, u64), reply: Reply, ctx: &mut Context<Msg>) {
     ctx.send(client, Msg::Reply { number, life: ctx.disk().starts, reply });

@@ -1,9 +1,9 @@
 //! Failure detection without heartbeats: a server is silent from the first question that it does not answer.
 
-use crate::actor::Context;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::quorum::message::{Msg, listed};
+use crate::quorum::message::{Msg, listed};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::fmt;
 
 /// Since when each silent server owes an answer.

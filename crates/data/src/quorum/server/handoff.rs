@@ -2,13 +2,13 @@
 
 use super::Server;
 use super::round::{Purpose, Round};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::disk::Record;
-use crate::patterns::quorum::message::{Batch, Msg};
-use crate::patterns::quorum::object::Object;
-use crate::patterns::quorum::{Bug, HANDOFFS, HINTS};
+use crate::keyspace::Key;
+use crate::quorum::disk::Record;
+use crate::quorum::message::{Batch, Msg};
+use crate::quorum::object::Object;
+use crate::quorum::{Bug, HANDOFFS, HINTS};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl Server {
     /// Stores an object that is meant for `home`: as a replica, or as a hint.

@@ -21,11 +21,11 @@ use super::merkle::Trees;
 use super::message::{Msg, Timer, listed};
 use super::object::Object;
 use super::{Bug, Config};
-use crate::actor::{Actor, Context, Line};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span};
-use crate::kit::client::numbers_after;
 use detector::Detector;
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_kit::client::numbers_after;
 pub(super) use round::{Purpose, Round};
 use std::sync::Arc;
 

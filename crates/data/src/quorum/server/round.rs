@@ -2,12 +2,12 @@
 
 use super::Server;
 use super::coordinator::reply;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::message::{Msg, Reply, Timer};
-use crate::patterns::quorum::object::Object;
-use crate::patterns::quorum::{Bug, CONFLICTS, READ_REPAIRS, ReadRepair};
+use crate::keyspace::Key;
+use crate::quorum::message::{Msg, Reply, Timer};
+use crate::quorum::object::Object;
+use crate::quorum::{Bug, CONFLICTS, READ_REPAIRS, ReadRepair};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 use std::collections::VecDeque;
 use std::fmt;
 

@@ -1,12 +1,12 @@
 //! A replica's own keys.
 
 use super::Server;
-use crate::actor::Context;
-use crate::patterns::keyspace::Key;
-use crate::patterns::quorum::disk::{Disk, Record};
-use crate::patterns::quorum::message::{Batch, Msg};
-use crate::patterns::quorum::object::Object;
-use crate::patterns::quorum::{Bug, PURGED};
+use crate::keyspace::Key;
+use crate::quorum::disk::{Disk, Record};
+use crate::quorum::message::{Batch, Msg};
+use crate::quorum::object::Object;
+use crate::quorum::{Bug, PURGED};
+use faultlab_core::actor::Context;
 
 impl Server {
     /// What this server answers to a read. A stand-in answers from its hints.

@@ -1,10 +1,10 @@
 //! How often a quorum is available if replicas fail independently.
 
 use super::{Bench, PUT, choose, happened};
-use crate::engine::Span;
-use crate::engine::random::{Domain, Stream};
-use crate::patterns::keyspace::Answer;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
+use crate::keyspace::Answer;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 pub(super) const AVAILABILITY: Model =
     Model::new("quorum-availability", "How often a write succeeds if each replica may be down", predictions, trial)

@@ -5,13 +5,13 @@ mod staleness;
 
 use super::message::Msg;
 use super::{Config, Quorum};
-use crate::actor::history::HistoryEvent;
-use crate::engine::law::Law;
-use crate::engine::{NodeId, Span};
-use crate::patterns::keyspace::{Answer, Key, Load, Op, Value};
-use crate::scenario::Pattern;
-use crate::scenario::study::Model;
-use crate::sim::{Setup, World};
+use crate::keyspace::{Answer, Key, Load, Op, Value};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::Model;
 
 pub(super) const ALL: &[Model] = &[availability::AVAILABILITY, staleness::STALE_READS];
 

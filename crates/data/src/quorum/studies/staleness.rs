@@ -1,9 +1,9 @@
 //! How often a read misses the write before it: probabilistically bounded staleness.
 
 use super::{Bench, KEY, PUT, choose, happened};
-use crate::engine::Span;
-use crate::patterns::keyspace::{Answer, Op};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use crate::keyspace::{Answer, Op};
+use faultlab_core::engine::Span;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 pub(super) const STALE_READS: Model = Model::new(
     "quorum-stale-reads",

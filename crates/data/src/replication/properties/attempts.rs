@@ -3,14 +3,14 @@
 //! The counts are those of all clients together. So a mistake shows when the other clients wait too, as they do in an outage.
 
 use super::{Promises, STEPS, all_up};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{Counter, OpId};
-use crate::check::{Claim, Findings, GoodPath};
-use crate::engine::Span;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::keyspace::{Answer, Op};
-use crate::patterns::replication::{REFUSALS, Replicated};
-use crate::sim::World;
+use crate::keyspace::{Answer, Op};
+use crate::replication::{REFUSALS, Replicated};
+use faultlab_check::{Claim, Findings, GoodPath};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Counter, OpId};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 pub(super) const PERSIST: Claim = Claim::always(
     "clients-keep-trying",

@@ -1,16 +1,16 @@
 //! What must happen, and what must not, once nothing has gone wrong for a while. Servers may stay down meanwhile.
 
 use super::{Promises, Quorums, STEPS, all_up, prevailing};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Time};
-use crate::patterns::keyspace::Key;
-use crate::patterns::replication::Replicated;
-use crate::patterns::replication::log::{Contents, Position};
-use crate::sim::World;
+use crate::keyspace::Key;
+use crate::replication::Replicated;
+use crate::replication::log::{Contents, Position};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
 
 const SUCCEED: Claim = Claim::always(
     "operations-succeed-in-the-calm",

@@ -3,16 +3,16 @@
 use super::Promises;
 use super::attempts::{ANSWER, Attempts, PERSIST};
 use super::succession::{COMPLETE, Succession};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::patterns::keyspace::Op;
-use crate::patterns::replication::Replicated;
-use crate::patterns::replication::log::{Contents, Position, Term};
-use crate::sim::World;
+use crate::keyspace::Op;
+use crate::replication::Replicated;
+use crate::replication::log::{Contents, Position, Term};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::World;
 
 const MATCH: Claim = Claim::always(
     "replicas-match",

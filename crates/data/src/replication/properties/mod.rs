@@ -9,11 +9,11 @@ pub(crate) mod votes;
 
 use super::Replicated;
 use super::log::Log;
-use crate::actor::Counter;
-use crate::check::{Deadline, Monitor, Task};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::keyspace::Key;
-use crate::sim::World;
+use crate::keyspace::Key;
+use faultlab_check::{Deadline, Monitor, Task};
+use faultlab_core::actor::Counter;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks an operation may need with all its redirections.
 pub(crate) const STEPS: u64 = 20;

@@ -1,11 +1,11 @@
 //! Looks for traces of a client on the disks of the servers while it has only read.
 
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedSet;
-use crate::patterns::replication::Replicated;
-use crate::sim::World;
+use crate::replication::Replicated;
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::sim::World;
 
 const NO_TRACE: Claim = Claim::always(
     "reads-are-not-recorded",

@@ -1,9 +1,9 @@
 //! Compares the log with which each primary begins with the writes that earlier primaries have acknowledged.
 
-use crate::check::{Claim, Findings};
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::keyspace::Op;
-use crate::patterns::replication::log::{Position, Term};
+use crate::keyspace::Op;
+use crate::replication::log::{Position, Term};
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::ordered::OrderedMap;
 
 pub(super) const COMPLETE: Claim = Claim::always(
     "new-primaries-are-complete",

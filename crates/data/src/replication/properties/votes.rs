@@ -1,8 +1,8 @@
 //! The votes of a run, as the disks of the voters show them.
 
-use crate::check::{Claim, Findings};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 pub(crate) const ONE_VOTE: Claim = Claim::always(
     "one-vote-per-epoch",

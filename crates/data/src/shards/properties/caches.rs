@@ -1,17 +1,17 @@
 //! Checks that a redirection corrects the cached map of a client.
 
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Time};
-use crate::patterns::keyspace::Key;
-use crate::patterns::shards::Config;
-use crate::patterns::shards::client::Client;
-use crate::patterns::shards::disk::Write;
-use crate::patterns::shards::message::Msg;
-use crate::sim::World;
+use crate::keyspace::Key;
+use crate::shards::Config;
+use crate::shards::client::Client;
+use crate::shards::disk::Write;
+use crate::shards::message::Msg;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
 
 const LEARN: Claim = Claim::always(
     "clients-learn-the-map",

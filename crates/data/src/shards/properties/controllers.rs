@@ -1,11 +1,11 @@
 //! Follows what each controller proposes, and the map that it has applied.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::shards::controller::{Command, Controller};
-use crate::patterns::shards::message::Msg;
-use crate::sim::World;
+use crate::shards::controller::{Command, Controller};
+use crate::shards::message::Msg;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
 
 const LEASES: Claim = Claim::always(
     "new-leaders-respect-leases",

@@ -1,15 +1,15 @@
 //! Follows the PFAIL and FAIL marks of each server, and the votes and writes that depend on them. All times are on its own clock.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::replication::log::Position;
-use crate::patterns::shards::Config;
-use crate::patterns::shards::disk::{Change, Write};
-use crate::patterns::shards::map::Shard;
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::server::{RESTART_DELAY, Server};
-use crate::sim::World;
+use crate::replication::log::Position;
+use crate::shards::Config;
+use crate::shards::disk::{Change, Write};
+use crate::shards::map::Shard;
+use crate::shards::message::Msg;
+use crate::shards::server::{RESTART_DELAY, Server};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 
 const AGREED: Claim = Claim::always(
     "fail-needs-a-majority",

@@ -1,9 +1,9 @@
 //! What a server would do with a new epoch, and with an election that gets no votes. Few runs have a second election.
 
-use crate::check::{Claim, Fork, Lookahead, Ruling};
-use crate::engine::NodeId;
-use crate::patterns::shards::message::{Gossip, Msg, Timer};
-use crate::patterns::shards::server::{Candidacy, Server};
+use crate::shards::message::{Gossip, Msg, Timer};
+use crate::shards::server::{Candidacy, Server};
+use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_core::engine::NodeId;
 
 const REPEATED: Claim = Claim::always(
     "failed-elections-are-repeated",

@@ -1,15 +1,15 @@
 //! Follows the maps and the votes on the disks of the servers.
 
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::replication::log::Term;
-use crate::patterns::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
-use crate::patterns::shards::Config;
-use crate::patterns::shards::disk::Write;
-use crate::patterns::shards::map::{Layout, Map, Migration, SLOTS, Shard};
-use crate::patterns::shards::message::Msg;
-use crate::sim::World;
+use crate::replication::log::Term;
+use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
+use crate::shards::Config;
+use crate::shards::disk::Write;
+use crate::shards::map::{Layout, Map, Migration, SLOTS, Shard};
+use crate::shards::message::Msg;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 const ADVANCE: Claim = Claim::always(

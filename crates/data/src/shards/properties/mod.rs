@@ -12,12 +12,12 @@ mod turns;
 use super::map::{Map, Shard, slot};
 use super::message::Msg;
 use super::{ASKED, Config, MOVED, SUSPICIONS, VOTE_REQUESTS};
-use crate::check::{Backlog, Claim, GoodPath, Monitor, Service, Task};
-use crate::engine::{NodeId, Time};
-use crate::patterns::keyspace::{Audit, Guarantee, Key, Load, Value};
-use crate::patterns::replication::REFUSALS;
-use crate::patterns::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
-use crate::sim::World;
+use crate::keyspace::{Audit, Guarantee, Key, Load, Value};
+use crate::replication::REFUSALS;
+use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
+use faultlab_check::{Backlog, Claim, GoodPath, Monitor, Service, Task};
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
 
 const CONSISTENT: Claim = Claim::always(
     "only-failovers-lose-data",

@@ -1,15 +1,15 @@
 //! What servers learn of each other in the calm, how soon, and with how many messages.
 
 use super::has_majority;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::replication::properties::{Promises, STEPS, all_up};
-use crate::patterns::shards::Config;
-use crate::patterns::shards::disk::Write;
-use crate::patterns::shards::map::Map;
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::server::Server;
-use crate::sim::World;
+use crate::replication::properties::{Promises, STEPS, all_up};
+use crate::shards::Config;
+use crate::shards::disk::Write;
+use crate::shards::map::Map;
+use crate::shards::message::Msg;
+use crate::shards::server::Server;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 const DETECTED: Claim = Claim::always(

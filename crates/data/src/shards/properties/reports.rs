@@ -1,12 +1,12 @@
 //! Follows one suspicion at a time, from the server that has it to all others.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::replication::properties::{Promises, STEPS};
-use crate::patterns::shards::Config;
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::server::Server;
-use crate::sim::World;
+use crate::replication::properties::{Promises, STEPS};
+use crate::shards::Config;
+use crate::shards::message::Msg;
+use crate::shards::server::Server;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const REPORTED: Claim = Claim::always(
     "suspicions-are-reported",

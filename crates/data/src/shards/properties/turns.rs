@@ -1,14 +1,14 @@
 //! Measures, on the clock of each replica, how long it waits for its turn and for its votes.
 
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::replication::log::Term;
-use crate::patterns::replication::properties::Promises;
-use crate::patterns::shards::Config;
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::server::{Candidacy, Server};
-use crate::sim::World;
+use crate::replication::log::Term;
+use crate::replication::properties::Promises;
+use crate::shards::Config;
+use crate::shards::message::Msg;
+use crate::shards::server::{Candidacy, Server};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const TURNS: Claim = Claim::always(
     "replicas-take-turns",

@@ -4,14 +4,14 @@
 //! acknowledged writes can win.
 
 use super::Server;
-use crate::actor::{Context, Line};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedSet;
-use crate::patterns::replication::log::Term;
-use crate::patterns::shards::disk::Write;
-use crate::patterns::shards::map::Shard;
-use crate::patterns::shards::message::{Msg, Timer};
-use crate::patterns::shards::{Bug, VOTE_REQUESTS};
+use crate::replication::log::Term;
+use crate::shards::disk::Write;
+use crate::shards::map::Shard;
+use crate::shards::message::{Msg, Timer};
+use crate::shards::{Bug, VOTE_REQUESTS};
+use faultlab_core::actor::{Context, Line};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedSet;
 use std::cmp::Reverse;
 
 /// How far a replica has come with replacing its primary.

@@ -2,11 +2,11 @@
 //! majority of the primaries reports the same.
 
 use super::Server;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::replication::log::Position;
-use crate::patterns::shards::message::{Gossip, Msg};
-use crate::patterns::shards::{Bug, SUSPICIONS};
+use crate::replication::log::Position;
+use crate::shards::message::{Gossip, Msg};
+use crate::shards::{Bug, SUSPICIONS};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// How long a server that was in a minority waits at most before it serves again.
 const REJOIN_DELAY: Span = Span::from_secs(5);

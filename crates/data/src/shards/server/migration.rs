@@ -4,12 +4,12 @@
 //! Each step waits for the replicas as a write does, so `wait` protects a migration too.
 
 use super::Server;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::replication::log::Values;
-use crate::patterns::shards::disk::{Batch, BatchId, Change, Disk};
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::{Bug, KEYS_MIGRATED};
+use crate::replication::log::Values;
+use crate::shards::disk::{Batch, BatchId, Change, Disk};
+use crate::shards::message::Msg;
+use crate::shards::{Bug, KEYS_MIGRATED};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 /// The batch that is under way. After a failover the data may still hold one of an earlier migration.

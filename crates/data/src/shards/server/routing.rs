@@ -2,13 +2,13 @@
 
 use super::Server;
 use super::migration::outgoing;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::keyspace::{Key, Op};
-use crate::patterns::replication::message::{Call, Reply};
-use crate::patterns::shards::disk::Write;
-use crate::patterns::shards::message::Msg;
-use crate::patterns::shards::{ASKED, Bug, MOVED};
+use crate::keyspace::{Key, Op};
+use crate::replication::message::{Call, Reply};
+use crate::shards::disk::Write;
+use crate::shards::message::Msg;
+use crate::shards::{ASKED, Bug, MOVED};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl Server {
     pub(super) fn on_request(

@@ -4,11 +4,11 @@
 //! Each member also repeats its report to the catalog, as an agent of Consul does.
 
 use super::{Member, Phase};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::{Status, View};
-use crate::patterns::gossip::{Bug, CATALOG_SYNCS};
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::{Status, View};
+use crate::gossip::{Bug, CATALOG_SYNCS};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 /// The member that keeps the catalog.
 pub(crate) const CATALOG: NodeId = NodeId(0);

@@ -4,10 +4,10 @@
 //! majority is asked. They are here to show how that fails.
 
 use super::{Member, Phase};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::gossip::message::{Msg, Timer};
-use crate::patterns::gossip::{ELECTIONS, Election};
+use crate::gossip::message::{Msg, Timer};
+use crate::gossip::{ELECTIONS, Election};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Ballot {

@@ -4,11 +4,11 @@
 //! only grows during a silence. So this detector computes when phi will reach the threshold, and sets one timer.
 
 use super::Member;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::Status;
-use crate::patterns::gossip::{Config, Detector};
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::Status;
+use crate::gossip::{Config, Detector};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 
 /// How many gaps a detector remembers, as in Akka.

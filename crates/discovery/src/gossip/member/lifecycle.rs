@@ -4,11 +4,11 @@
 //! forgotten its incarnation, and catches up when it refutes what the others remember about it.
 
 use super::{Member, Phase};
-use crate::actor::{Context, OpId};
-use crate::engine::{NodeId, Span};
-use crate::patterns::gossip::Detector;
-use crate::patterns::gossip::message::{Change, Intent, Msg, Timer};
-use crate::patterns::gossip::view::{Record, Status, View};
+use crate::gossip::Detector;
+use crate::gossip::message::{Change, Intent, Msg, Timer};
+use crate::gossip::view::{Record, Status, View};
+use faultlab_core::actor::{Context, OpId};
+use faultlab_core::engine::{NodeId, Span};
 
 /// How many rounds of gossip a member stays after it has announced that it leaves: 1 s by default, as in Serf.
 const FAREWELL_ROUNDS: u64 = 5;

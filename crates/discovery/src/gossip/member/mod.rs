@@ -23,9 +23,9 @@ mod suspicion;
 use super::config::{Config, Detector};
 use super::message::{Disk, Msg, Rumour, Timer};
 use super::view::{Record, Status, View};
-use crate::actor::{Actor, Context, Exchange, Input, Sheet, Transcript};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
+use faultlab_core::actor::{Actor, Context, Exchange, Input, Sheet, Transcript};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
 pub(super) use anti_entropy::CATALOG;

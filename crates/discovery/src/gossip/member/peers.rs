@@ -1,9 +1,9 @@
 //! Choosing other members: at random, or one after the other.
 
 use super::Member;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::gossip::message::Msg;
+use crate::gossip::message::Msg;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 /// How many unsuitable nodes a member draws before it lists the suitable ones.
 const MISSES: u32 = 8;

@@ -4,11 +4,11 @@
 //! probably slow itself, so it probes less often and waits longer.
 
 use super::{Member, peers};
-use crate::actor::Context;
-use crate::engine::{NodeId, Span};
-use crate::patterns::gossip::message::{Msg, Probe, Timer};
-use crate::patterns::gossip::view::{Record, Status};
-use crate::patterns::gossip::{Bug, INDIRECT_PROBES, PROBES, ProbeOrder};
+use crate::gossip::message::{Msg, Probe, Timer};
+use crate::gossip::view::{Record, Status};
+use crate::gossip::{Bug, INDIRECT_PROBES, PROBES, ProbeOrder};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{NodeId, Span};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Prober {

@@ -4,11 +4,11 @@
 //! the rumours that were sent least often come first.
 
 use super::Member;
-use crate::actor::Context;
-use crate::engine::{NodeId, Span, SpanRange};
-use crate::patterns::gossip::Dissemination;
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::Status;
+use crate::gossip::Dissemination;
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::Status;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{NodeId, Span, SpanRange};
 
 /// The rumours that a member still spreads, at most one about each member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

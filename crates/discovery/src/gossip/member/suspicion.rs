@@ -5,11 +5,11 @@
 //! confirmations, so it waits longest.
 
 use super::Member;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::{Record, Status};
-use crate::patterns::gossip::{Bug, DEATHS, Detector, REFUTATIONS, SUSPICIONS};
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::{Record, Status};
+use crate::gossip::{Bug, DEATHS, Detector, REFUTATIONS, SUSPICIONS};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Suspicion {

@@ -1,8 +1,8 @@
 //! The quality of a failure detector, for the summary: how often it was wrong, and how long it took to be right.
 
-use crate::check::Remark;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
+use faultlab_check::Remark;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
 
 #[derive(Default)]
 pub(super) struct Accuracy {

@@ -1,14 +1,14 @@
 //! A command reaches a running member, and then stays in effect until the next one.
 
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::gossip::message::{Answer, Change, Command};
-use crate::patterns::gossip::view::Name;
-use crate::patterns::gossip::{Msg, running};
-use crate::sim::World;
+use crate::gossip::message::{Answer, Change, Command};
+use crate::gossip::view::Name;
+use crate::gossip::{Msg, running};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const OBEYED: Claim = Claim::always(
     "commands-stay-in-effect",

@@ -1,12 +1,12 @@
 //! Liveness: once nothing goes wrong and the operator rests, all members agree.
 
 use super::longest_wait;
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::gossip::member::{CATALOG, Member};
-use crate::patterns::gossip::view::Name;
-use crate::patterns::gossip::{Config, Detector, Msg, running};
-use crate::sim::World;
+use crate::gossip::member::{CATALOG, Member};
+use crate::gossip::view::Name;
+use crate::gossip::{Config, Detector, Msg, running};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const CONVERGED: Claim = Claim::always(
     "views-converge-in-the-calm",

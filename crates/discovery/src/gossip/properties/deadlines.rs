@@ -4,13 +4,13 @@
 //! again at zero.
 
 use super::{digits, longest_wait};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::gossip::member::Member;
-use crate::patterns::gossip::view::{Name, Record, Status, View};
-use crate::patterns::gossip::{Config, Detector, Dissemination, Msg, ProbeOrder, running};
-use crate::sim::World;
+use crate::gossip::member::Member;
+use crate::gossip::view::{Name, Record, Status, View};
+use crate::gossip::{Config, Detector, Dissemination, Msg, ProbeOrder, running};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const COMPLETE: Claim = Claim::always(
     "failures-are-detected",

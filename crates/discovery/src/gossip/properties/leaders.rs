@@ -1,10 +1,10 @@
 //! What users expect of an election, and what an election without a majority cannot give.
 
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::patterns::gossip::view::Name;
-use crate::patterns::gossip::{Msg, running};
-use crate::sim::World;
+use crate::gossip::view::Name;
+use crate::gossip::{Msg, running};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 const UNIQUE: Claim = Claim::always(
     "one-leader-at-a-time",

@@ -16,8 +16,8 @@ pub(super) use convergence::unsettled;
 
 use super::member::LONGEST_GAP;
 use super::{Config, Detector, Msg};
-use crate::check::{Deadline, Monitor};
-use crate::engine::Span;
+use faultlab_check::{Deadline, Monitor};
+use faultlab_core::engine::Span;
 
 pub(super) fn all(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
     vec![

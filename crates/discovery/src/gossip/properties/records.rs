@@ -1,12 +1,12 @@
 //! Safety: the rules for every change of a view. The monitor compares each view with its copy from before the event.
 
 use super::accuracy::Accuracy;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::gossip::view::{Name, Record, Status, View};
-use crate::patterns::gossip::{Config, Msg, running};
-use crate::sim::World;
+use crate::gossip::view::{Name, Record, Status, View};
+use crate::gossip::{Config, Msg, running};
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
 
 const MONOTONE: Claim = Claim::always(
     "old-news-never-wins",

@@ -1,12 +1,12 @@
 //! SWIM: how soon it notices a crash, what that costs, and what a slow member does to it.
 
 use super::{lan, members, shortest_suspicion, started};
-use crate::engine::network::window::{Change, Release};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::gossip::{Config, DEATHS, Detector, ProbeOrder, Profile, SUSPICIONS, running};
-use crate::scenario::Counter;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::fault::{Action, Links, Who};
+use crate::gossip::{Config, DEATHS, Detector, ProbeOrder, Profile, SUSPICIONS, running};
+use faultlab_core::engine::network::window::{Change, Release};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::fault::{Action, Links, Who};
+use faultlab_scenario::Counter;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// The time from a crash until a member counts this for the first time.
 fn after_crash(config: &Config, counter: Counter, seed: u64) -> Option<Span> {

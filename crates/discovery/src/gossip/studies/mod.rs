@@ -5,11 +5,11 @@ mod spreading;
 mod timers;
 
 use super::{Config, Gossip, Load, Msg};
-use crate::engine::Span;
-use crate::engine::law::Law;
-use crate::scenario::Pattern;
-use crate::scenario::study::{Model, Parameter, Values};
-use crate::sim::{Setup, World};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::law::Law;
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{Model, Parameter, Values};
 
 pub(super) const MODELS: &[Model] = &[
     detection::FIRST_DETECTION,

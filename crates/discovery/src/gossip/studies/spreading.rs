@@ -1,11 +1,11 @@
 //! Epidemics: how many rounds a rumour needs, and how many members it misses.
 
 use super::{idle, members, started};
-use crate::engine::NodeId;
-use crate::engine::random::{Domain, Stream};
-use crate::patterns::gossip::message::{Change, Command};
-use crate::patterns::gossip::{Config, Dissemination, running};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use crate::gossip::message::{Change, Command};
+use crate::gossip::{Config, Dissemination, running};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const WAYS: [(&str, Dissemination); 3] =
     [("push", Dissemination::Push), ("pull", Dissemination::Pull), ("push-pull", Dissemination::PushPull)];

@@ -1,14 +1,14 @@
 //! The timers of real systems. Most studies here give one member its messages by hand, and read what it does.
 
 use super::{idle, lan, members, shortest_suspicion, started};
-use crate::actor::{Effect, FirstChoice, Input, Node};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::gossip::member::{self, Member};
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::{Record, View};
-use crate::patterns::gossip::{Config, Detector, running};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::World;
+use crate::gossip::member::{self, Member};
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::{Record, View};
+use crate::gossip::{Config, Detector, running};
+use faultlab_core::actor::{Effect, FirstChoice, Input, Node};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use std::sync::Arc;
 
 /// The member that the one on the bench watches.

@@ -4,13 +4,13 @@
 //! while it is under way, which may be long if it is slow, it does not see; only the zone can.
 
 use super::{Automated, Automation, Version};
-use crate::actor::{Actor, Context, Input, Line};
-use crate::engine::NodeId;
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::counters::ENACTMENTS;
-use crate::patterns::registry::disk::Disk;
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::transcript::{Transcript, received};
+use crate::registry::config::Config;
+use crate::registry::counters::ENACTMENTS;
+use crate::registry::disk::Disk;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::transcript::{Transcript, received};
+use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
 /// What an enactor is about to do.

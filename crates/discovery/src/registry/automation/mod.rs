@@ -24,8 +24,8 @@ pub use planner::Planner;
 pub use zone::ZoneServer;
 
 use super::message::{Listed, serial};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::SettingProblem;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

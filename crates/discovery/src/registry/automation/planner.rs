@@ -1,15 +1,15 @@
 //! The planner: asks the registry who there is, and makes plans of it.
 
 use super::{Automated, Plan, Version};
-use crate::actor::{Actor, Context, Input, Line};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::counters::PLANS;
-use crate::patterns::registry::disk::{Disk, Write};
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::transcript::{Transcript, received};
-use crate::patterns::registry::words::listed;
+use crate::registry::config::Config;
+use crate::registry::counters::PLANS;
+use crate::registry::disk::{Disk, Write};
+use crate::registry::message::{Msg, Timer};
+use crate::registry::name::Service;
+use crate::registry::transcript::{Transcript, received};
+use crate::registry::words::listed;
+use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
 /// A planner's memory.

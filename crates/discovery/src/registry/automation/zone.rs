@@ -1,16 +1,16 @@
 //! The zone: keeps plans and records on its disk, and answers clients.
 
 use super::{Automated, Automation, Version};
-use crate::actor::{Actor, Context, Input, Line};
-use crate::engine::{NodeId, Span};
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::counters::{PLANS_DELETED, PLANS_REFUSED, RECORDS_APPLIED};
-use crate::patterns::registry::disk::{Disk, Write, Zone};
-use crate::patterns::registry::message::{Listed, Msg};
-use crate::patterns::registry::revision::{Mark, Origin};
-use crate::patterns::registry::transcript::{Transcript, received};
-use crate::patterns::registry::words::listed;
+use crate::registry::bugs::Bug;
+use crate::registry::config::Config;
+use crate::registry::counters::{PLANS_DELETED, PLANS_REFUSED, RECORDS_APPLIED};
+use crate::registry::disk::{Disk, Write, Zone};
+use crate::registry::message::{Listed, Msg};
+use crate::registry::revision::{Mark, Origin};
+use crate::registry::transcript::{Transcript, received};
+use crate::registry::words::listed;
+use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::engine::{NodeId, Span};
 use std::sync::Arc;
 
 /// A zone's memory: all that it knows is on its disk.

@@ -10,9 +10,9 @@
 //! from when it sent the renewal, so the lease lasts at least as long as the instance assumes.
 
 use super::name::Occupant;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, Span};
-use crate::patterns::registry::bugs::Bug;
+use crate::registry::bugs::Bug;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// The leases that a registry has given.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

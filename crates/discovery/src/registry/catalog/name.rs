@@ -4,7 +4,7 @@
 //! another service; a cloud gives the address of yesterday's database to today's cache. So a registration names an
 //! *occupant*: the address together with the count of starts there.
 
-use crate::engine::NodeId;
+use faultlab_core::engine::NodeId;
 use std::fmt;
 
 /// A service: `s0`.

@@ -10,10 +10,10 @@
 
 use super::name::{Occupant, Service};
 use super::revision::{Change, Event, Revision};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::StateMachine;
-use crate::patterns::registry::bugs::Bug;
+use crate::registry::bugs::Bug;
+use faultlab_consensus::raft::StateMachine;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 
 /// What is known about a listed instance.

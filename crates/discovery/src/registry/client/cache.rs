@@ -10,11 +10,11 @@
 //! The client also uses its own observations, *passive* health checks: an instance that failed several times in a row is
 //! avoided for a while (Envoy's outlier detection: 5 failures, 30 s, at most a share of all).
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Share, Span};
-use crate::patterns::registry::message::Listed;
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::revision::{Change, Event, Mark};
+use crate::registry::message::Listed;
+use crate::registry::name::Occupant;
+use crate::registry::revision::{Change, Event, Mark};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 /// A client's list of one service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

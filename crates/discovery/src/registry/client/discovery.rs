@@ -12,13 +12,13 @@
 //! the answer shows the registry's state at some later moment, and this is the only bound that needs no clock but its own.
 
 use super::Client;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span, SpanRange};
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::config::Discovery;
-use crate::patterns::registry::counters::{DISCOVERY_TIMEOUTS, RELISTS, REWATCHES, WATCHES_BROKEN};
-use crate::patterns::registry::message::{Answer, Listed, Msg, Timer};
-use crate::patterns::registry::revision::{Event, Mark, Revision};
+use crate::registry::bugs::Bug;
+use crate::registry::config::Discovery;
+use crate::registry::counters::{DISCOVERY_TIMEOUTS, RELISTS, REWATCHES, WATCHES_BROKEN};
+use crate::registry::message::{Answer, Listed, Msg, Timer};
+use crate::registry::revision::{Event, Mark, Revision};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::sync::Arc;
 
 /// What a client waits for from a registry.

@@ -13,11 +13,11 @@ use super::message::{Answer, Call, Msg, Timer};
 use super::name::{Occupant, Service};
 use super::transcript::{Transcript, received};
 use super::words::{listed, place};
-use crate::actor::{Actor, Context, Input, Line, OpId};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::counters::{EJECTIONS, FAILED_CALLS, MISDIRECTED, NOBODY_KNOWN, STALE_PICKS};
+use crate::registry::counters::{EJECTIONS, FAILED_CALLS, MISDIRECTED, NOBODY_KNOWN, STALE_PICKS};
 use cache::Cache;
 use discovery::Asking;
+use faultlab_core::actor::{Actor, Context, Input, Line, OpId};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -10,9 +10,8 @@ pub use profile::Profile;
 use super::automation::Automation;
 use super::bugs::Bug;
 use super::instance::third_of;
-use crate::engine::{Share, Span, SpanRange};
-use crate::patterns::raft;
-use crate::scenario::with_profiles;
+use faultlab_consensus::raft;
+use faultlab_core::engine::{Share, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -90,7 +89,7 @@ impl Default for Checks {
     }
 }
 
-with_profiles! {
+faultlab_kit::with_profiles! {
 /// Settings of a registry, its instances and its clients. The defaults are those of a registry in the manner of etcd, with
 /// the leases of go-zero's discovery, unless `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]

@@ -1,8 +1,8 @@
 //! Settings that make no sense, found before anything is built from them.
 
 use super::{Checks, Config, Discovery, Kind};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::SettingProblem;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::SettingProblem;
 
 impl Config {
     /// What is wrong with these settings.

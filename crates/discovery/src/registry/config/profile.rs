@@ -4,7 +4,7 @@
 //! system has no setting that corresponds, the default of this pattern stays.
 
 use super::{Config, Discovery, Kind};
-use crate::engine::{Share, Span, SpanRange};
+use faultlab_core::engine::{Share, Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
 /// A system whose defaults apply.

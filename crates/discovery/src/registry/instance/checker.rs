@@ -5,15 +5,15 @@
 //! ready again by itself. Its lease says nothing about either, for the thread that renews it may be well.
 
 use super::probe::Check;
-use crate::actor::{Actor, Context, Input, Line};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, SpanRange};
-use crate::patterns::registry::config::{Checks, Config};
-use crate::patterns::registry::counters::HEALTH_CHANGES;
-use crate::patterns::registry::disk::{Disk, Write};
-use crate::patterns::registry::message::{Msg, Timer, Told, Wish, first_nonce, serial};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::transcript::{Transcript, received};
+use crate::registry::config::{Checks, Config};
+use crate::registry::counters::HEALTH_CHANGES;
+use crate::registry::disk::{Disk, Write};
+use crate::registry::message::{Msg, Timer, Told, Wish, first_nonce, serial};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::transcript::{Transcript, received};
+use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, SpanRange};
 use std::sync::Arc;
 
 /// What a checker knows about an address.

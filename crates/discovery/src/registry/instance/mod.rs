@@ -18,9 +18,9 @@ use super::disk::{Disk, Write};
 use super::message::{Msg, Timer, Told, Wish, first_nonce, serial};
 use super::name::{Occupant, Service};
 use super::transcript::{Transcript, received};
-use crate::actor::{Actor, Context, Input, Line};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::counters::RESTARTS;
+use crate::registry::counters::RESTARTS;
+use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::sync::Arc;
 
 /// How often an instance tries to say goodbye before it leaves without.

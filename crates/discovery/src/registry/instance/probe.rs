@@ -7,7 +7,7 @@
 //! An instance that hangs at a random moment is found out after `fall` checks, the last of which waits for its timeout:
 //! between `(fall - 1) period + timeout` and `fall period + timeout`, on average `(fall - 1/2) period + timeout`.
 
-use crate::patterns::registry::bugs::Bug;
+use crate::registry::bugs::Bug;
 
 /// What checks have found out about an instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

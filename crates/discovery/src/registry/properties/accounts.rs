@@ -4,13 +4,13 @@
 //! itself. The monitor keeps an account of its own, from the messages alone. So a registry that counts wrongly cannot
 //! excuse itself with its own count.
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::registry::message::{Msg, Wish};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::revision::Origin;
-use crate::patterns::registry::server::{Received, Server};
-use crate::sim::World;
+use crate::registry::message::{Msg, Wish};
+use crate::registry::name::Occupant;
+use crate::registry::revision::Origin;
+use crate::registry::server::{Received, Server};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::collections::VecDeque;
 
 /// The account of one registry since its last start. Its own clock counts, because it decides by that.

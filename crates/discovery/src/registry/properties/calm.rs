@@ -4,13 +4,13 @@
 //! This clock measures how long that has been so: it restarts whenever one of these conditions is violated. Losses are counted
 //! each second; up to a twentieth is normal, and the properties allow for it.
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
-use crate::sim::fault::Action;
+use crate::registry::layout::Layout;
+use crate::registry::message::Msg;
+use crate::registry::server::Server;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_core::sim::fault::Action;
 
 /// How often losses are counted.
 const SECOND: Span = Span::from_secs(1);
@@ -64,7 +64,7 @@ impl Calm {
     fn losses(&mut self, world: &World<Msg>) -> bool {
         let kinds = world.stats().kinds();
         let sent = kinds.values().map(|kind| kind.sent).sum();
-        let gone = |kind: &crate::sim::KindCounts| {
+        let gone = |kind: &faultlab_core::sim::KindCounts| {
             // What is dropped because its receiver is down is no trouble of the network.
             kind.lost + kind.cut + kind.capped + kind.picked + kind.overflowed + kind.corrupted + kind.clogged
         };
@@ -88,7 +88,7 @@ impl Calm {
 /// From when to when each fault is at work. A crash for good is over at once: the rest must do without; whatever else
 /// never ends leaves no calm.
 fn timetable(world: &World<Msg>) -> Vec<(Time, Time)> {
-    let span = |fault: &crate::sim::fault::Fault| match (&fault.action, fault.lasts) {
+    let span = |fault: &faultlab_core::sim::fault::Fault| match (&fault.action, fault.lasts) {
         (Action::Crash(_), None) => (fault.at, fault.at),
         (_, lasts) => (fault.at, lasts.map_or(Time::MAX, |lasts| fault.at + lasts)),
     };

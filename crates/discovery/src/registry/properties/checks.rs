@@ -1,13 +1,13 @@
 //! Checks: only an unbroken row of results changes what an instance counts as.
 
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::registry::checker::{Checker, Finding};
-use crate::patterns::registry::config::{Checks, Config};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Occupant;
-use crate::sim::World;
+use crate::registry::checker::{Checker, Finding};
+use crate::registry::config::{Checks, Config};
+use crate::registry::message::Msg;
+use crate::registry::name::Occupant;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 const ROW: &str = "checks-need-a-row";
 

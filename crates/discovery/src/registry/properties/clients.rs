@@ -1,17 +1,17 @@
 //! What clients experience.
 
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Kind, Service as Answers};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::instance::Instance;
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::message::{Answer, Msg};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::client::Client;
+use crate::registry::config::Config;
+use crate::registry::instance::Instance;
+use crate::registry::layout::Layout;
+use crate::registry::message::{Answer, Msg};
+use crate::registry::name::Occupant;
+use crate::registry::server::Server;
+use faultlab_check::{Claim, Findings, Kind, Service as Answers};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 const NEVER_OUT: &str = "clients-never-run-out";
 const NOBODY_ELSE: &str = "nobody-else-answers";

@@ -5,15 +5,15 @@
 //! registry gives as the reason does not count.
 
 use super::accounts::Account;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span};
-use crate::patterns::registry::config::{Config, Kind as Registry};
-use crate::patterns::registry::instance::{Instance, Phase, Promise};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::config::{Config, Kind as Registry};
+use crate::registry::instance::{Instance, Phase, Promise};
+use crate::registry::message::Msg;
+use crate::registry::name::{Occupant, Service};
+use crate::registry::server::Server;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::World;
 
 const KEPT: &str = "a-renewed-lease-is-kept";
 const REASON: &str = "instances-leave-for-a-reason";

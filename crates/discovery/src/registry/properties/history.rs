@@ -5,18 +5,18 @@
 
 use super::accounts::Account;
 use super::departures::{Departures, Lists};
-use crate::actor::Input;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Kind as Registry};
-use crate::patterns::registry::message::{Msg, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::revision::{Change, Event, Mark, Origin, Revision};
-use crate::patterns::registry::server::{Received, Server};
-use crate::patterns::registry::words::{listed, place};
-use crate::sim::World;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Kind as Registry};
+use crate::registry::message::{Msg, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::revision::{Change, Event, Mark, Origin, Revision};
+use crate::registry::server::{Received, Server};
+use crate::registry::words::{listed, place};
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::actor::Input;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::collections::VecDeque;
 
 pub(super) const FOLLOW: &str = "lists-follow-the-history";

@@ -5,14 +5,14 @@
 
 use super::accounts::Account;
 use super::calm::Calm;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Share, Span, Time};
-use crate::patterns::registry::config::{Config, Kind as Registry};
-use crate::patterns::registry::message::{Msg, Wish};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::config::{Config, Kind as Registry};
+use crate::registry::message::{Msg, Wish};
+use crate::registry::name::Occupant;
+use crate::registry::server::Server;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::sim::World;
 
 const BOUND: &str = "no-lease-outlives-its-bound";
 const MASS: &str = "mass-expiry-is-refused";

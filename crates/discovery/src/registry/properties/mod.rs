@@ -39,12 +39,12 @@ use super::message::{Msg, Wish};
 use super::revision::Mark;
 use super::server::{Received, Server};
 use super::workload::Load;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span};
-use crate::sim::World;
 use accounts::Account;
 use calm::Calm;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::World;
 
 /// A registry at the last look.
 #[derive(Clone, Copy, PartialEq)]

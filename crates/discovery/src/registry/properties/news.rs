@@ -3,17 +3,17 @@
 //! A client that watches also asks now and then whether its watch is alive, and one that polls for long asks again when the time is up. So
 //! a registry that never says anything looks only slow. This property looks at each change while nothing goes wrong.
 
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Discovery, Kind as Registry};
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::Mark;
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Discovery, Kind as Registry};
+use crate::registry::layout::Layout;
+use crate::registry::message::Msg;
+use crate::registry::name::Service;
+use crate::registry::revision::Mark;
+use crate::registry::server::Server;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::collections::VecDeque;
 
 const AT_ONCE: &str = "news-come-at-once";

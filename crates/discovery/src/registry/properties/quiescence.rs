@@ -1,10 +1,10 @@
 //! When a registry is quiescent: there is a leader, and every instance of the core that can be listed is listed.
 
-use crate::engine::NodeId;
-use crate::patterns::registry::instance::{Instance, Phase};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::instance::{Instance, Phase};
+use crate::registry::message::Msg;
+use crate::registry::server::Server;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 /// Who of the core has not come to rest, and what it waits for.
 pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {

@@ -1,15 +1,15 @@
 //! A zone's records: they follow ever later plans, and never say nothing again.
 
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::NodeId;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::patterns::registry::automation::{Version, ZoneServer};
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::instance::Instance;
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Service;
-use crate::sim::World;
+use crate::registry::automation::{Version, ZoneServer};
+use crate::registry::config::Config;
+use crate::registry::instance::Instance;
+use crate::registry::layout::Layout;
+use crate::registry::message::Msg;
+use crate::registry::name::Service;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
 
 const FORWARD: &str = "records-never-go-back";
 const ANSWERS: &str = "records-keep-their-answers";

@@ -5,17 +5,17 @@
 
 use super::calm::Calm;
 use super::history::FOLLOW;
-use crate::check::{Claim, Findings, Kind};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Discovery, Kind as Registry};
-use crate::patterns::registry::instance::{Instance, Phase};
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::server::Server;
-use crate::sim::World;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Discovery, Kind as Registry};
+use crate::registry::instance::{Instance, Phase};
+use crate::registry::layout::Layout;
+use crate::registry::message::Msg;
+use crate::registry::name::{Occupant, Service};
+use crate::registry::server::Server;
+use faultlab_check::{Claim, Findings, Kind};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const VISIBLE: &str = "the-new-become-visible";
 

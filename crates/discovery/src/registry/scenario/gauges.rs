@@ -1,14 +1,14 @@
 //! What is worth watching over a run: how long the lists are, and how wrong.
 
-use crate::engine::NodeId;
-use crate::patterns::registry::automation::ZoneServer;
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::instance::Instance;
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::server::Server;
-use crate::scenario::Gauge;
-use crate::sim::World;
+use crate::registry::automation::ZoneServer;
+use crate::registry::client::Client;
+use crate::registry::instance::Instance;
+use crate::registry::message::Msg;
+use crate::registry::name::Occupant;
+use crate::registry::server::Server;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_scenario::Gauge;
 
 pub(super) const ALL: &[Gauge<Msg>] = &[
     Gauge { name: "listed", about: "instances that a registry lists, or that a zone's records name", read: listed },

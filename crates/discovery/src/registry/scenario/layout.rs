@@ -1,16 +1,16 @@
 //! Who is who: the nodes of a cluster, in order.
 
 use super::workload::Load;
-use crate::engine::NodeId;
-use crate::patterns::registry::automation::{Enactor, Planner, ZoneServer};
-use crate::patterns::registry::checker::Checker;
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Deep};
-use crate::patterns::registry::instance::{Dependency, Instance};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::server::Server;
-use crate::sim::Cluster;
+use crate::registry::automation::{Enactor, Planner, ZoneServer};
+use crate::registry::checker::Checker;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Deep};
+use crate::registry::instance::{Dependency, Instance};
+use crate::registry::message::Msg;
+use crate::registry::name::Service;
+use crate::registry::server::Server;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::Cluster;
 use std::sync::Arc;
 
 /// The numbers of the nodes of each kind.

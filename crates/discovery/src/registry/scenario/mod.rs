@@ -20,16 +20,16 @@ use super::config::{Config, Kind};
 use super::message::{Call, Msg};
 use super::properties::{Watchman, clients::answers, conduct::Conduct, quiescence};
 use super::server::core_of;
-use crate::check::Monitor;
-use crate::engine::random::Stream;
-use crate::engine::{NodeId, Share};
-use crate::patterns::raft::properties::Safety;
-use crate::patterns::raft::watch::Watch;
-use crate::patterns::registry::counters::COUNTERS;
-use crate::scenario::study::{Model, Study};
-use crate::scenario::{self, Class, Counter, Gauge, MAX_CLIENTS, Pattern, SettingProblem, Tolerance};
-use crate::sim::workload::{Pace, Workload};
-use crate::sim::{Cluster, World};
+use crate::registry::counters::COUNTERS;
+use faultlab_check::Monitor;
+use faultlab_consensus::raft::properties::Safety;
+use faultlab_consensus::raft::watch::Watch;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::workload::{Pace, Workload};
+use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::study::{Model, Study};
+use faultlab_scenario::{Class, Counter, Gauge, MAX_CLIENTS, Pattern, SettingProblem, Tolerance};
 use workload::{Calls, Load};
 
 /// A service registry with its instances and clients.
@@ -112,7 +112,7 @@ impl Pattern for Registry {
         gauges::ALL
     }
 
-    fn bugs() -> &'static [scenario::Bug] {
+    fn bugs() -> &'static [faultlab_scenario::Bug] {
         Bug::TABLE
     }
 

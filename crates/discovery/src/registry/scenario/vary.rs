@@ -5,11 +5,11 @@
 //! make watchers list again.
 
 use super::workload::Load;
-use crate::engine::random::Stream;
-use crate::engine::{Rate, Share, Span, SpanRange};
-use crate::patterns::registry::automation::Automation;
-use crate::patterns::registry::config::{Checks, Config, Deep, Discovery, Kind};
-use crate::scenario::{Class, Pace};
+use crate::registry::automation::Automation;
+use crate::registry::config::{Checks, Config, Deep, Discovery, Kind};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Rate, Share, Span, SpanRange};
+use faultlab_scenario::{Class, Pace};
 
 fn millis(min: u64, max: u64) -> SpanRange {
     SpanRange::new(Span::from_millis(min), Span::from_millis(max))

@@ -1,11 +1,11 @@
 //! What clients are asked: to call their service.
 
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, SpanRange};
-use crate::patterns::registry::message::{Answer, Call, Msg};
-use crate::scenario::Pace;
-use crate::sim::workload::Workload;
+use crate::registry::message::{Answer, Call, Msg};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::workload::Workload;
+use faultlab_scenario::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,12 +2,12 @@
 
 use super::replicated::Open;
 use super::{Hold, Server};
-use crate::actor::Context;
-use crate::patterns::raft::message::CoreOp;
-use crate::patterns::registry::counters::EXPIRIES;
-use crate::patterns::registry::message::{Msg, Timer, serial};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::store::Command;
+use crate::registry::counters::EXPIRIES;
+use crate::registry::message::{Msg, Timer, serial};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::store::Command;
+use faultlab_consensus::raft::message::CoreOp;
+use faultlab_core::actor::Context;
 
 /// How many intervals of its pings a watcher may be silent before it is forgotten.
 const SILENCE: u64 = 10;

@@ -37,12 +37,12 @@ use super::revision::{Change, Mark, Origin, Revision};
 use super::store::{Catalog, Command, Output};
 use super::transcript::{Transcript, received};
 use super::words::place;
-use crate::actor::{Actor, Context, Input, Line, OpId};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::disk::RaftDisk;
-use crate::patterns::raft::{Core, StateMachine};
-use crate::sim::World;
+use faultlab_consensus::raft::disk::RaftDisk;
+use faultlab_consensus::raft::{Core, StateMachine};
+use faultlab_core::actor::{Actor, Context, Input, Line, OpId};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::sim::World;
 use peers::Peers;
 use preservation::Preservation;
 use replicated::Open;
@@ -236,7 +236,7 @@ impl Server {
             // A snapshot was taken over.
             Err(_) => {
                 watches.jump(catalog, ctx);
-                let listed: crate::engine::ordered::OrderedSet<_> =
+                let listed: faultlab_core::engine::ordered::OrderedSet<_> =
                     catalog.records().map(|(_, occupant, _)| occupant).collect();
                 leases.retain(|occupant| listed.contains(&occupant));
                 listed.into_iter().for_each(|occupant| leases.grant_if_absent(occupant, now));
@@ -333,7 +333,7 @@ impl Actor<Msg> for Server {
     }
 }
 
-/// Where registries with a log keep their cores, for [`Watch`](crate::patterns::raft::watch::Watch).
+/// Where registries with a log keep their cores, for [`Watch`](faultlab_consensus::raft::watch::Watch).
 pub fn core_of(world: &World<Msg>, node: NodeId) -> Option<(&Core<Catalog>, &RaftDisk<Catalog>)> {
     Some((world.actor::<Server>(node)?.core()?, &world.node(node).disk().raft))
 }

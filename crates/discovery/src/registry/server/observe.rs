@@ -3,10 +3,10 @@
 use super::Server;
 use super::replicated::Open;
 use super::waiting::Waiter;
-use crate::actor::Input;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Occupant;
+use crate::registry::message::Msg;
+use crate::registry::name::Occupant;
+use faultlab_core::actor::Input;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 impl Server {
     /// A step begins.

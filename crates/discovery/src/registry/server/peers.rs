@@ -13,13 +13,13 @@
 
 use super::Server;
 use super::registration::command;
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::counters::SYNCED;
-use crate::patterns::registry::message::{Msg, Timer, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::store::Command;
+use crate::registry::bugs::Bug;
+use crate::registry::counters::SYNCED;
+use crate::registry::message::{Msg, Timer, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::store::Command;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::sync::Arc;
 
 /// How often a peer that starts asks before it begins with nothing.
@@ -110,7 +110,7 @@ impl Server {
             return;
         }
         let now = ctx.clock();
-        let aged = |(service, occupant, record): (Service, Occupant, crate::patterns::registry::store::Record)| {
+        let aged = |(service, occupant, record): (Service, Occupant, crate::registry::store::Record)| {
             self.leases.age(occupant, now).map(|age| (service, occupant, record.ready, age))
         };
         let all = self.catalog().records().filter_map(aged).collect();

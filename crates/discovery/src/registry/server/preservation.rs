@@ -12,8 +12,8 @@
 //! price is always paid: if one of at most six instances dies, so many renewals are missing that the registry doubts itself, and the
 //! dead instance stays on the list for ever.
 
-use crate::engine::{LocalTime, Share, Span};
-use crate::patterns::registry::bugs::Bug;
+use crate::registry::bugs::Bug;
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// The renewals that a registry counts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

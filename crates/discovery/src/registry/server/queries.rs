@@ -6,13 +6,13 @@
 use super::replicated::Open;
 use super::waiting::Waiter;
 use super::{Hold, Server};
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::message::{Listed, Msg, Timer};
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::Mark;
-use crate::patterns::registry::store::{Output, Query};
+use crate::registry::bugs::Bug;
+use crate::registry::message::{Listed, Msg, Timer};
+use crate::registry::name::Service;
+use crate::registry::revision::Mark;
+use crate::registry::store::{Output, Query};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 impl Server {
     /// Who offers this service?

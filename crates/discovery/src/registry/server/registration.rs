@@ -2,14 +2,14 @@
 
 use super::replicated::Open;
 use super::{Hold, Server};
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::message::CoreOp;
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::counters::{GOODBYES, REGISTRATIONS};
-use crate::patterns::registry::message::{Msg, Told, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::store::{Command, Output, Query};
+use crate::registry::bugs::Bug;
+use crate::registry::counters::{GOODBYES, REGISTRATIONS};
+use crate::registry::message::{Msg, Told, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::store::{Command, Output, Query};
+use faultlab_consensus::raft::message::CoreOp;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// The change that a wish asks for; a renewal asks for none.
 pub(super) fn command(wish: Wish, occupant: Occupant, service: Service) -> Option<Command> {

@@ -2,14 +2,14 @@
 
 use super::waiting::Waiter;
 use super::{Hold, Server};
-use crate::actor::Context;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::Core;
-use crate::patterns::raft::message::{CoreOp, CoreRet, Message};
-use crate::patterns::registry::bugs::Bug;
-use crate::patterns::registry::message::{Msg, Told, Wish, op_id};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::store::{Catalog, Query};
+use crate::registry::bugs::Bug;
+use crate::registry::message::{Msg, Told, Wish, op_id};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::store::{Catalog, Query};
+use faultlab_consensus::raft::Core;
+use faultlab_consensus::raft::message::{CoreOp, CoreRet, Message};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// What a core was asked, and for whom.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

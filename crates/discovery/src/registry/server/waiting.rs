@@ -9,10 +9,10 @@
 //! The trap is the change that comes between the client's list and its question: a registry that waits for *the next
 //! change* instead of comparing revisions first has lost it.
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::Mark;
+use crate::registry::name::Service;
+use crate::registry::revision::Mark;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// A question that waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -7,15 +7,15 @@
 //! Silence is no news only if it is not a broken wire. So a watcher pings, and the answer says that nothing else has happened:
 //! etcd's progress notifications on request (`WatchProgressRequest`).
 
-use crate::actor::Context;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::counters::{WATCH_EVENTS, WATCHES_REFUSED};
-use crate::patterns::registry::message::Msg;
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::{Mark, Origin, Revision};
-use crate::patterns::registry::store::Catalog;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::counters::{WATCH_EVENTS, WATCHES_REFUSED};
+use crate::registry::message::Msg;
+use crate::registry::name::Service;
+use crate::registry::revision::{Mark, Origin, Revision};
+use crate::registry::store::Catalog;
+use crate::registry::transcript::Transcript;
+use faultlab_core::actor::Context;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// Who watches, as its registry knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

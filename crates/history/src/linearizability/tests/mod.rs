@@ -3,20 +3,20 @@
 mod words;
 
 use super::*;
-use crate::check::Verdict;
-use crate::check::history::{Datum, Event, EventKind, Recorder};
-use crate::check::judgement::{Options, TABLE};
-use crate::check::models::cas_register::CasRegister;
-use crate::check::models::counter::Counter;
-use crate::check::models::key_value::KeyValue;
-use crate::check::models::list::List;
-use crate::check::models::lock::Lock;
-use crate::check::models::queue::Queue;
-use crate::check::models::register::Register;
-use crate::check::models::sample::Sample;
-use crate::check::models::set::Set;
-use crate::check::models::starting::Starting;
-use crate::engine::trace::Outcome;
+use crate::Verdict;
+use crate::history::{Datum, Event, EventKind, Recorder};
+use crate::judgement::{Options, TABLE};
+use crate::models::cas_register::CasRegister;
+use crate::models::counter::Counter;
+use crate::models::key_value::KeyValue;
+use crate::models::list::List;
+use crate::models::lock::Lock;
+use crate::models::queue::Queue;
+use crate::models::register::Register;
+use crate::models::sample::Sample;
+use crate::models::set::Set;
+use crate::models::starting::Starting;
+use faultlab_core::engine::trace::Outcome;
 use std::path::Path;
 
 /// Tries every order of what is left, with no memory and no cleverness.

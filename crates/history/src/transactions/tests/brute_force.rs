@@ -3,10 +3,10 @@
 //! Two statements are tested on small histories. *Soundness*: if some serial order explains a history, the judge finds
 //! nothing. *Completeness*: if none does and the order of versions of every list is observed, it finds something.
 
-use crate::check::transactions::generate::{self, Engine, Settings};
-use crate::check::transactions::history::{Action, History, Op, Status, Transaction};
-use crate::check::transactions::{Level, Options, Workload, check, edn};
-use crate::engine::random::{Domain, Stream};
+use crate::transactions::generate::{self, Engine, Settings};
+use crate::transactions::history::{Action, History, Op, Status, Transaction};
+use crate::transactions::{Level, Options, Workload, check, edn};
+use faultlab_core::engine::random::{Domain, Stream};
 
 /// Whether some order of the committed transactions, and of any of the unknown ones, explains every read; in
 /// `realtime`, one that puts nothing before what had ended when it began.

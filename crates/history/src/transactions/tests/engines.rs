@@ -1,8 +1,8 @@
 //! Databases that are broken in a known way are convicted of exactly that.
 
-use crate::check::transactions::generate::{self, Engine, Settings};
-use crate::check::transactions::{Level, Options, Workload, check};
-use crate::engine::ordered::OrderedSet;
+use crate::transactions::generate::{self, Engine, Settings};
+use crate::transactions::{Level, Options, Workload, check};
+use faultlab_core::engine::ordered::OrderedSet;
 
 /// The anomalies of many histories of an engine, and whether every one passes as `level`.
 fn anomalies(engine: Engine, workload: Workload, level: Level) -> (OrderedSet<&'static str>, bool) {

@@ -4,9 +4,9 @@
 //! any such order leaves a graph without them. A small history has few orders, so all can be tried.
 
 use super::brute_force::draw;
-use crate::check::transactions::anomaly::{Anomaly, Clock, Shape};
-use crate::check::transactions::history::{Action, History, Key, Status};
-use crate::check::transactions::{Level, Options, Workload, check, isolation};
+use crate::transactions::anomaly::{Anomaly, Clock, Shape};
+use crate::transactions::history::{Action, History, Key, Status};
+use crate::transactions::{Level, Options, Workload, check, isolation};
 
 /// A relation between at most 16 transactions: a set of successors for each.
 type Relation = [u16; 16];
@@ -156,7 +156,7 @@ fn a_level_is_ruled_out_only_if_no_order_of_versions_saves_it() {
         let Some(possible) = possible(&history) else { continue };
         for level in Level::ALL.iter().filter(|level| **level != Level::CursorStability) {
             let out = names.iter().any(|anomaly| isolation::rules_out(*anomaly, *level));
-            let history = crate::check::transactions::edn::write(&history);
+            let history = crate::transactions::edn::write(&history);
             assert!(!out || !possible.contains(level), "seed {seed}: {level} is possible, yet\n{report}\n{history}");
             compared += 1;
             agreed += u32::from(out != possible.contains(level));

@@ -1,9 +1,9 @@
 //! The same transactions in other formats get the same report.
 
-use crate::check::history::{Format, jsonl};
-use crate::check::judgement::{self, NotJudged, Options};
-use crate::check::transactions::generate::{self, Engine, Settings};
-use crate::check::transactions::{Workload, edn};
+use crate::history::{Format, jsonl};
+use crate::judgement::{self, NotJudged, Options};
+use crate::transactions::generate::{self, Engine, Settings};
+use crate::transactions::{Workload, edn};
 
 fn judged(text: &str, format: Option<Format>, workload: Workload) -> judgement::Judgement {
     judgement::judge(text, format, Some(workload.word()), &Options::default()).expect("generated").judgement
@@ -16,7 +16,7 @@ fn the_format_makes_no_difference() {
             let settings = Settings { engine, workload, aborts: 5, unknowns: 5, ..Settings::default() };
             let text = edn::write(&generate::history(&settings));
             let direct = judged(&text, None, workload);
-            let recorded = crate::check::history::History::read(&text, Some(Format::Edn)).expect("written by us");
+            let recorded = crate::history::History::read(&text, Some(Format::Edn)).expect("written by us");
             let mut bytes = Vec::new();
             jsonl::write(&recorded, &mut bytes).expect("memory takes everything");
             let ours = judged(std::str::from_utf8(&bytes).expect("JSON is text"), None, workload);

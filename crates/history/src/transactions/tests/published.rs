@@ -5,10 +5,10 @@
 //! writes is concluded from a level, and only that level is ruled out.
 
 use super::textbook::{concurrent, one_by_one};
-use crate::check::history::Datum;
-use crate::check::judgement::{Request, assess};
-use crate::check::transactions::Level::{self, *};
-use crate::check::transactions::{Options, judge};
+use crate::history::Datum;
+use crate::judgement::{Request, assess};
+use crate::transactions::Level::{self, *};
+use crate::transactions::{Options, judge};
 
 fn assert_judged(text: &str, names: &[&str], ruled_out: &[Level]) {
     let report = judge(text, &Options::default()).unwrap_or_else(|bad| panic!("{bad}\n{text}"));

@@ -1,8 +1,8 @@
 //! What the notation allows, and what is said about what it does not.
 
 use super::textbook::concurrent;
-use crate::check::transactions::history::{Action, Status};
-use crate::check::transactions::{History, Level, Options, edn, generate, judge};
+use crate::transactions::history::{Action, Status};
+use crate::transactions::{History, Level, Options, edn, generate, judge};
 
 const ASK: &str = "{:type :invoke, :f :txn, :process 0, :value [[:append x 1]]}\n";
 

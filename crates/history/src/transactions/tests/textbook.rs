@@ -1,6 +1,6 @@
 //! One small history for each anomaly, as the literature draws it, and the report that a person gets.
 
-use crate::check::transactions::{Anomaly, Level, Options, Report, isolation, judge};
+use crate::transactions::{Anomaly, Level, Options, Report, isolation, judge};
 
 /// Transactions `process: operations`, all concurrent with each other; `!` in front aborts, `?` leaves unknown.
 pub(super) fn concurrent(transactions: &[&str]) -> String {

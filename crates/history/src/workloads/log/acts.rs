@@ -5,9 +5,9 @@
 //! `send {key, msg}` with the answer `{offset}`, `poll {offsets}` with the answer `{msgs}`.
 
 use super::NAME;
-use crate::check::history::{BadHistory, Datum, History, Operation};
-use crate::check::workloads::{misfit, misshapen};
-use crate::engine::trace::Outcome;
+use crate::history::{BadHistory, Datum, History, Operation};
+use crate::workloads::{misfit, misshapen};
+use faultlab_core::engine::trace::Outcome;
 
 /// Something that a client did, or tried to do.
 pub(super) enum Act<'a> {

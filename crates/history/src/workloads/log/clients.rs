@@ -2,10 +2,10 @@
 
 use super::acts::Act;
 use super::messages::Messages;
-use crate::check::history::{Datum, History};
-use crate::check::workloads::findings::{Case, Class, by};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
+use crate::history::{Datum, History};
+use crate::workloads::findings::{Case, Class, by};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
 
 /// A client so far: for each key the last offset and the operation that it comes from.
 #[derive(Clone, Default)]

@@ -1,9 +1,9 @@
 //! The messages of a log, and the log of each key as far as clients have read it.
 
 use super::acts::Act;
-use crate::check::history::{Datum, History};
-use crate::engine::ordered::{OrderedMap, Sorting};
-use crate::engine::trace::Outcome;
+use crate::history::{Datum, History};
+use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::trace::Outcome;
 
 /// What the history says about a message.
 pub(super) struct Message<'a> {

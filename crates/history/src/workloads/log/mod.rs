@@ -30,8 +30,8 @@ mod clients;
 mod messages;
 
 use super::findings::{Case, Class, Findings, by, counted};
-use crate::check::history::{BadHistory, Datum, History};
-use crate::check::judgement::Judgement;
+use crate::history::{BadHistory, Datum, History};
+use crate::judgement::Judgement;
 use acts::{Act, acts};
 use messages::{Message, Messages};
 

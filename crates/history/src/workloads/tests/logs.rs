@@ -2,7 +2,7 @@
 
 use super::Verdict::{Fail, Pass, Unknown};
 use super::{expect, sequence};
-use crate::check::workloads::log::judge;
+use crate::workloads::log::judge;
 
 /// Sends 1, 2, 3 to the key `x`, at the offsets 0, 1 and 5.
 const SENT: &str = "9 send [[:send :x 1]] -> [[:send :x [0 1]]]; 9 send [[:send :x 2]] -> [[:send :x [1 2]]]; 9 send [[:send :x 3]] -> [[:send :x [5 3]]]";

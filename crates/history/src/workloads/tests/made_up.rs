@@ -2,12 +2,12 @@
 
 use super::Verdict::{Fail, Pass};
 use super::{Verdict, history};
-use crate::check::history::History;
-use crate::check::linearizability::Limits;
-use crate::check::models::sample::Sample;
-use crate::check::models::unordered_queue::UnorderedQueue;
-use crate::check::workloads::{final_sum, growing_set, log, queues};
-use crate::engine::random::{Domain, Stream};
+use crate::history::History;
+use crate::linearizability::Limits;
+use crate::models::sample::Sample;
+use crate::models::unordered_queue::UnorderedQueue;
+use crate::workloads::{final_sum, growing_set, log, queues};
+use faultlab_core::engine::random::{Domain, Stream};
 
 /// Four nodes with a set each. A node learns what others have after some time, and everything before the last reads.
 fn gossip(seed: u64, spoil: bool) -> History {
@@ -61,9 +61,7 @@ fn a_queue_without_order_needs_no_search() {
         };
         let [short, long]: [Verdict; 2] = [
             queues::unordered(&history, Limits::default()).expect("a queue").verdict,
-            crate::check::judgement::linearizable(&UnorderedQueue, &history, Limits::default())
-                .expect("a queue")
-                .verdict,
+            crate::judgement::linearizable(&UnorderedQueue, &history, Limits::default()).expect("a queue").verdict,
         ];
         assert_eq!(short, long, "{seed}: {history:?}");
         counts[usize::from(short == Pass)] += 1;

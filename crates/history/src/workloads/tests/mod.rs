@@ -6,7 +6,7 @@ mod sets;
 mod transactions;
 
 use super::*;
-use crate::check::linearizability::Limits;
+use crate::linearizability::Limits;
 
 type Judge = fn(&History) -> Result<Judgement, BadHistory>;
 

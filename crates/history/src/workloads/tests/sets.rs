@@ -2,8 +2,8 @@
 
 use super::Verdict::{Fail, Pass, Unknown};
 use super::{expect, history, sequence};
-use crate::check::Verdict;
-use crate::check::workloads::growing_set::{judge, judge_everywhere, judge_final};
+use crate::Verdict;
+use crate::workloads::growing_set::{judge, judge_everywhere, judge_final};
 
 #[test]
 fn a_growing_set_loses_nothing() {

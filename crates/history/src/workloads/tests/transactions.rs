@@ -1,7 +1,7 @@
 //! Workloads of transactions that show their mistakes in one or two reads.
 
 use super::*;
-use crate::check::judgement::Request;
+use crate::judgement::Request;
 
 fn bank(history: &History) -> Result<Judgement, BadHistory> {
     bank::judge(history, &Request::default(), false)

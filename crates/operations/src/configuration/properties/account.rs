@@ -1,12 +1,12 @@
 //! What was released, written down from the disk of the first server.
 
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::configuration::config::Config;
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{FIRST, Msg};
-use crate::patterns::configuration::release::{Mark, Quality, Release, Version};
-use crate::sim::World;
+use crate::configuration::config::Config;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{FIRST, Msg};
+use crate::configuration::release::{Mark, Quality, Release, Version};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 use std::sync::Arc;
 
 /// All revisions, and how the centre stood at any time.

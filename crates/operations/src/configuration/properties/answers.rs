@@ -2,18 +2,18 @@
 
 use super::account::{Account, Origin};
 use super::{TRUE, name};
-use crate::actor::OpId;
-use crate::actor::history::HistoryEvent;
-use crate::check::Findings;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::ordered::OrderedSet;
-use crate::patterns::configuration::config::Config;
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{Answer, Change, Msg};
-use crate::patterns::configuration::operator::Operator;
-use crate::patterns::configuration::release::{Quality, Version};
-use crate::sim::World;
+use crate::configuration::config::Config;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{Answer, Change, Msg};
+use crate::configuration::operator::Operator;
+use crate::configuration::release::{Quality, Version};
+use faultlab_check::Findings;
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::sim::World;
 
 /// A request: the operator, and the number that it gave.
 type Request = (NodeId, u64);

@@ -3,13 +3,13 @@
 use super::account::Stand;
 use super::traffic::KINDS;
 use super::{ARRIVE, MOVING, ROLLED_BACK, Watchman, name};
-use crate::check::Findings;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::configuration::TIMEOUTS;
-use crate::patterns::configuration::config::Follow;
-use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::{FIRST, Msg};
-use crate::sim::World;
+use crate::configuration::TIMEOUTS;
+use crate::configuration::config::Follow;
+use crate::configuration::instance::Instance;
+use crate::configuration::message::{FIRST, Msg};
+use faultlab_check::Findings;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks lie between a decision and the last instance, at most.
 const STEPS: u64 = 12;

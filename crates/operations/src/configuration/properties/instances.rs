@@ -2,13 +2,13 @@
 
 use super::account::Origin;
 use super::{EFFECT, FILES, FORWARD, IN_TURN, KEPT, WHOLE, Watchman, name};
-use crate::check::Findings;
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::{Msg, Timer};
-use crate::patterns::configuration::release::{Quality, Version};
-use crate::sim::World;
+use crate::configuration::disk::Write;
+use crate::configuration::instance::Instance;
+use crate::configuration::message::{Msg, Timer};
+use crate::configuration::release::{Quality, Version};
+use faultlab_check::Findings;
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// An instance, as it was after the last event that changed it.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,12 +1,12 @@
 //! What each node would do with a late or missing answer. The next question mends all of these, and so hides a mistake.
 
-use crate::check::{Claim, Fork, Lookahead, Output, Ruling};
-use crate::engine::{NodeId, Span};
-use crate::patterns::configuration::config::{Config, Follow};
-use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::{Change, FIRST, Msg, Timer};
-use crate::patterns::configuration::release::{Quality, Version};
-use crate::patterns::configuration::{FROM_FILE, STRANDED};
+use crate::configuration::config::{Config, Follow};
+use crate::configuration::instance::Instance;
+use crate::configuration::message::{Change, FIRST, Msg, Timer};
+use crate::configuration::release::{Quality, Version};
+use crate::configuration::{FROM_FILE, STRANDED};
+use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_core::engine::{NodeId, Span};
 
 const ASKS: Claim = Claim::always(
     "answers-belong-to-questions",

@@ -14,13 +14,13 @@ mod rollout;
 mod servers;
 mod traffic;
 
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::{LocalTime, NodeId, Time};
-use crate::patterns::configuration::config::Config;
-use crate::patterns::configuration::message::{FIRST, Msg};
-use crate::sim::World;
+use crate::configuration::config::Config;
+use crate::configuration::message::{FIRST, Msg};
 use account::Account;
 use answers::Answers;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::{LocalTime, NodeId, Time};
+use faultlab_core::sim::World;
 use instances::Seen;
 pub(super) use lookahead::monitor as lookahead;
 use servers::Copied;

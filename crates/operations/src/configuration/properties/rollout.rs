@@ -1,12 +1,12 @@
 //! When a stage may end, and when it must.
 
 use super::{CAUSE, HEALTHY, MOVING, Watchman, name};
-use crate::check::Findings;
-use crate::engine::{Span, Time};
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{FIRST, Msg};
-use crate::patterns::configuration::release::Quality;
-use crate::sim::World;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{FIRST, Msg};
+use crate::configuration::release::Quality;
+use faultlab_check::Findings;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
 
 impl Watchman {
     /// The centre withdraws a revision by itself.

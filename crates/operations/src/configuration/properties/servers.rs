@@ -2,13 +2,13 @@
 
 use super::account::Origin;
 use super::{ARRIVE, EFFECT, FORWARD, TRUE, Watchman, name};
-use crate::check::Findings;
-use crate::engine::{NodeId, Time};
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{FIRST, Msg};
-use crate::patterns::configuration::release::{Mark, Quality};
-use crate::patterns::configuration::server::Server;
-use crate::sim::World;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{FIRST, Msg};
+use crate::configuration::release::{Mark, Quality};
+use crate::configuration::server::Server;
+use faultlab_check::Findings;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
 
 /// The copy of a server, as it was after the last event that changed it.
 #[derive(Clone, Copy, Debug, Default)]

@@ -4,12 +4,12 @@
 //! counted from the moment at which all instances are in touch with a server, and compared with the time and the changes since then.
 
 use super::{FRUGAL, Watchman};
-use crate::check::Findings;
-use crate::engine::{Span, Time};
-use crate::patterns::configuration::TIMEOUTS;
-use crate::patterns::configuration::config::Follow;
-use crate::patterns::configuration::message::Msg;
-use crate::sim::World;
+use crate::configuration::TIMEOUTS;
+use crate::configuration::config::Follow;
+use crate::configuration::message::Msg;
+use faultlab_check::Findings;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
 
 /// The kinds of messages that are counted.
 pub(super) const KINDS: [&str; 4] = ["get", "await", "news", "copied"];

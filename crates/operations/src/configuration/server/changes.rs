@@ -4,13 +4,13 @@
 //! revision.
 
 use super::{Server, written};
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::patterns::configuration::bugs::Bug;
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{Answer, Change, Msg};
-use crate::patterns::configuration::release::{Book, Quality, Release, Version};
-use crate::patterns::configuration::{REFUSED, RELEASED};
+use crate::configuration::bugs::Bug;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{Answer, Change, Msg};
+use crate::configuration::release::{Book, Quality, Release, Version};
+use crate::configuration::{REFUSED, RELEASED};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
 
 impl Server {
     /// The first server starts. It has the settings with which the service was deployed, or continues where it stopped.

@@ -15,14 +15,14 @@
 mod changes;
 mod rollout;
 
-use crate::actor::{Actor, Context, Line};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{NodeId, Span};
-use crate::patterns::configuration::bugs::Bug;
-use crate::patterns::configuration::config::{Config, Follow};
-use crate::patterns::configuration::disk::{Disk, Write};
-use crate::patterns::configuration::message::{FIRST, Msg, Timer};
-use crate::patterns::configuration::release::{Book, Release, Version};
+use crate::configuration::bugs::Bug;
+use crate::configuration::config::{Config, Follow};
+use crate::configuration::disk::{Disk, Write};
+use crate::configuration::message::{FIRST, Msg, Timer};
+use crate::configuration::release::{Book, Release, Version};
+use faultlab_core::actor::{Actor, Context, Line};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span};
 use rollout::Rollout;
 use std::sync::Arc;
 

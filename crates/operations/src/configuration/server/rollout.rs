@@ -5,15 +5,15 @@
 //! was over. Silence is no good news, because an instance that a bad value has stopped cannot report.
 
 use super::Server;
-use crate::actor::Context;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedSet;
-use crate::kit::client::numbers_after;
-use crate::patterns::configuration::bugs::Bug;
-use crate::patterns::configuration::disk::Write;
-use crate::patterns::configuration::message::{Msg, Timer};
-use crate::patterns::configuration::release::Version;
-use crate::patterns::configuration::{STAGES, WITHDRAWN};
+use crate::configuration::bugs::Bug;
+use crate::configuration::disk::Write;
+use crate::configuration::message::{Msg, Timer};
+use crate::configuration::release::Version;
+use crate::configuration::{STAGES, WITHDRAWN};
+use faultlab_core::actor::Context;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_kit::client::numbers_after;
 
 /// What the first server remembers of a stage. After a restart it begins the stage again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

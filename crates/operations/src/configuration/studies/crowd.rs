@@ -1,14 +1,14 @@
 //! The crowd that reconnects when the centre is back.
 
 use super::world;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange, Time};
-use crate::patterns::configuration::QUESTIONS;
-use crate::patterns::configuration::config::{Config, Follow};
-use crate::patterns::configuration::message::Msg;
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
-use crate::sim::World;
-use crate::sim::fault::{Action, Fault, Who};
+use crate::configuration::QUESTIONS;
+use crate::configuration::config::{Config, Follow};
+use crate::configuration::message::Msg;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_core::sim::World;
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// With and without jitter.
 pub(super) const CROWD: Model = Model::new(

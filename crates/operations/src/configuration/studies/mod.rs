@@ -6,15 +6,15 @@ mod crowd;
 mod propagation;
 mod reach;
 
-use crate::engine::law::Law;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::configuration::config::Config;
-use crate::patterns::configuration::message::{Change, Msg};
-use crate::patterns::configuration::pattern::cluster;
-use crate::scenario::study::Model;
-use crate::sim::fault::Fault;
-use crate::sim::workload::{Asking, Load, Nothing, Pace};
-use crate::sim::{Setup, World};
+use crate::configuration::config::Config;
+use crate::configuration::message::{Change, Msg};
+use crate::configuration::pattern::cluster;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::fault::Fault;
+use faultlab_core::sim::workload::{Asking, Load, Nothing, Pace};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::study::Model;
 
 /// All models.
 pub(super) const ALL: &[Model] = &[propagation::PROPAGATION, crowd::CROWD, reach::REACH];

@@ -1,13 +1,13 @@
 //! How long a change takes until an instance runs it.
 
 use super::{millis, world};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange, Time};
-use crate::patterns::configuration::config::{Config, Follow};
-use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::{Change, FIRST};
-use crate::patterns::configuration::release::{Quality, Version};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Published, Statistic, Values};
+use crate::configuration::config::{Config, Follow};
+use crate::configuration::instance::Instance;
+use crate::configuration::message::{Change, FIRST};
+use crate::configuration::release::{Quality, Version};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Published, Statistic, Values};
 
 /// By poll, long poll, blocking query and watch, and through a chain of caches.
 pub(super) const PROPAGATION: Model = Model::new(
@@ -103,7 +103,7 @@ fn until_known(config: &Config, latency: Span, seed: u64) -> Option<Span> {
         world(config, latency, Some((Time::ZERO + moment, Change::Publish(Quality::Good))), Vec::new(), seed);
     let instance = config.all_instances().next()?;
     let next = Version::FIRST.next();
-    let is_released = |book: &crate::patterns::configuration::release::Book| book.latest().version == next;
+    let is_released = |book: &crate::configuration::release::Book| book.latest().version == next;
     let released =
         world.run_until(|world| world.node(FIRST).disk().book.as_ref().is_some_and(|book| is_released(book)));
     let since = world.now();

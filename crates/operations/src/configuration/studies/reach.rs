@@ -1,14 +1,14 @@
 //! How much harm a bad value does before it is withdrawn.
 
 use super::{millis, world};
-use crate::engine::{Share, Span, Time};
-use crate::patterns::configuration::config::{Config, Follow};
-use crate::patterns::configuration::instance::Instance;
-use crate::patterns::configuration::message::{Change, Msg};
-use crate::patterns::configuration::release::Quality;
-use crate::patterns::configuration::{RELEASED, WITHDRAWN};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
-use crate::sim::World;
+use crate::configuration::config::{Config, Follow};
+use crate::configuration::instance::Instance;
+use crate::configuration::message::{Change, Msg};
+use crate::configuration::release::Quality;
+use crate::configuration::{RELEASED, WITHDRAWN};
+use faultlab_core::engine::{Share, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
 /// All at once, and in stages.
 pub(super) const REACH: Model = Model::new(

@@ -4,11 +4,11 @@ use super::super::Config;
 use super::super::catalog::{Catalog, Event};
 use super::super::message::{Answer, Change, Msg, Op, STORE};
 use super::super::object::{Body, Key, Object};
-use crate::actor::history::HistoryEvent;
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
 
 const TRUE: Claim = Claim::always(
     "answers-are-true",

@@ -12,9 +12,9 @@ use super::rules;
 use super::traffic::{KINDS, Traffic};
 use super::wishes::{READY, WISHED, Wishes, unfinished};
 use super::work::{self, Work};
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const LED: Claim = Claim::always(
     "an-operator-leads",

@@ -12,9 +12,9 @@ use super::super::informer::Informer;
 use super::super::message::{Msg, STORE, Timer};
 use super::super::object::{Object, Revision};
 use super::calm::{FRUGAL, slowly};
-use crate::check::{Claim, Findings};
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 pub(super) const TRUE: Claim = Claim::always(
     "copies-are-true",

@@ -8,9 +8,9 @@ use super::super::informer::Informer;
 use super::super::message::{Answer, Msg, Op, Refusal, STORE, Ticket, Timer, Write};
 use super::super::object::{Body, Key, Lease, Member, Object, Revision};
 use super::super::{Config, RECONCILES, Trigger};
-use crate::actor::{Input, OpId};
-use crate::check::{Claim, Fork, Lookahead, Output, Ruling};
-use crate::engine::NodeId;
+use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_core::actor::{Input, OpId};
+use faultlab_core::engine::NodeId;
 
 const WATCHES: Claim = Claim::always(
     "watches-are-maintained",

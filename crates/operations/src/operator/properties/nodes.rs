@@ -5,10 +5,10 @@ use super::super::api::ApiServer;
 use super::super::controller::Operator;
 use super::super::host::Host;
 use super::super::message::{Msg, STORE};
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::NodeId;
-use crate::scenario::Gauge;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_scenario::Gauge;
 
 const LEADER: Claim = Claim::always(
     "one-leader-at-a-time",

@@ -3,9 +3,9 @@
 use super::super::catalog::{Catalog, Event};
 use super::super::message::{Change, Msg, STORE};
 use super::super::object::{Key, Object};
-use crate::check::{Claim, Findings, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
 
 const USED: Claim = Claim::always(
     "no-used-volume-is-deleted",

@@ -3,7 +3,7 @@
 use super::super::catalog::{Catalog, Event};
 use super::super::object::{Body, Key, Object};
 use super::super::{Config, Trigger};
-use crate::check::{Claim, Findings};
+use faultlab_check::{Claim, Findings};
 
 pub(super) const LAWFUL: Claim = Claim::always(
     "changes-have-a-reason",

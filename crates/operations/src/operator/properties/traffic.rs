@@ -7,9 +7,9 @@ use super::super::{FAILURES, RECONCILES, RETRIES};
 use super::calm::{Calm, FRUGAL, slowly};
 use super::wishes::unfinished;
 use super::work::RULES;
-use crate::check::Findings;
-use crate::engine::{Span, Time};
-use crate::sim::World;
+use faultlab_check::Findings;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
 
 /// The kinds of messages that are counted.
 pub(super) const KINDS: [&[&str]; 4] = [&["events"], &["watch"], &["list"], &["write", "delete"]];

@@ -4,10 +4,10 @@ use super::super::catalog::{Catalog, Event};
 use super::super::message::Msg;
 use super::super::object::{Key, Object};
 use super::super::{Config, Load};
-use crate::check::{Claim, Findings};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
 
 pub(super) const WISHED: Claim = Claim::always(
     "clusters-become-as-wished",

@@ -9,10 +9,10 @@ use super::super::message::{Msg, Timer, Write};
 use super::super::object::{Body, Key, Object, Revision};
 use super::super::{Config, FAILURES};
 use super::wishes::{WISHED, missing};
-use crate::check::{Claim, Findings};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{NodeId, Span, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 pub(super) const RULES: Claim = Claim::always(
     "operators-work-as-configured",

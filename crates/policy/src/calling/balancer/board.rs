@@ -1,6 +1,6 @@
 //! A copy of the numbers of open requests that is refreshed only now and then.
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Board {

@@ -2,8 +2,8 @@
 //! lower load.
 
 use super::super::ewma::Ewma;
-use crate::actor::Choices;
-use crate::engine::{LocalTime, Span};
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Over what time both forget.
 const TAU: Span = Span::from_secs(10);

@@ -27,9 +27,9 @@ mod latency;
 #[cfg(test)]
 mod tests;
 
-use crate::actor::Choices;
-use crate::engine::{LocalTime, Span};
 use board::Board;
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{LocalTime, Span};
 use latency::Instance;
 
 /// How a [`Balancer`] chooses.

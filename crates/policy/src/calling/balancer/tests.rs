@@ -1,9 +1,9 @@
 //! Balancers against what theory and the documentation of products say.
 
 use super::*;
-use crate::actor::FirstChoice;
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
+use faultlab_core::actor::FirstChoice;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 

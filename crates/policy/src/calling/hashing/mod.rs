@@ -25,8 +25,8 @@ pub use maglev::Maglev;
 pub use rendezvous::Rendezvous;
 pub use ring::Ring;
 
-use crate::engine::digest::Digest;
-use crate::engine::random::Fate;
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::random::Fate;
 use std::hash::Hash;
 
 /// A key for anything that can be hashed, the same on every machine.

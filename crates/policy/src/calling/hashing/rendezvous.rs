@@ -1,7 +1,7 @@
 //! Rendezvous hashing: each instance draws a number for the key, and the luckiest has it.
 
 use super::hash;
-use crate::engine::law::log2;
+use faultlab_core::engine::law::log2;
 
 /// The instance with the highest hash of key and instance has the key.
 ///

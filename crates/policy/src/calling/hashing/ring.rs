@@ -1,7 +1,7 @@
 //! Consistent hashing on a ring, with a bound for loads.
 
 use super::hash;
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// Keys are hashed apart from instances, so that key 3 does not lie at a point of instance 3.
 const KEYS: u64 = u64::MAX;
@@ -95,7 +95,7 @@ impl Ring {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn ring(points: u32, instances: std::ops::Range<u32>) -> Ring {
         let mut ring = Ring::new(points);

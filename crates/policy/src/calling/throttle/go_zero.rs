@@ -1,8 +1,8 @@
 //! The breaker of go-zero: Google's throttle with amendments.
 
 use super::super::window::Window;
-use crate::actor::Choices;
-use crate::engine::{LocalTime, Span};
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{LocalTime, Span};
 
 /// The window has so many slots of 250 ms.
 const SLOTS: u32 = 40;

@@ -1,8 +1,8 @@
 //! The client-side throttle of Google's book on site reliability, chapter "Handling Overload".
 
 use super::super::window::Window;
-use crate::actor::Choices;
-use crate::engine::{LocalTime, Span};
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Refuses requests at the client if a server accepts too few of them.
 ///

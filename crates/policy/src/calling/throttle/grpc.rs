@@ -1,6 +1,6 @@
 //! The retry throttle of gRPC (its proposal A6).
 
-use crate::engine::Share;
+use faultlab_core::engine::Share;
 
 /// Parts of a token.
 const TOKEN: u64 = 1_000_000;

@@ -1,8 +1,8 @@
 //! Throttles against what theory and longer simulations say.
 
 use super::*;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// 100 requests a second for `secs` seconds. Tells how many are sent in 1,000 seconds, after the first tenth.
 fn sent(secs: u64, mut send: impl FnMut(LocalTime) -> bool) -> u64 {

@@ -14,7 +14,7 @@
 //! assert_eq!([1_000, 1_000, 1_999].map(|millis| bucket.take(at(millis))), [true, true, false]);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Gains the tokens of a whole second at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -47,7 +47,7 @@ impl CoarseBucket {
 mod tests {
     use super::super::TokenBucket;
     use super::*;
-    use crate::engine::Rate;
+    use faultlab_core::engine::Rate;
 
     /// Within two nanoseconds, another second's tokens come on top of the burst.
     #[test]

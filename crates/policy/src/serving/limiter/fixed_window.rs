@@ -13,7 +13,7 @@
 //! assert_eq!([60, 61, 62].map(|secs| limiter.take(at(secs))), [true, true, false]);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Lets in a number of requests in each window. Windows begin at multiples of their length on the clock.
 ///

@@ -13,7 +13,7 @@
 //! ```
 
 use super::EVENT;
-use crate::engine::{LocalTime, Rate};
+use faultlab_core::engine::{LocalTime, Rate};
 
 /// Lets in what a [`TokenBucket`](super::TokenBucket) with the same rate and burst lets in.
 ///
@@ -50,7 +50,7 @@ impl Gcra {
 mod tests {
     use super::super::TokenBucket;
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     #[test]
     fn it_decides_as_the_token_bucket_does() {

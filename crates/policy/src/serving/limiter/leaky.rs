@@ -17,7 +17,7 @@
 //! ```
 
 use super::EVENT;
-use crate::engine::{LocalTime, Rate, Span};
+use faultlab_core::engine::{LocalTime, Rate, Span};
 
 /// Spaces requests evenly.
 ///
@@ -67,7 +67,7 @@ impl LeakyBucket {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     /// When requests leave that come at random, at 1.5 times the rate.
     fn output(mut bucket: LeakyBucket, interval: u64, longest: u64) -> Vec<u64> {

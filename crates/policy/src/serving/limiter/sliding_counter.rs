@@ -14,7 +14,7 @@
 //! assert_eq!([60, 75, 75].map(|secs| limiter.take(at(secs))), [false, true, false]);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Lets in requests up to a limit, by the counts of two windows.
 ///

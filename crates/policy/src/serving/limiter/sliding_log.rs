@@ -9,7 +9,7 @@
 //! assert_eq!([58, 59, 60, 117, 118].map(|secs| limiter.take(at(secs))), [true, true, false, false, true]);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 
 /// Lets in a request if fewer than the limit were let in within the length of time before it.
@@ -48,7 +48,7 @@ impl SlidingLog {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     /// Never more than the limit, wherever the window lies.
     #[test]

@@ -15,7 +15,7 @@
 //! ```
 
 use super::EVENT as TOKEN;
-use crate::engine::{LocalTime, Rate, Span};
+use faultlab_core::engine::{LocalTime, Rate, Span};
 
 /// Lets in a burst, and then requests at a rate.
 ///
@@ -85,7 +85,7 @@ impl TokenBucket {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(nanos: u64) -> LocalTime {
         LocalTime::from_nanos(nanos)

@@ -19,7 +19,7 @@
 //! ```
 
 use super::super::Window;
-use crate::engine::{LocalTime, Share, Span};
+use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// The shedder of go-zero (`core/load/adaptiveshedder.go`).
 ///

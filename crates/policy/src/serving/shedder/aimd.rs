@@ -15,7 +15,7 @@
 //! assert_eq!(limit.limit(), 27);
 //! ```
 
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// How many requests may run at once, by which of them fail.
 ///

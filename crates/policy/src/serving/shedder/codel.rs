@@ -26,7 +26,7 @@
 //! assert_eq!([10, 60, 110].map(|millis| next(&mut queue, &mut codel, at(millis))), [Some(0), Some(1), Some(3)]);
 //! ```
 
-use crate::engine::{LocalTime, Span};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// The rule of RFC 8289, asked for each request that leaves the queue.
 ///

@@ -17,7 +17,7 @@
 //! assert!(limit.limit() < steady);
 //! ```
 
-use crate::engine::Span;
+use faultlab_core::engine::Span;
 
 /// How many requests may run at once, by how long they take now and took in the last minutes.
 ///

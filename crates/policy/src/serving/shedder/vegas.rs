@@ -15,8 +15,8 @@
 //! assert_eq!(limit.limit(), 25, "half of them wait");
 //! ```
 
-use crate::actor::Choices;
-use crate::engine::Span;
+use faultlab_core::actor::Choices;
+use faultlab_core::engine::Span;
 
 /// How many requests may run at once, by how much longer they take than on an idle server.
 ///
@@ -99,7 +99,7 @@ impl Vegas {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::{Domain, Stream};
+    use faultlab_core::engine::random::{Domain, Stream};
 
     /// A server with 50 workers that take 10 ms: the best limit is 50, and a few may wait.
     #[test]
@@ -118,7 +118,7 @@ mod tests {
     fn failures_lower_it_to_one_and_not_below() {
         let mut limit = Vegas::default();
         for _ in 0..100 {
-            limit.ended(Span::ZERO, 20, false, &mut crate::actor::FirstChoice);
+            limit.ended(Span::ZERO, 20, false, &mut faultlab_core::actor::FirstChoice);
         }
         assert_eq!(limit.limit(), 1);
     }

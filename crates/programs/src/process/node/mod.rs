@@ -5,16 +5,17 @@ mod stop;
 mod tape;
 
 pub(super) use session::{Seat, Session};
-pub(crate) use stop::{Cause, Stop};
+#[doc(hidden)]
+pub use stop::{Cause, Stop};
 pub(super) use tape::Tape;
 
 use super::SERVER_MESSAGES;
 use super::message::{Directory, HasFolder, Msg, NewFolder, OPERATOR, Timer, excerpt};
 use super::settings::{Config, Load, Timing};
 use super::workload::{Kind, Topology};
-use crate::actor::{Actor, Context, Protocol, Sheet};
-use crate::check::history::Datum;
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::{Actor, Context, Protocol, Sheet};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_history::history::Datum;
 use serde_json::{Value, json};
 use std::collections::VecDeque;
 use tether::Clocks;

@@ -3,8 +3,8 @@
 use super::super::settings::{Config, Timing};
 use super::stop::Stop;
 use super::tape::{Entry, Tape, lock};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -2,11 +2,12 @@
 
 use super::super::message::excerpt;
 use super::tape::Tape;
-use crate::engine::{NodeId, Span};
+use faultlab_core::engine::{NodeId, Span};
 use tether::Trouble;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Cause {
+#[doc(hidden)]
+pub enum Cause {
     /// A program ended, or did not get ready.
     Down,
     /// It wrote something that is no message.
@@ -18,12 +19,17 @@ pub(crate) enum Cause {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Stop {
-    pub(crate) cause: Cause,
-    pub(crate) message: String,
-    pub(crate) help: &'static str,
+#[doc(hidden)]
+pub struct Stop {
+    #[doc(hidden)]
+    pub cause: Cause,
+    #[doc(hidden)]
+    pub message: String,
+    #[doc(hidden)]
+    pub help: &'static str,
     /// The end of the node's log.
-    pub(crate) log: Vec<String>,
+    #[doc(hidden)]
+    pub log: Vec<String>,
 }
 
 impl Stop {

@@ -2,7 +2,7 @@
 
 use super::super::message::excerpt;
 use super::stop::Stop;
-use crate::engine::{NodeId, Span};
+use faultlab_core::engine::{NodeId, Span};
 use serde::{Deserialize, Serialize};
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -22,7 +22,8 @@ pub(super) struct Entry {
 }
 
 #[derive(Default)]
-pub(crate) struct Tape {
+#[doc(hidden)]
+pub struct Tape {
     is_claimed: AtomicBool,
     entries: Mutex<Vec<Entry>>,
     pub(super) stop: OnceLock<Stop>,
@@ -49,7 +50,8 @@ impl Tape {
     }
 
     /// Why the programs were stopped, if they were.
-    pub(crate) fn stop(&self) -> Option<&Stop> {
+    #[doc(hidden)]
+    pub fn stop(&self) -> Option<&Stop> {
         self.stop.get()
     }
 
@@ -75,19 +77,22 @@ impl Tape {
     }
 
     /// Takes the steps of a file in place of a recording.
-    pub(crate) fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
+    #[doc(hidden)]
+    pub fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
         *lock(&self.entries) = serde_json::Deserializer::from_reader(file).into_iter().collect::<Result<_, _>>()?;
         self.claim();
         Ok(())
     }
 
-    pub(crate) fn write(&self, out: &mut dyn Write) -> io::Result<()> {
+    #[doc(hidden)]
+    pub fn write(&self, out: &mut dyn Write) -> io::Result<()> {
         lock(&self.entries).iter().try_for_each(|entry| writeln!(out, "{}", serde_json::to_string(entry)?))?;
         out.flush()
     }
 
     /// Writes the logs of all nodes in the order of the run, each line with its node and that node's clock.
-    pub(crate) fn write_logs(&self, out: &mut dyn Write) -> io::Result<()> {
+    #[doc(hidden)]
+    pub fn write_logs(&self, out: &mut dyn Write) -> io::Result<()> {
         for Entry { node, clocks, step, .. } in lock(&self.entries).iter() {
             step.log.iter().try_for_each(|line| writeln!(out, "n{node} {} {line}", Span::from_nanos(clocks.wall)))?;
         }

@@ -4,15 +4,15 @@ use super::super::message::{Directory, Msg};
 use super::super::settings::Load;
 use super::super::workload::{Answer, Client, Event, Kind};
 use super::{measures, seat};
-use crate::check::history::{BadHistory, Datum, History, Recorder};
-use crate::check::judgement::{Judgement, Request, Subject};
-use crate::check::transactions::Level;
-use crate::check::workloads::{echo, final_sum, growing_set, log, unique_ids};
-use crate::check::{Claim, Findings, Monitor, Remark, Verdict};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Time};
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor, Remark, Verdict};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
+use faultlab_history::history::{BadHistory, Datum, History, Recorder};
+use faultlab_history::judgement::{Judgement, Request, Subject};
+use faultlab_history::transactions::Level;
+use faultlab_history::workloads::{echo, final_sum, growing_set, log, unique_ids};
 
 const FIT: Claim = Claim::always(
     "answers-fit",

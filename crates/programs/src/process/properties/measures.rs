@@ -2,13 +2,13 @@
 
 use super::super::SERVER_MESSAGES;
 use super::super::workload::Kind;
-use crate::check::Remark;
-use crate::check::history::{Datum, History, Operation};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{Span, Time};
-use crate::scenario::Measure;
-use crate::sim::Stats;
+use faultlab_check::Remark;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::Stats;
+use faultlab_history::history::{Datum, History, Operation};
+use faultlab_scenario::Measure;
 
 const SPREAD_P50: &str = "spread_p50_ns";
 const SPREAD_MAX: &str = "spread_max_ns";

@@ -10,9 +10,9 @@ use super::message::Msg;
 use super::node::{Cause, Remote, Seat, Stop};
 use super::settings::Timing;
 use super::workload::Client;
-use crate::check::{Claim, Findings, Monitor, Remark};
-use crate::engine::NodeId;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 const RUNNING: Claim = Claim::always(
     "nodes-keep-running",

@@ -1,8 +1,8 @@
 //! A scenario file as its author wrote it, and as it is run.
 
 use super::super::settings::{Config, Load};
-use crate::engine::Span;
-use crate::scenario::{AnyScenario, Document};
+use faultlab_core::engine::Span;
+use faultlab_scenario::{AnyScenario, Document};
 use serde::de::DeserializeOwned;
 use std::path::Path;
 use toml::{Table, Value, toml};

@@ -17,19 +17,20 @@ use super::message::Msg;
 use super::node::{Session, Stop, Tape};
 use super::properties::seat;
 use super::settings::Timing;
-use crate::check::Verdict;
-use crate::engine::Span;
-use crate::engine::trace::RecordId;
-use crate::report::states::States;
-use crate::report::timeline::Interval;
-use crate::scenario::{
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
+use faultlab_scenario::{
     Added, AnyPattern, AnyScenario, Class, Document, Orders, Problem, RunOptions, RunReport, ScenarioError, Status,
 };
 use file::File;
 use std::any::Any;
 use std::sync::{Arc, OnceLock};
 
-pub(crate) struct Scenario {
+#[doc(hidden)]
+pub struct Scenario {
     file: File,
     variants: Vec<(String, File)>,
     /// The scenario of the completed file.
@@ -53,26 +54,31 @@ impl Scenario {
     }
 
     /// The scenario behind the trait, if it is one of programs.
-    pub(crate) fn of(scenario: &dyn AnyScenario) -> Option<&Self> {
+    #[doc(hidden)]
+    pub fn of(scenario: &dyn AnyScenario) -> Option<&Self> {
         scenario.as_any()?.downcast_ref()
     }
 
-    pub(crate) fn tape(&self) -> &Tape {
+    #[doc(hidden)]
+    pub fn tape(&self) -> &Tape {
         &self.tape
     }
 
     /// What it runs, with its environment variables.
-    pub(crate) fn command(&self) -> String {
+    #[doc(hidden)]
+    pub fn command(&self) -> String {
         let variables = self.file.config.env.iter().map(|(name, value)| format!("{name}={value}"));
         variables.chain(self.file.config.command.iter().cloned()).collect::<Vec<_>>().join(" ")
     }
 
-    pub(crate) fn is_in_real_time(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_in_real_time(&self) -> bool {
         self.file.config.time == Timing::Real
     }
 
     /// Why the program cannot be started, with its place in the scenario's text. It executes no instruction of the program.
-    pub(crate) fn obstacle(&self, text: &str) -> Option<Problem> {
+    #[doc(hidden)]
+    pub fn obstacle(&self, text: &str) -> Option<Problem> {
         let config = &self.file.config;
         let trouble = match config.time {
             Timing::Simulated => {
@@ -144,7 +150,7 @@ impl AnyScenario for Scenario {
         Some(self)
     }
 
-    pattern::forward! { |this| this.inner;
+    faultlab_scenario::forward! { |this| this.inner;
         title: &str, about: &str, pattern: &'static str, seed: u64, duration: Span, violates: &[String],
         nodes: Vec<(String, bool)>, faults: Vec<&'static str>
     }

@@ -4,21 +4,12 @@ use super::super::Nodes;
 use super::super::properties::Answers;
 use super::file::File;
 use super::{Scenario, refusals};
-use crate::check::Claim;
-use crate::scenario::study::Study;
-use crate::scenario::{AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo, SettingTable};
+use faultlab_check::Claim;
+use faultlab_scenario::study::Study;
+use faultlab_scenario::{
+    AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo, SettingTable, forward,
+};
 use std::path::Path;
-
-/// Methods without arguments that another value answers.
-macro_rules! forward {
-    (|$this:pat_param| $to:expr; $($method:ident: $result:ty),*) => {
-        $(fn $method(&self) -> $result {
-            let $this = self;
-            $to.$method()
-        })*
-    };
-}
-pub(super) use forward;
 
 /// All methods of a pattern but `load`.
 macro_rules! described_by_nodes {
@@ -86,7 +77,8 @@ impl AnyPattern for Candidates<'_> {
 
 impl Scenario {
     /// The pattern with which to shrink this scenario.
-    pub(crate) fn candidates(&self) -> impl AnyPattern {
+    #[doc(hidden)]
+    pub fn candidates(&self) -> impl AnyPattern {
         Candidates(&self.file)
     }
 }

@@ -5,9 +5,9 @@
 
 use super::Scenario;
 use super::file::{self, File};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::{Class, NemesisKind, Orders};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::{Class, NemesisKind, Orders};
 use toml::{Table, Value, toml};
 
 pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64) -> Scenario {

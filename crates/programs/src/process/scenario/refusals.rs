@@ -3,7 +3,7 @@
 use super::super::settings::Timing;
 use super::super::workload::Op;
 use super::file::File;
-use crate::scenario::Problem;
+use faultlab_scenario::Problem;
 use std::ops::Range;
 use toml::Value;
 use toml::de::DeTable;
@@ -79,5 +79,5 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
 
 /// Where a value stands in the text, or the nearest table around it.
 pub(super) fn locate(text: &str, path: &[&str]) -> Range<usize> {
-    DeTable::parse(text).map_or(0..0, |table| crate::scenario::locate(table.get_ref(), path))
+    DeTable::parse(text).map_or(0..0, |table| faultlab_scenario::locate(table.get_ref(), path))
 }

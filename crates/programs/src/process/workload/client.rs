@@ -7,10 +7,10 @@ use super::super::settings::Load;
 use super::super::{STRAY_ANSWERS, TIMEOUTS};
 use super::consumer::Consumer;
 use super::{Answer, Function, Kind, Op};
-use crate::actor::{Actor, Context, OpId, Sheet};
-use crate::check::history::Datum;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::{NodeId, Span};
+use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_history::history::Datum;
 use std::collections::VecDeque;
 
 /// How long a client waits before it repeats a last read that failed.

@@ -1,8 +1,8 @@
 //! What a client of `kafka` remembers: the keys that it polls, and how far it has read each.
 
 use super::operation::{Function, Op, list};
-use crate::check::history::Datum;
-use crate::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_history::history::Datum;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Consumer {

@@ -3,10 +3,10 @@
 use super::super::message::Msg;
 use super::super::settings::Load;
 use super::{Answer, Function, Kind, Op};
-use crate::check::history::Datum;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::sim::workload::Workload;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::sim::workload::Workload;
+use faultlab_history::history::Datum;
 use std::cell::Cell;
 
 /// `lin-kv` takes a new key after so many operations. Each one of unknown outcome multiplies the orders that the judge must try, so

@@ -18,7 +18,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "WorkloadKind")]
-pub(crate) enum Kind {
+#[doc(hidden)]
+pub enum Kind {
     Echo,
     UniqueIds,
     Broadcast,
@@ -33,7 +34,8 @@ pub(crate) enum Kind {
 
 impl Kind {
     /// Whether it is judged by what clients read after a quiet time.
-    pub(crate) fn has_last_reads(self) -> bool {
+    #[doc(hidden)]
+    pub fn has_last_reads(self) -> bool {
         matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka)
     }
 

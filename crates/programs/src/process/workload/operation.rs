@@ -3,8 +3,8 @@
 use super::super::message::{code, excerpt};
 use super::Kind;
 use super::consumer::{self, Consumer};
-use crate::check::history::Datum;
-use crate::engine::trace::Outcome;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_history::history::Datum;
 use serde_json::{Value, json};
 use std::fmt;
 use std::str::FromStr;

@@ -1,8 +1,8 @@
 //! Jaeger's JSON, as its API answers and its page opens it: traces, each with its spans and the processes that made them.
 
 use super::{Part, Side, Spans, lines};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Trace;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Trace;
 use serde_json::{Map, Value, json};
 
 /// The traces of a part of a run in Jaeger's JSON.
@@ -58,7 +58,7 @@ fn written(spans: &Spans<'_>, place: usize, services: &[&str]) -> Value {
     if let Some(why) = span.error {
         tags.extend([("error", json!(true)), ("otel.status_description", json!(why))].map(|(key, to)| tag(key, &to)));
     }
-    let log = |(time, name): &(crate::engine::Time, String)| {
+    let log = |(time, name): &(faultlab_core::engine::Time, String)| {
         let micros = (super::BEGIN + time.as_nanos()) / 1_000;
         json!({ "timestamp": micros, "fields": [tag("event", &json!(name))] })
     };

@@ -28,10 +28,10 @@ pub use otlp::otlp;
 pub use zipkin::zipkin;
 
 use super::Part;
-use crate::engine::digest::Digest;
-use crate::engine::trace::{NodeInfo, RecordId, Trace};
-use crate::engine::{NodeId, Span as Length, Time};
-use crate::policy::tracing::{TraceContext, with_state};
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::trace::{NodeInfo, RecordId, Trace};
+use faultlab_core::engine::{NodeId, Span as Length, Time};
+use faultlab_policy::tracing::{TraceContext, with_state};
 use serde_json::{Value, json};
 
 /// Runs begin at the first moment of 2020, because viewers take the moment zero for none.
@@ -126,7 +126,7 @@ impl<'t> Spans<'t> {
         let nodes = self.trace.header.nodes.iter();
         let name = |node: &'t NodeInfo| match node.client {
             true => "client",
-            false => crate::sim::names::family(&node.name).unwrap_or(&node.name),
+            false => faultlab_core::sim::names::family(&node.name).unwrap_or(&node.name),
         };
         let mut services: Vec<&str> = nodes.map(name).collect();
         for span in self.all.iter().filter(|span| span.side == Side::Server) {

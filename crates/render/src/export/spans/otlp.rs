@@ -1,7 +1,7 @@
 //! OpenTelemetry's protocol as JSON: one resource for each node, as a collector's file exporter writes it.
 
 use super::{Part, Side, Spans, lines};
-use crate::engine::trace::Trace;
+use faultlab_core::engine::trace::Trace;
 use serde_json::{Value, json};
 
 /// The traces of a part of a run in the JSON of OTLP.
@@ -38,7 +38,7 @@ fn written(spans: &Spans<'_>, place: usize, services: &[&str]) -> Value {
     let (begin, length) = spans.times(span);
     let attributes: Vec<Value> =
         spans.attributes(place, services).iter().map(|(key, value)| attribute(key, value)).collect();
-    let event = |(time, name): &(crate::engine::Time, String)| json!({ "timeUnixNano": (super::BEGIN + time.as_nanos()).to_string(), "name": name });
+    let event = |(time, name): &(faultlab_core::engine::Time, String)| json!({ "timeUnixNano": (super::BEGIN + time.as_nanos()).to_string(), "name": name });
     let mut written = json!({
         "traceId": format!("{:032x}", spans.trace_id(place)),
         "spanId": format!("{:016x}", spans.id(place)),

@@ -1,10 +1,10 @@
 //! From records to spans: a single walk, in which each message begins a span or ends one.
 
 use super::{Headers, Side, Span};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::{Outcome, Record, RecordId, Trace, What};
-use crate::engine::{NodeId, Span as Length, Time};
-use crate::report::export::messages::stopped;
+use crate::export::messages::stopped;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::{Outcome, Record, RecordId, Trace, What};
+use faultlab_core::engine::{NodeId, Span as Length, Time};
 
 /// A request: who made it, and the number of the attempt.
 type Attempt = (NodeId, u32);

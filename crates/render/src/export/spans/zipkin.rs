@@ -3,7 +3,7 @@
 //! Where a request carries a `b3` header alone, both of its ends have the same identifier, as with Zipkin's own tracers.
 
 use super::{Headers, Part, Side, Spans, lines, text};
-use crate::engine::trace::Trace;
+use faultlab_core::engine::trace::Trace;
 use serde_json::{Map, Value, json};
 
 /// The traces of a part of a run in Zipkin's JSON.
@@ -33,7 +33,7 @@ fn written(spans: &Spans<'_>, place: usize, services: &[&str]) -> Value {
         Some(caller) => spans.parent(caller),
         None => spans.parent(place),
     };
-    let annotation = |(time, name): &(crate::engine::Time, String)| json!({ "timestamp": (super::BEGIN + time.as_nanos()) / 1_000, "value": name });
+    let annotation = |(time, name): &(faultlab_core::engine::Time, String)| json!({ "timestamp": (super::BEGIN + time.as_nanos()) / 1_000, "value": name });
     let mut tags: Map<String, Value> =
         spans.attributes(place, services).iter().map(|(key, value)| ((*key).to_owned(), json!(text(value)))).collect();
     tags.insert("service.instance.id".into(), json!(spans.node(span.node)));

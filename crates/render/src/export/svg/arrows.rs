@@ -2,11 +2,11 @@
 
 use super::Diagram;
 use super::elements::{Area, Point};
-use crate::engine::trace::What;
-use crate::report::charts::palette::WRONG;
-use crate::report::charts::picture::Type;
-use crate::report::export::messages::{Fate, Message};
-use crate::report::export::told;
+use crate::charts::palette::WRONG;
+use crate::charts::picture::Type;
+use crate::export::messages::{Fate, Message};
+use crate::export::told;
+use faultlab_core::engine::trace::What;
 
 impl Diagram<'_> {
     /// Where a message's arrow begins and ends.

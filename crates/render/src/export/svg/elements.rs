@@ -2,8 +2,8 @@
 //!
 //! Every look is an attribute of its own element: programs that set papers and slides know little of style sheets.
 
-use crate::report::charts::palette::Colour;
-use crate::report::charts::picture::Type;
+use crate::charts::palette::Colour;
+use crate::charts::picture::Type;
 use std::fmt::Write as _;
 
 /// A place on the sheet, in pixels.
@@ -116,7 +116,8 @@ pub(super) fn hex(Colour(red, green, blue): Colour) -> String {
 }
 
 /// The text as XML has it.
-pub(crate) fn escaped(text: &str) -> String {
+#[doc(hidden)]
+pub fn escaped(text: &str) -> String {
     let visible = |c: char| if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') { ' ' } else { c };
     let text: String = text.chars().map(visible).collect();
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")

@@ -1,9 +1,9 @@
 //! Clocks that jump or run wrong.
 
 use super::{Drawn, FaultKind, Whom, at_nodes, fits, nodes_in};
-use crate::engine::{Drift, SignedSpan};
-use crate::scenario::tables::select::Selector;
-use crate::sim::ailment::Ailment;
+use crate::tables::select::Selector;
+use faultlab_core::engine::{Drift, SignedSpan};
+use faultlab_core::sim::ailment::Ailment;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ pub struct ClockStepTable {
     pub by: SignedSpan,
 }
 
-pub(in crate::scenario) static CLOCK_STEP: FaultKind = FaultKind {
+pub(crate) static CLOCK_STEP: FaultKind = FaultKind {
     name: "clock_step",
     whom: nodes_in!(clock_step.who),
     harms: false,
@@ -41,7 +41,7 @@ pub struct ClockDriftTable {
     pub by: Drift,
 }
 
-pub(in crate::scenario) static CLOCK_DRIFT: FaultKind = FaultKind {
+pub(crate) static CLOCK_DRIFT: FaultKind = FaultKind {
     name: "clock_drift",
     whom: nodes_in!(clock_drift.who),
     harms: false,

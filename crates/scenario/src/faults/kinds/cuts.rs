@@ -1,12 +1,12 @@
 //! Links that no message passes.
 
 use super::{Draw, Drawn, FaultKind, Whom, fits, links_between, links_in, no_problems};
-use crate::scenario::tables::select::Selector;
-use crate::sim::fault::{Action, Who};
+use crate::tables::select::Selector;
+use faultlab_core::sim::fault::{Action, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub(in crate::scenario) static PARTITION: FaultKind = FaultKind {
+pub(crate) static PARTITION: FaultKind = FaultKind {
     name: "partition",
     whom: Whom::Groups,
     harms: true,
@@ -23,7 +23,7 @@ pub(in crate::scenario) static PARTITION: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_PARTITION]),
 };
 
-pub(in crate::scenario) static DRAW_PARTITION: Draw = Draw {
+pub(crate) static DRAW_PARTITION: Draw = Draw {
     place: 1,
     servers: 1,
     fill: |fault, targets, chance| fault.partition = Some(vec![targets.some(chance), targets.others(chance)]),
@@ -39,7 +39,7 @@ pub struct OneWayTable {
     pub to: Selector,
 }
 
-pub(in crate::scenario) static ONE_WAY: FaultKind = FaultKind {
+pub(crate) static ONE_WAY: FaultKind = FaultKind {
     name: "one_way",
     whom: links_in!(one_way),
     harms: false,
@@ -52,7 +52,7 @@ pub(in crate::scenario) static ONE_WAY: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_ONE_WAY]),
 };
 
-pub(in crate::scenario) static DRAW_ONE_WAY: Draw = Draw {
+pub(crate) static DRAW_ONE_WAY: Draw = Draw {
     place: 7,
     servers: 1,
     fill: |fault, targets, chance| {
@@ -61,7 +61,7 @@ pub(in crate::scenario) static DRAW_ONE_WAY: Draw = Draw {
     },
 };
 
-pub(in crate::scenario) static BRIDGE: FaultKind = FaultKind {
+pub(crate) static BRIDGE: FaultKind = FaultKind {
     name: "bridge",
     whom: Whom::LinksOf(|fault| fault.bridge.as_ref()),
     harms: false,
@@ -81,7 +81,7 @@ pub(in crate::scenario) static BRIDGE: FaultKind = FaultKind {
     }]),
 };
 
-pub(in crate::scenario) static RING: FaultKind = FaultKind {
+pub(crate) static RING: FaultKind = FaultKind {
     name: "ring",
     whom: Whom::LinksOf(|fault| fault.ring.as_ref()),
     harms: false,

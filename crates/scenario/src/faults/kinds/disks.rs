@@ -1,9 +1,9 @@
 //! Disks that stand still, lie or fail.
 
 use super::{Draw, Drawn, FaultKind, Whom, at_nodes, fits, no_problems, nodes_in};
-use crate::sim::ailment::Ailment;
+use faultlab_core::sim::ailment::Ailment;
 
-pub(in crate::scenario) static STALL: FaultKind = FaultKind {
+pub(crate) static STALL: FaultKind = FaultKind {
     name: "stall",
     whom: nodes_in!(stall),
     harms: true,
@@ -22,7 +22,7 @@ pub(in crate::scenario) static STALL: FaultKind = FaultKind {
     }]),
 };
 
-pub(in crate::scenario) static LYING_SYNC: FaultKind = FaultKind {
+pub(crate) static LYING_SYNC: FaultKind = FaultKind {
     name: "lying_sync",
     whom: nodes_in!(lying_sync),
     harms: false,
@@ -32,7 +32,7 @@ pub(in crate::scenario) static LYING_SYNC: FaultKind = FaultKind {
     drawn: Drawn::Never,
 };
 
-pub(in crate::scenario) static DISK_FULL: FaultKind = FaultKind {
+pub(crate) static DISK_FULL: FaultKind = FaultKind {
     name: "disk_full",
     whom: nodes_in!(disk_full),
     harms: true,
@@ -46,7 +46,7 @@ pub(in crate::scenario) static DISK_FULL: FaultKind = FaultKind {
     }]),
 };
 
-pub(in crate::scenario) static DISK_ERROR: FaultKind = FaultKind {
+pub(crate) static DISK_ERROR: FaultKind = FaultKind {
     name: "disk_error",
     whom: nodes_in!(disk_error),
     harms: true,

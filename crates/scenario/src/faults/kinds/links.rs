@@ -1,14 +1,14 @@
 //! Links that are slow, lossy, narrow or held up.
 
 use super::{Draw, Drawn, FaultKind, Tables, Whom, Wrong, fits, links_between, links_in, no_problems};
-use crate::engine::network::pipe::Bandwidth;
-use crate::engine::network::window::{Change, Degraded, Release};
-use crate::engine::{ByteRate, Bytes, Share, Span, SpanRange};
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::some_share;
-use crate::scenario::tables::latency::Latency;
-use crate::scenario::tables::select::{Selector, every_node};
-use crate::sim::fault::Action;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::some_share;
+use crate::tables::latency::Latency;
+use crate::tables::select::{Selector, every_node};
+use faultlab_core::engine::network::pipe::Bandwidth;
+use faultlab_core::engine::network::window::{Change, Degraded, Release};
+use faultlab_core::engine::{ByteRate, Bytes, Share, Span, SpanRange};
+use faultlab_core::sim::fault::Action;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -39,13 +39,13 @@ pub struct DegradeTable {
 
 impl DegradeTable {
     /// All links to and from these nodes, with nothing changed yet.
-    pub(in crate::scenario) fn of(who: Selector) -> Self {
+    pub(crate) fn of(who: Selector) -> Self {
         let (latency, loss, duplicate, reorder, reorder_delay) = (None, None, None, None, None);
         Self { from: who, to: every_node(), both_ways: true, latency, loss, duplicate, reorder, reorder_delay }
     }
 }
 
-pub(in crate::scenario) static DEGRADE: FaultKind = FaultKind {
+pub(crate) static DEGRADE: FaultKind = FaultKind {
     name: "degrade",
     whom: links_in!(degrade),
     harms: false,
@@ -131,7 +131,7 @@ pub enum ReleaseSetting {
     Random,
 }
 
-pub(in crate::scenario) static CLOG: FaultKind = FaultKind {
+pub(crate) static CLOG: FaultKind = FaultKind {
     name: "clog",
     whom: links_in!(clog),
     harms: false,
@@ -144,7 +144,7 @@ pub(in crate::scenario) static CLOG: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_CLOG]),
 };
 
-pub(in crate::scenario) static DRAW_CLOG: Draw = Draw {
+pub(crate) static DRAW_CLOG: Draw = Draw {
     place: 8,
     servers: 1,
     fill: |fault, targets, chance| {
@@ -185,7 +185,7 @@ pub struct BandwidthTable {
     pub queue: Option<Bytes>,
 }
 
-pub(in crate::scenario) static BANDWIDTH: FaultKind = FaultKind {
+pub(crate) static BANDWIDTH: FaultKind = FaultKind {
     name: "bandwidth",
     whom: links_in!(bandwidth),
     harms: false,

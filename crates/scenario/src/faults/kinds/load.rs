@@ -1,12 +1,12 @@
 //! Clients that ask for more than usual.
 
 use super::{Drawn, FaultKind, Whom, fits};
-use crate::sim::fault::Action;
+use faultlab_core::sim::fault::Action;
 
 /// How many times as many operations a surge may bring.
 const STRONGEST: u32 = 1_000;
 
-pub(in crate::scenario) static SURGE: FaultKind = FaultKind {
+pub(crate) static SURGE: FaultKind = FaultKind {
     name: "surge",
     whom: Whom::Load,
     harms: false,

@@ -1,13 +1,13 @@
 //! Single messages that are lost, late, repeated or corrupted.
 
 use super::{Draw, Drawn, FaultKind, Whom, Wrong, fits, links_between, links_in};
-use crate::engine::network::window::{Change, Selection, Treatment, Which};
-use crate::engine::random::Stream;
-use crate::engine::{Share, SpanRange};
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::targets::{Targets, some_share};
-use crate::scenario::tables::select::{Selector, every_node};
-use crate::sim::fault::Action;
+use crate::faults::table::FaultTable;
+use crate::faults::targets::{Targets, some_share};
+use crate::tables::select::{Selector, every_node};
+use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Share, SpanRange};
+use faultlab_core::sim::fault::Action;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -96,7 +96,7 @@ impl PickTable {
 }
 
 /// The kind of the messages that the fault selects, with its key.
-pub(in crate::scenario) fn kind(fault: &FaultTable) -> Option<(&'static str, &str)> {
+pub(crate) fn kind(fault: &FaultTable) -> Option<(&'static str, &str)> {
     let kinds = [
         ("drop", fault.drop.as_deref().map(|pick| &pick.kind)),
         ("duplicate", fault.duplicate.as_deref().map(|pick| &pick.kind)),
@@ -106,7 +106,7 @@ pub(in crate::scenario) fn kind(fault: &FaultTable) -> Option<(&'static str, &st
     kinds.into_iter().find_map(|(key, kind)| Some((key, kind?.as_deref()?)))
 }
 
-pub(in crate::scenario) static DROP: FaultKind = FaultKind {
+pub(crate) static DROP: FaultKind = FaultKind {
     name: "drop",
     whom: links_in!(drop),
     harms: false,
@@ -120,7 +120,7 @@ pub(in crate::scenario) static DROP: FaultKind = FaultKind {
     }]),
 };
 
-pub(in crate::scenario) static DUPLICATE: FaultKind = FaultKind {
+pub(crate) static DUPLICATE: FaultKind = FaultKind {
     name: "duplicate",
     whom: links_in!(duplicate),
     harms: false,
@@ -165,7 +165,7 @@ pub struct DelayTable {
 
 impl DelayTable {
     /// Only the message of this kind with this number, on every link.
-    pub(in crate::scenario) fn nth_of(kind: Option<String>, nth: u64, by: SpanRange) -> Self {
+    pub(crate) fn nth_of(kind: Option<String>, nth: u64, by: SpanRange) -> Self {
         let (from, to) = (every_node(), every_node());
         Self { by, kind, from, to, count: None, nth: Some(nth), every: None, share: None }
     }
@@ -176,7 +176,7 @@ impl DelayTable {
     }
 }
 
-pub(in crate::scenario) static DELAY: FaultKind = FaultKind {
+pub(crate) static DELAY: FaultKind = FaultKind {
     name: "delay",
     whom: links_in!(delay),
     harms: false,
@@ -193,7 +193,7 @@ pub(in crate::scenario) static DELAY: FaultKind = FaultKind {
     drawn: Drawn::Together,
 };
 
-pub(in crate::scenario) static LATE_COPY: FaultKind = FaultKind {
+pub(crate) static LATE_COPY: FaultKind = FaultKind {
     name: "late_copy",
     whom: links_in!(late_copy),
     harms: false,
@@ -239,7 +239,7 @@ impl CorruptTable {
     }
 }
 
-pub(in crate::scenario) static CORRUPT: FaultKind = FaultKind {
+pub(crate) static CORRUPT: FaultKind = FaultKind {
     name: "corrupt",
     whom: links_in!(corrupt),
     harms: false,
@@ -256,7 +256,7 @@ pub(in crate::scenario) static CORRUPT: FaultKind = FaultKind {
     }]),
 };
 
-pub(in crate::scenario) static CORRUPT_SILENTLY: FaultKind = FaultKind {
+pub(crate) static CORRUPT_SILENTLY: FaultKind = FaultKind {
     name: "corrupt_silently",
     whom: links_in!(corrupt_silently),
     harms: false,

@@ -3,56 +3,56 @@
 //! A kind stands beside the table that a file writes for it. [`FaultTable`] lists all kinds, so that checks, runs, reports and sweeps
 //! need no lists of their own. The doc comments of the tables are what an editor and `faultlab explain` show.
 
-pub(in crate::scenario) mod clocks;
-pub(in crate::scenario) mod cuts;
-pub(in crate::scenario) mod disks;
-pub(in crate::scenario) mod links;
-pub(in crate::scenario) mod load;
-pub(in crate::scenario) mod messages;
-pub(in crate::scenario) mod nodes;
+pub(crate) mod clocks;
+pub(crate) mod cuts;
+pub(crate) mod disks;
+pub(crate) mod links;
+pub(crate) mod load;
+pub(crate) mod messages;
+pub(crate) mod nodes;
 
 use super::table::FaultTable;
 use super::targets::Targets;
-use crate::engine::random::Stream;
-use crate::engine::trace::NodeInfo;
-use crate::scenario::tables::machines::{DiskTable, NodesTable};
-use crate::scenario::tables::network::NetworkTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::ailment::Ailment;
-use crate::sim::fault::{Action, Links};
+use crate::tables::machines::{DiskTable, NodesTable};
+use crate::tables::network::NetworkTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::sim::ailment::Ailment;
+use faultlab_core::sim::fault::{Action, Links};
 
 /// A kind of fault. Its functions take any `[[fault]]` and find nothing in one of another kind.
-pub(in crate::scenario) struct FaultKind {
+pub(crate) struct FaultKind {
     /// Its key in a `[[fault]]`: the [`word`](Action::word) of its action.
-    pub(in crate::scenario) name: &'static str,
+    pub(crate) name: &'static str,
     /// Where a file says whom it strikes.
-    pub(in crate::scenario) whom: Whom,
+    pub(crate) whom: Whom,
     /// Whether the nodes that it strikes cannot serve meanwhile. A nemesis that keeps a majority counts them.
-    pub(in crate::scenario) harms: bool,
+    pub(crate) harms: bool,
     /// What it does in a run.
-    pub(in crate::scenario) action: fn(&FaultTable) -> Option<Action>,
+    pub(crate) action: fn(&FaultTable) -> Option<Action>,
     /// What is wrong with its settings, whatever the cluster.
-    pub(in crate::scenario) problems: fn(&FaultTable, &Tables<'_>) -> Vec<Wrong>,
+    pub(crate) problems: fn(&FaultTable, &Tables<'_>) -> Vec<Wrong>,
     /// Why it cannot have an effect in a cluster of these nodes.
-    pub(in crate::scenario) misfit: fn(&FaultTable, &[NodeInfo]) -> Option<Wrong>,
+    pub(crate) misfit: fn(&FaultTable, &[NodeInfo]) -> Option<Wrong>,
     /// How sweeps draw it.
-    pub(in crate::scenario) drawn: Drawn,
+    pub(crate) drawn: Drawn,
 }
 
 /// A key of the `[[fault]]`, what is wrong, a way out.
-pub(in crate::scenario) type Wrong = (&'static str, String, &'static str);
+pub(crate) type Wrong = (&'static str, String, &'static str);
 
 /// What faults may depend on: settings of the scenario, and a property of its pattern.
-pub(in crate::scenario) struct Tables<'a> {
-    pub(in crate::scenario) nodes: &'a NodesTable,
-    pub(in crate::scenario) disk: &'a DiskTable,
-    pub(in crate::scenario) network: &'a NetworkTable,
+pub(crate) struct Tables<'a> {
+    pub(crate) nodes: &'a NodesTable,
+    pub(crate) disk: &'a DiskTable,
+    pub(crate) network: &'a NetworkTable,
     /// Whether nodes of this pattern work even if `[nodes] work` is zero.
-    pub(in crate::scenario) works: bool,
+    pub(crate) works: bool,
 }
 
 /// Where a file says whom a fault strikes.
-pub(in crate::scenario) enum Whom {
+pub(crate) enum Whom {
     /// In the groups of a partition.
     Groups,
     /// In one selector of nodes: under this key of the fault's table, or in its place.
@@ -71,7 +71,7 @@ pub(in crate::scenario) enum Whom {
 
 impl Whom {
     /// The selectors of a fault, each with its place under the fault's key.
-    pub(in crate::scenario) fn selectors<'f>(&self, fault: &'f FaultTable) -> Vec<(Option<String>, &'f Selector)> {
+    pub(crate) fn selectors<'f>(&self, fault: &'f FaultTable) -> Vec<(Option<String>, &'f Selector)> {
         match self {
             Self::Groups => {
                 let groups = fault.partition.iter().flatten().enumerate();
@@ -90,7 +90,7 @@ impl Whom {
     }
 
     /// The senders and the receivers, if a fault names both.
-    pub(in crate::scenario) fn ends<'f>(&self, fault: &'f FaultTable) -> Option<(&'f Selector, &'f Selector)> {
+    pub(crate) fn ends<'f>(&self, fault: &'f FaultTable) -> Option<(&'f Selector, &'f Selector)> {
         match self {
             Self::Links(ends) => ends(fault),
             Self::Groups | Self::Nodes { .. } | Self::LinksOf(_) | Self::Load => None,
@@ -99,7 +99,7 @@ impl Whom {
 }
 
 /// How sweeps draw faults of a kind.
-pub(in crate::scenario) enum Drawn {
+pub(crate) enum Drawn {
     /// Not at all, because no protocol here promises to tolerate them.
     Never,
     /// Only as a part of what `plans` draws together, such as stale leaders or wrong clocks.
@@ -110,7 +110,7 @@ pub(in crate::scenario) enum Drawn {
 
 impl Drawn {
     /// The ways to draw faults of this kind by themselves.
-    pub(in crate::scenario) fn alone(&self) -> &'static [&'static Draw] {
+    pub(crate) fn alone(&self) -> &'static [&'static Draw] {
         match self {
             Self::Never | Self::Together => &[],
             Self::Alone(draws) => draws,
@@ -119,14 +119,14 @@ impl Drawn {
 }
 
 /// A way to draw a fault by itself.
-pub(in crate::scenario) struct Draw {
+pub(crate) struct Draw {
     /// Its place among all of them when a swarm chooses its kinds. It is part of what a seed means: give a new one the next number, and
     /// never reuse one.
-    pub(in crate::scenario) place: u8,
+    pub(crate) place: u8,
     /// How many servers it takes to have an effect.
-    pub(in crate::scenario) servers: usize,
+    pub(crate) servers: usize,
     /// Writes it into a fault that has only its times.
-    pub(in crate::scenario) fill: fn(&mut FaultTable, &Targets, &mut Stream),
+    pub(crate) fill: fn(&mut FaultTable, &Targets, &mut Stream),
 }
 
 /// A selector of nodes in a field of [`FaultTable`], or in a field of the table that stands there.
@@ -173,9 +173,9 @@ fn links_between(from: &Selector, to: &Selector, both_ways: bool) -> Links {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::Span;
-    use crate::engine::ordered::OrderedSet;
-    use crate::engine::random::Domain;
+    use faultlab_core::engine::Span;
+    use faultlab_core::engine::ordered::OrderedSet;
+    use faultlab_core::engine::random::Domain;
 
     #[test]
     fn a_drawn_fault_is_of_the_kind_that_draws_it() {

@@ -1,15 +1,15 @@
 //! Nodes that crash, stand still or are slow.
 
 use super::{Draw, Drawn, FaultKind, Tables, Whom, Wrong, at_nodes, fits, no_problems, nodes_in};
-use crate::engine::{Span, SpanRange};
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::tables::select::Selector;
-use crate::sim::ailment::{Ailment, Slowness};
-use crate::sim::fault::{Action, Who};
+use crate::faults::table::FaultTable;
+use crate::tables::select::Selector;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_core::sim::ailment::{Ailment, Slowness};
+use faultlab_core::sim::fault::{Action, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub(in crate::scenario) static CRASH: FaultKind = FaultKind {
+pub(crate) static CRASH: FaultKind = FaultKind {
     name: "crash",
     whom: nodes_in!(crash),
     harms: true,
@@ -19,10 +19,10 @@ pub(in crate::scenario) static CRASH: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_CRASH, &DRAW_RESTART_OF_ALL]),
 };
 
-pub(in crate::scenario) static DRAW_CRASH: Draw =
+pub(crate) static DRAW_CRASH: Draw =
     Draw { place: 2, servers: 1, fill: |fault, targets, chance| fault.crash = Some(targets.some(chance)) };
 
-pub(in crate::scenario) static DRAW_RESTART_OF_ALL: Draw =
+pub(crate) static DRAW_RESTART_OF_ALL: Draw =
     Draw { place: 6, servers: 1, fill: |fault, _, _| fault.crash = Some(Selector(Who::All)) };
 
 fn crash(fault: &FaultTable) -> Option<Action> {
@@ -54,7 +54,7 @@ fn crash_problems(fault: &FaultTable, _: &Tables<'_>) -> Vec<Wrong> {
     problems
 }
 
-pub(in crate::scenario) static PAUSE: FaultKind = FaultKind {
+pub(crate) static PAUSE: FaultKind = FaultKind {
     name: "pause",
     whom: nodes_in!(pause),
     harms: true,
@@ -64,7 +64,7 @@ pub(in crate::scenario) static PAUSE: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_PAUSE]),
 };
 
-pub(in crate::scenario) static DRAW_PAUSE: Draw =
+pub(crate) static DRAW_PAUSE: Draw =
     Draw { place: 3, servers: 1, fill: |fault, targets, chance| fault.pause = Some(targets.some(chance)) };
 
 /// How many times slower a fault may make a node.
@@ -91,7 +91,7 @@ fn one() -> u32 {
     1
 }
 
-pub(in crate::scenario) static SLOW: FaultKind = FaultKind {
+pub(crate) static SLOW: FaultKind = FaultKind {
     name: "slow",
     whom: nodes_in!(slow.who),
     harms: false,
@@ -104,7 +104,7 @@ pub(in crate::scenario) static SLOW: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&DRAW_SLOW_DISK]),
 };
 
-pub(in crate::scenario) static DRAW_SLOW_DISK: Draw = Draw {
+pub(crate) static DRAW_SLOW_DISK: Draw = Draw {
     place: 5,
     servers: 1,
     fill: |fault, targets, chance| {

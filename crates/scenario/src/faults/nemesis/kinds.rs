@@ -1,17 +1,17 @@
 //! What a nemesis can do.
 
-use crate::engine::random::Stream;
-use crate::engine::{Drift, Share, SignedSpan, Span, SpanRange};
-use crate::scenario::faults::aimed::{late_copy, late_message, some_moment};
-use crate::scenario::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
-use crate::scenario::faults::kinds::cuts::OneWayTable;
-use crate::scenario::faults::kinds::links::{ClogTable, DegradeTable, ReleaseSetting};
-use crate::scenario::faults::kinds::nodes::SlowTable;
-use crate::scenario::faults::spread::log_uniform;
-use crate::scenario::faults::table::FaultTable;
-use crate::scenario::faults::upon::UponTable;
-use crate::scenario::tables::select::{Selector, every_node};
-use crate::sim::fault::Who;
+use crate::faults::aimed::{late_copy, late_message, some_moment};
+use crate::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
+use crate::faults::kinds::cuts::OneWayTable;
+use crate::faults::kinds::links::{ClogTable, DegradeTable, ReleaseSetting};
+use crate::faults::kinds::nodes::SlowTable;
+use crate::faults::spread::log_uniform;
+use crate::faults::table::FaultTable;
+use crate::faults::upon::UponTable;
+use crate::tables::select::{Selector, every_node};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Drift, Share, SignedSpan, Span, SpanRange};
+use faultlab_core::sim::fault::Who;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -71,13 +71,13 @@ const LATE: SpanRange = SpanRange { min: Span::from_millis(50), max: Span::from_
 
 impl Kind {
     /// Whether a server that it strikes cannot serve meanwhile.
-    pub(in crate::scenario) fn harms(self) -> bool {
+    pub(crate) fn harms(self) -> bool {
         use Kind::*;
         !matches!(self, SlowDisk | ClockStep | ClockDrift | SlowLinks | LossyLinks | LateMessage | LateCopy)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
-    pub(in crate::scenario) fn fault(
+    pub(crate) fn fault(
         self,
         at: Span,
         lasts: Span,

@@ -4,8 +4,8 @@
 //! expected for any value of them. So its formula is tested wherever a reader wants to look, and not only where it was once tried.
 
 use super::{By, Measurement, Parameter, Published, Statistic, Values};
-use crate::engine::Span;
-use crate::scenario::pattern::settings::Mistake;
+use crate::pattern::settings::Mistake;
+use faultlab_core::engine::Span;
 
 /// A published result with parameters.
 ///

@@ -1,8 +1,8 @@
 //! Parameters of a model, and the values that a reader gives them.
 
-use crate::engine::{Rate, Share, Span};
-use crate::scenario::pattern::settings::Mistake;
-use crate::scenario::reading::diagnostic::nearest;
+use crate::pattern::settings::Mistake;
+use crate::reading::diagnostic::nearest;
+use faultlab_core::engine::{Rate, Share, Span};
 
 /// Something that a reader can choose.
 #[derive(Clone, Copy, Debug)]

@@ -1,10 +1,10 @@
 //! `[check]` as the search needs it, and as a report says it.
 
-use crate::check::exhaustive::bounds::Bounds;
-use crate::engine::NodeId;
-use crate::scenario::running::blueprint::Blueprint;
-use crate::scenario::tables::check::{CheckTable, Clocks, When};
-use crate::scenario::tables::select::Selector;
+use crate::running::blueprint::Blueprint;
+use crate::tables::check::{CheckTable, Clocks, When};
+use crate::tables::select::Selector;
+use faultlab_check::exhaustive::bounds::Bounds;
+use faultlab_core::engine::NodeId;
 
 pub(super) fn of(table: &CheckTable, run: &Blueprint, ignored: Vec<String>) -> Bounds {
     let nodes = |selector: &Option<Selector>| selector.as_ref()?.fixed_nodes(&run.nodes);

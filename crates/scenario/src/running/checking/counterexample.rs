@@ -1,15 +1,15 @@
 //! A violation as a scenario. It is reported only after a run of that scenario has broken the same property.
 
 use super::CheckError;
-use crate::check::Standing;
-use crate::check::exhaustive::witness::Witness;
-use crate::engine::ordered::Sorting;
-use crate::engine::{Span, Time};
-use crate::scenario::file::own::Common;
-use crate::scenario::file::write::{self, Document};
-use crate::scenario::running::configured::AnyConfigured;
-use crate::scenario::running::run::{RunOptions, run};
-use crate::scenario::tables::schedule::ScheduleTable;
+use crate::file::own::Common;
+use crate::file::write::{self, Document};
+use crate::running::configured::AnyConfigured;
+use crate::running::run::{RunOptions, run};
+use crate::tables::schedule::ScheduleTable;
+use faultlab_check::Standing;
+use faultlab_check::exhaustive::witness::Witness;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::{Span, Time};
 
 /// In the search a message takes no time. A picture needs some, so the widest gap between events is used that keeps the violation.
 const GAPS: [Span; 3] = [Span::from_millis(10), Span::from_micros(100), Span::ZERO];

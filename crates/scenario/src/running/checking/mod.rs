@@ -7,14 +7,14 @@ pub use counterexample::Counterexample;
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
-use crate::check::exhaustive::bounds::MOST_NODES;
-use crate::check::exhaustive::replay::LIVE;
-use crate::check::exhaustive::search::{Refusal, search};
-use crate::check::exhaustive::{Coverage, Ending, Explored, Options, Progress, Strategy};
-use crate::check::{NO_PANIC, Verdict};
-use crate::scenario::file::own::Common;
-use crate::scenario::reading::diagnostic::help_for;
-use crate::scenario::tables::expect::Expect;
+use crate::file::own::Common;
+use crate::reading::diagnostic::help_for;
+use crate::tables::expect::Expect;
+use faultlab_check::exhaustive::bounds::MOST_NODES;
+use faultlab_check::exhaustive::replay::LIVE;
+use faultlab_check::exhaustive::search::{Refusal, search};
+use faultlab_check::exhaustive::{Coverage, Ending, Explored, Options, Progress, Strategy};
+use faultlab_check::{NO_PANIC, Verdict};
 
 /// After a depth-first search has found a violation, a breadth-first one may visit so many states more to find a shorter one.
 const STATES_TO_SHORTEN: u64 = 2_000_000;
@@ -45,7 +45,7 @@ pub struct CheckError {
 }
 
 impl CheckError {
-    pub(in crate::scenario) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
+    pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self { message: message.into(), help: help.into() }
     }
 
@@ -69,7 +69,7 @@ impl CheckError {
 }
 
 /// Checks a valid scenario.
-pub(in crate::scenario) fn check(
+pub(crate) fn check(
     written: &Common,
     settings: &dyn AnyConfigured,
     options: &Options,
@@ -90,7 +90,8 @@ pub(in crate::scenario) fn check(
     let (explored, mut witness) = search(&subject, &bounds, options, watch).map_err(CheckError::refused)?;
     let mut shortest = options.strategy == Strategy::BreadthFirst;
     if let Some(long) = witness.as_mut().filter(|_| !shortest) {
-        let options = Options { strategy: Strategy::BreadthFirst, ..options.clone() };
+        let mut options = options.clone();
+        options.strategy = Strategy::BreadthFirst;
         let most = explored.progress.states + STATES_TO_SHORTEN;
         let mut watch = |progress: &Progress| progress.states.max(progress.open) <= most && watch(progress);
         if let Ok((again, Some(short))) = search(&subject, &bounds, &options, &mut watch)

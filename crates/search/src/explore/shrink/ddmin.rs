@@ -4,7 +4,7 @@
 //! takes some k log n attempts, where trying items one by one would take n.
 
 use super::Search;
-use crate::scenario::Document;
+use faultlab_scenario::Document;
 use std::ops::Range;
 use toml::Value;
 

@@ -4,10 +4,10 @@
 //! or duplicate single messages; which of those are needed is then a question like any other about faults.
 
 use super::{Search, ddmin};
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::{Passage, Trace, What};
-use crate::scenario::RunOptions;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::{Passage, Trace, What};
+use faultlab_scenario::RunOptions;
 use toml::{Table, Value};
 
 /// More messages than this are not written down one by one; the cut of other things may leave fewer.

@@ -20,11 +20,11 @@ mod passes;
 mod seeds;
 mod trials;
 
-use crate::check::Standing;
-use crate::engine::Time;
-use crate::engine::digest::Digest;
-use crate::engine::ordered::{OrderedSet, Sorting};
-use crate::scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
+use faultlab_check::Standing;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
 use toml::Value;
 use trials::{Candidate, Trial, Tried, threads};
 

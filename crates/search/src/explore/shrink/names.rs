@@ -4,8 +4,8 @@
 //! batches. With a node its name goes, from faults, links and operations.
 
 use super::Search;
-use crate::engine::ordered::OrderedSet;
-use crate::scenario::Document;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// Numbers of settings that are tried in place of a larger one.

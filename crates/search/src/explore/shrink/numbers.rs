@@ -2,8 +2,8 @@
 
 use super::Search;
 use super::passes::end_at;
-use crate::engine::{Span, SpanRange};
-use crate::scenario::Document;
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::Document;
 use toml::Value;
 
 /// What a length of time is rounded to, the roundest first.

@@ -1,10 +1,10 @@
 //! The passes of a search, each of which takes away one kind of thing.
 
 use super::{Broken, Search, ddmin, messages, names, numbers, seeds};
-use crate::engine::ordered::OrderedSet;
-use crate::engine::trace::{Trace, What};
-use crate::engine::{Span, Time};
-use crate::scenario::{Document, RunOptions};
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::trace::{Trace, What};
+use faultlab_core::engine::{Span, Time};
+use faultlab_scenario::{Document, RunOptions};
 use toml::{Table, Value};
 
 /// A pass, with its name for people.

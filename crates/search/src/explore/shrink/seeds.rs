@@ -11,8 +11,8 @@
 
 use super::passes::{end_at, span};
 use super::{Search, ddmin, size};
-use crate::engine::{Span, Time};
-use crate::scenario::Document;
+use faultlab_core::engine::{Span, Time};
+use faultlab_scenario::Document;
 use toml::Value;
 
 /// A plan with no more faults than this keeps its seed.

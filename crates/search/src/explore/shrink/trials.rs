@@ -4,7 +4,7 @@
 //! after it are forgotten, and made again from the new best. The result, and all counts, are the same for any number of threads.
 
 use super::{Found, broken, digest};
-use crate::scenario::{AnyPattern, AnyScenario, Document, RunOptions};
+use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions};
 use std::thread;
 use toml::Value;
 

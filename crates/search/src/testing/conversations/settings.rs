@@ -2,7 +2,7 @@
 //!
 //! They are read as a part of a scenario, so a mistake gets the same message and the same help as in a scenario file.
 
-use crate::scenario::{AnyPattern, Pattern, made};
+use faultlab_scenario::{AnyPattern, Pattern, made};
 use serde::Deserialize;
 use toml::Table;
 

@@ -1,12 +1,12 @@
 //! The runner with a small pattern and folders of its own.
 
 use super::Conversations;
-use crate::actor::{Actor, Context, OpId};
-use crate::check::Monitor;
-use crate::engine::{NodeId, Span};
-use crate::scenario::{NoSettings, Pattern};
-use crate::sim::{Cluster, workload};
 use crate::testing::service::{Asking, Client, Service};
+use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context, OpId};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::{Cluster, workload};
+use faultlab_scenario::{NoSettings, Pattern};
 use std::fs;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -15,7 +15,7 @@ enum Msg {
     Answer(OpId),
 }
 
-crate::protocol!(Msg { Op = u8, Ret = bool });
+faultlab_core::protocol!(Msg { Op = u8, Ret = bool });
 
 impl Service for Msg {
     const PATIENCE: () = ();

@@ -6,9 +6,9 @@ use super::super::locks::Waiting;
 use super::super::message::{Alarm, Msg, Vote};
 use super::super::txn::{Decision, Txn};
 use super::{Fork, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, TICKETS, participant};
-use crate::check::Ruling;
-use crate::engine::NodeId;
-use crate::patterns::business::{Item, Lines};
+use crate::business::{Item, Lines};
+use faultlab_check::Ruling;
+use faultlab_core::engine::NodeId;
 
 /// A transaction at one participant.
 pub(super) struct Branch<'a> {

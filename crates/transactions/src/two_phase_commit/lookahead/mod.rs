@@ -15,14 +15,14 @@ mod transaction;
 use super::config::Config;
 use super::message::Msg;
 use super::participant::Participant;
-use crate::actor::history::HistoryEvent;
-use crate::check::{self, Claim, Findings, Interest, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::sim::World;
+use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
-type Fork<'w> = check::Fork<'w, Msg>;
-type Output = check::Output<Msg>;
-type Packet = check::Packet<Msg>;
+type Fork<'w> = faultlab_check::Fork<'w, Msg>;
+type Output = faultlab_check::Output<Msg>;
+type Packet = faultlab_check::Packet<Msg>;
 
 fn participant<'f>(fork: &'f Fork, id: NodeId) -> &'f Participant {
     fork.actor(id).expect("only participants get work")

@@ -5,9 +5,9 @@ use super::super::config::Config;
 use super::super::message::{Alarm, Answer, Msg};
 use super::super::txn::Why;
 use super::{Fork, Output, Packet, RELEASE, REPEATS, transaction};
-use crate::actor::{Input, OpId};
-use crate::check::Ruling;
-use crate::engine::NodeId;
+use faultlab_check::Ruling;
+use faultlab_core::actor::{Input, OpId};
+use faultlab_core::engine::NodeId;
 
 /// Plays an operation that a client has just begun.
 pub(super) fn play(mut fork: Fork, config: &Config, client: NodeId, op: OpId) -> Ruling {

@@ -5,8 +5,8 @@ use super::super::message::{Alarm, Msg};
 use super::super::txn::{Decision, Txn};
 use super::branch::Branch;
 use super::{Fork, Output, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, participant, request};
-use crate::check::Ruling;
-use crate::engine::NodeId;
+use faultlab_check::Ruling;
+use faultlab_core::engine::NodeId;
 
 /// How many timeouts a participant needs to end three phases by itself: it asks, pre-commits, lets the others catch up, and decides.
 const ROUNDS: usize = 4;

@@ -1,13 +1,13 @@
 //! The operator asks for each line of its timetable, from its time on, until it has a final answer or gives up.
 
 use super::{CLIENTS, Ruling, demand};
-use crate::actor::{Exchange, Input};
-use crate::check::{self, Fork};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::raft::admin::Wish;
-use crate::patterns::raft::membership::Refusal;
-use crate::patterns::raft::workload::Load;
-use crate::patterns::raft::{Config, Msg, Op, Reply, Timer};
+use crate::raft::admin::Wish;
+use crate::raft::membership::Refusal;
+use crate::raft::workload::Load;
+use crate::raft::{Config, Msg, Op, Reply, Timer};
+use faultlab_check::Fork;
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// A line of the timetable, and how far it has come.
 #[derive(Default)]
@@ -33,13 +33,13 @@ impl AdminRules {
     }
 
     /// An operator that ignores its inputs records no step, and so breaks no other rule. A copy of it must begin its first line.
-    pub(super) fn acts(&self, mut fork: Fork<Msg>, node: NodeId) -> check::Ruling {
+    pub(super) fn acts(&self, mut fork: Fork<Msg>, node: NodeId) -> faultlab_check::Ruling {
         if self.0.first().is_none_or(|line| line.within == Some(Span::ZERO)) {
             return Ok(());
         }
         let waits = fork.restart(node).armed(Timer::Step(0)).is_some();
         let request = fork.fire(node, Timer::Step(0)).sent.pop().filter(|_| waits);
-        let Some(check::Packet { to, message: Msg::Request { serial, .. }, .. }) = request else {
+        let Some(faultlab_check::Packet { to, message: Msg::Request { serial, .. }, .. }) = request else {
             return Err(fork.blame(&CLIENTS, node, "not begin its timetable"));
         };
         let ends = fork.send(to, node, Msg::Response { serial, reply: Reply::Arranged }).disarms(Timer::Step(0));

@@ -3,12 +3,12 @@
 use super::leader::Leader;
 use super::step::{Group, Set, Step, only, set_of};
 use super::{Ruling, demand};
-use crate::actor::{Input, OpId};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::disk::Index;
-use crate::patterns::raft::membership::Refusal;
-use crate::patterns::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use crate::patterns::raft::{CatchUp, Change, Changes};
+use crate::raft::disk::Index;
+use crate::raft::membership::Refusal;
+use crate::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
+use crate::raft::{CatchUp, Change, Changes};
+use faultlab_core::actor::{Input, OpId};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A newcomer gets so many rounds, and so many election timeouts for one round.
 const ROUNDS: u64 = 10;

@@ -1,10 +1,10 @@
 //! Whom a client asks, and when: section 6.2 of the dissertation.
 
 use super::{Ruling, demand};
-use crate::actor::{Exchange, Input, OpId};
-use crate::engine::NodeId;
-use crate::patterns::raft::server::Serial;
-use crate::patterns::raft::{Answer, Config, Msg, Op, Reads, Reply, Timer};
+use crate::raft::server::Serial;
+use crate::raft::{Answer, Config, Msg, Op, Reads, Reply, Timer};
+use faultlab_core::actor::{Exchange, Input, OpId};
+use faultlab_core::engine::NodeId;
 
 /// A client may refuse an operation while so many are open.
 const OVERLOAD: usize = 100;

@@ -2,11 +2,11 @@
 
 use super::step::{Group, Role, Set, Step, only};
 use super::{Ruling, demand};
-use crate::actor::Input;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::Reads;
-use crate::patterns::raft::disk::{Position, Term};
-use crate::patterns::raft::message::{CoreTimer, Message};
+use crate::raft::Reads;
+use crate::raft::disk::{Position, Term};
+use crate::raft::message::{CoreTimer, Message};
+use faultlab_core::actor::Input;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 #[derive(Default)]
 pub(super) struct Elections {

@@ -5,11 +5,11 @@
 
 use super::step::Step;
 use super::{Ruling, demand};
-use crate::actor::Protocol;
-use crate::engine::LocalTime;
-use crate::patterns::raft::Store;
-use crate::patterns::raft::disk::Index;
-use crate::patterns::raft::message::{Appending, Message};
+use crate::raft::Store;
+use crate::raft::disk::Index;
+use crate::raft::message::{Appending, Message};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::LocalTime;
 
 /// So many refusals without progress are a sign that the oldest append is lost.
 const REFUSALS: u32 = 8;

@@ -2,10 +2,10 @@
 
 use super::step::Step;
 use super::{Ruling, demand};
-use crate::actor::Effect;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::raft::disk::{Index, Position};
-use crate::patterns::raft::message::{Appending, Message};
+use crate::raft::disk::{Index, Position};
+use crate::raft::message::{Appending, Message};
+use faultlab_core::actor::Effect;
+use faultlab_core::engine::ordered::OrderedMap;
 
 #[derive(Default)]
 pub(super) struct Follower {

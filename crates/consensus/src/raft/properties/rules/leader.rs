@@ -3,10 +3,10 @@
 use super::flow::Flow;
 use super::step::{Set, Step, only};
 use super::{Ruling, demand};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::Reads;
-use crate::patterns::raft::disk::Index;
-use crate::patterns::raft::message::{Appending, CoreTimer, Message};
+use crate::raft::Reads;
+use crate::raft::disk::Index;
+use crate::raft::message::{Appending, CoreTimer, Message};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// What a server has told its leader since the election, or since it became a member.
 #[derive(Clone)]

@@ -30,16 +30,16 @@ mod server;
 mod step;
 mod timers;
 
-use crate::actor::{Effect, Exchange, Input, Protocol, Transcript};
-use crate::check::{Claim, Findings, Fork, Memory, Monitor};
-use crate::engine::NodeId;
-use crate::patterns::raft::admin::Admin;
-use crate::patterns::raft::service::records;
-use crate::patterns::raft::workload::Load;
-use crate::patterns::raft::{Client, Config, Msg, Server};
-use crate::sim::World;
+use crate::raft::admin::Admin;
+use crate::raft::service::records;
+use crate::raft::workload::Load;
+use crate::raft::{Client, Config, Msg, Server};
 use admin::AdminRules;
 use client::ClientRules;
+use faultlab_check::{Claim, Findings, Fork, Memory, Monitor};
+use faultlab_core::actor::{Effect, Exchange, Input, Protocol, Transcript};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 use server::ServerRules;
 
 const SERVERS: Claim = Claim::always(

@@ -4,13 +4,13 @@ use super::changes::Orders;
 use super::leader::Leader;
 use super::step::{Role, Step, only};
 use super::{Ruling, demand};
-use crate::actor::{Effect, Input, OpId};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::counters::LEASE_READS;
-use crate::patterns::raft::disk::Index;
-use crate::patterns::raft::membership::Refusal;
-use crate::patterns::raft::message::{CoreOp, CoreRet, Message};
-use crate::patterns::raft::{Reads, Store};
+use crate::raft::counters::LEASE_READS;
+use crate::raft::disk::Index;
+use crate::raft::membership::Refusal;
+use crate::raft::message::{CoreOp, CoreRet, Message};
+use crate::raft::{Reads, Store};
+use faultlab_core::actor::{Effect, Input, OpId};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A request that waits until the entry at `index` is applied.
 struct Open {

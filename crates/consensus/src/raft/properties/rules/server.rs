@@ -8,11 +8,11 @@ use super::leader::Leader;
 use super::requests::Requests;
 use super::step::{State, Step};
 use super::timers::Timers;
-use crate::actor::Exchange;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::disk::RaftDisk;
-use crate::patterns::raft::message::Message;
-use crate::patterns::raft::{Config, Core, Store};
+use crate::raft::disk::RaftDisk;
+use crate::raft::message::Message;
+use crate::raft::{Config, Core, Store};
+use faultlab_core::actor::Exchange;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 pub(super) struct ServerRules {
     state: State,

@@ -1,11 +1,11 @@
 //! A step of a server as the rules see it: the input, the effects, and the state before and after.
 
-use crate::actor::{Exchange, Input};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::raft::disk::{Content, Index, Position, RaftDisk, Term};
-use crate::patterns::raft::membership::Membership;
-use crate::patterns::raft::message::Message;
-use crate::patterns::raft::{Config, Core, Store};
+use crate::raft::disk::{Content, Index, Position, RaftDisk, Term};
+use crate::raft::membership::Membership;
+use crate::raft::message::Message;
+use crate::raft::{Config, Core, Store};
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A set of servers, with one bit for each.
 pub(super) type Set = u128;

@@ -2,9 +2,9 @@
 
 use super::step::Step;
 use super::{Ruling, demand};
-use crate::actor::{Effect, Input};
-use crate::engine::{LocalTime, SpanRange};
-use crate::patterns::raft::message::{CoreTimer, Message};
+use crate::raft::message::{CoreTimer, Message};
+use faultlab_core::actor::{Effect, Input};
+use faultlab_core::engine::{LocalTime, SpanRange};
 
 #[derive(Default)]
 pub(super) struct Timers {

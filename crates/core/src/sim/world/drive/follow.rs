@@ -18,14 +18,16 @@ impl Choices for Listed<'_> {
 
 impl<P: Protocol> InFlight<P> {
     /// A number that tells messages apart, by their links and their contents.
-    pub(crate) fn fingerprint(&self) -> u128 {
+    #[doc(hidden)]
+    pub fn fingerprint(&self) -> u128 {
         Digest::of(&(self.from, self.to, &self.message))
     }
 }
 
 impl<P: Protocol> World<P> {
     /// The world, which is at its beginning, takes these steps and no others.
-    pub(crate) fn follow(&mut self, schedule: &Schedule) {
+    #[doc(hidden)]
+    pub fn follow(&mut self, schedule: &Schedule) {
         self.take_control(schedule.operations());
         for (place, step) in schedule.steps.iter().enumerate() {
             self.driven.again.push_back(Done { after: place as u64, at: step.at, act: Act::Follow(place) });
@@ -76,12 +78,14 @@ impl<P: Protocol> World<P> {
     }
 
     /// The step of the schedule that was not possible, from zero.
-    pub(crate) fn stuck_at(&self) -> Option<usize> {
+    #[doc(hidden)]
+    pub fn stuck_at(&self) -> Option<usize> {
         self.driven.steering.following.as_ref()?.stuck
     }
 
     /// What must happen sooner or later in a fair run, a number for each: messages, timers, syncs and operations.
-    pub(crate) fn obligations(&self) -> Vec<u128> {
+    #[doc(hidden)]
+    pub fn obligations(&self) -> Vec<u128> {
         let mut all: Vec<u128> = self.driven.steering.in_flight.iter().map(InFlight::fingerprint).collect();
         let off = self.driven.steering.following.as_ref().map_or(&[][..], |following| &following.schedule.timers_off);
         for node in self.ids() {
@@ -93,7 +97,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// The obligation that the last step met.
-    pub(crate) fn obligation_met(&self) -> Option<u128> {
+    #[doc(hidden)]
+    pub fn obligation_met(&self) -> Option<u128> {
         self.driven.steering.following.as_ref().map(|following| following.handled)
     }
 }

@@ -11,7 +11,8 @@ use std::mem::{self, swap};
 
 impl<P: Protocol> World<P> {
     /// A copy of a node.
-    pub(crate) fn snapshot(&self, node: NodeId) -> Snapshot<P> {
+    #[doc(hidden)]
+    pub fn snapshot(&self, node: NodeId) -> Snapshot<P> {
         let host = &self.hosts[node.index()];
         Snapshot {
             node: host.node.clone(),
@@ -27,7 +28,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// A number that tells the snapshots of nodes apart.
-    pub(crate) fn fingerprint(&self, node: NodeId) -> u128 {
+    #[doc(hidden)]
+    pub fn fingerprint(&self, node: NodeId) -> u128 {
         let (host, digest) = (&self.hosts[node.index()], &mut Digest::default());
         (node, host.node.actor().fingerprint(), host.up, host.incarnation, self.only_synced).hash(digest);
         (host.node.disk(), &host.disk.synced, &host.disk.fresh, &self.driven.steering.nodes[node.index()]).hash(digest);
@@ -42,7 +44,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// The snapshot and its node change places.
-    pub(crate) fn exchange(&mut self, snapshot: &mut Snapshot<P>) {
+    #[doc(hidden)]
+    pub fn exchange(&mut self, snapshot: &mut Snapshot<P>) {
         let place = snapshot.node.id().index();
         let host = &mut self.hosts[place];
         swap(&mut host.node, &mut snapshot.node);
@@ -55,7 +58,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// Lets monitors see the event that led to a snapshot which was just put in. Without one, they see all nodes as changed.
-    pub(crate) fn present(&mut self, now: Time, event: Option<&Snapshot<P>>) {
+    #[doc(hidden)]
+    pub fn present(&mut self, now: Time, event: Option<&Snapshot<P>>) {
         (self.now, self.only_synced) = (now, event.is_some_and(|event| event.only_synced));
         self.changed.clear();
         self.history.clear();
@@ -69,24 +73,28 @@ impl<P: Protocol> World<P> {
     }
 
     /// So many operations have begun.
-    pub(crate) fn set_operations(&mut self, begun: u64) {
+    #[doc(hidden)]
+    pub fn set_operations(&mut self, begun: u64) {
         self.ops = begun;
     }
 
     /// Sets the counts back for monitors that watch a run from its beginning.
-    pub(crate) fn reset_counts(&mut self) {
+    #[doc(hidden)]
+    pub fn reset_counts(&mut self) {
         self.stats = Stats::new(Span::from_secs(1));
     }
 
     /// Ends an event at a node: forgets what only monitors need of it. Returns what it sent, and whether it panicked.
-    pub(crate) fn conclude(&mut self, node: NodeId) -> (Vec<InFlight<P>>, bool) {
+    #[doc(hidden)]
+    pub fn conclude(&mut self, node: NodeId) -> (Vec<InFlight<P>>, bool) {
         self.forget_last_step();
         self.pending_at(node).notes.clear();
         (mem::take(&mut self.driven.steering.in_flight), self.panic.take().is_some())
     }
 
     /// What can happen to a node next.
-    pub(crate) fn prospects(&self, node: NodeId) -> Prospects {
+    #[doc(hidden)]
+    pub fn prospects(&self, node: NodeId) -> Prospects {
         let pending = &self.driven.steering.nodes[node.index()];
         Prospects {
             up: self.is_up(node),

@@ -19,7 +19,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 impl<P: Protocol> World<P> {
     /// From now on nothing happens by itself. The clients get so many operations of the workload, in turn. Returns how many it had.
-    pub(crate) fn take_control(&mut self, operations: u64) -> usize {
+    #[doc(hidden)]
+    pub fn take_control(&mut self, operations: u64) -> usize {
         self.queue = Queue::new();
         // Any message may be late, so there is no calm in which a monitor could demand progress.
         self.calm.begin(Time::ZERO);
@@ -47,7 +48,8 @@ impl<P: Protocol> World<P> {
     }
 
     /// Lets an event happen that is possible now.
-    pub(crate) fn steer(&mut self, now: Time, node: NodeId, stimulus: Stimulus<P>, choices: &mut dyn Choices) {
+    #[doc(hidden)]
+    pub fn steer(&mut self, now: Time, node: NodeId, stimulus: Stimulus<P>, choices: &mut dyn Choices) {
         self.now = now;
         let (input, record, code) = match stimulus {
             Stimulus::Sync => return self.sync_now(node),

@@ -1,14 +1,14 @@
 //! The work that servers have not finished.
 
 use super::{config, metadata, watermark};
-use crate::check::Task;
-use crate::engine::NodeId;
-use crate::patterns::log::broker::Broker;
-use crate::patterns::log::coordinator::Coordinator;
-use crate::patterns::log::producer::Producer;
-use crate::patterns::log::protocol::disk::Phase;
-use crate::patterns::log::protocol::{Msg, Offset, Partition};
-use crate::sim::World;
+use crate::log::broker::Broker;
+use crate::log::coordinator::Coordinator;
+use crate::log::producer::Producer;
+use crate::log::protocol::disk::Phase;
+use crate::log::protocol::{Msg, Offset, Partition};
+use faultlab_check::Task;
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
 
 /// The name of a task says how far it has got, so a task that makes progress is a new one.
 pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {

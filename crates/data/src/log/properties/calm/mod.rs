@@ -5,14 +5,14 @@
 mod backlog;
 mod service;
 
-use crate::check::{Backlog, Monitor, Task};
-use crate::engine::{NodeId, Span};
-use crate::patterns::log::broker::Broker;
-use crate::patterns::log::protocol::metadata::Metadata;
-use crate::patterns::log::protocol::{Msg, Offset, Partition};
-use crate::patterns::log::{Config, Load};
-use crate::sim::World;
+use crate::log::broker::Broker;
+use crate::log::protocol::metadata::Metadata;
+use crate::log::protocol::{Msg, Offset, Partition};
+use crate::log::{Config, Load};
 pub(crate) use backlog::unfinished;
+use faultlab_check::{Backlog, Monitor, Task};
+use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::World;
 
 /// How many delays of messages and disks a request and its answer take, and how many a replicated write takes.
 const ROUND_TRIP: u64 = 6;

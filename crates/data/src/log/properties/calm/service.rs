@@ -3,18 +3,18 @@
 //! A producer may have thousands of open operations. So this monitor watches only the oldest one, and only now and then.
 
 use super::{ROUND_TRIP, WRITE, config, is_calm_for, is_fast, metadata, period, recovery, watermark};
-use crate::actor::history::HistoryEvent;
-use crate::actor::{Counter, OpId};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::trace::Outcome;
-use crate::engine::{NodeId, Span, Time};
-use crate::patterns::log::consumer::Consumer;
-use crate::patterns::log::coordinator::Coordinator;
-use crate::patterns::log::producer::Producer;
-use crate::patterns::log::protocol::{Msg, Offset, Partition};
-use crate::patterns::log::{Acks, Config, ELECTIONS, Isolation, Load, REBALANCES, RETRIES, SHRINKS};
-use crate::sim::World;
+use crate::log::consumer::Consumer;
+use crate::log::coordinator::Coordinator;
+use crate::log::producer::Producer;
+use crate::log::protocol::{Msg, Offset, Partition};
+use crate::log::{Acks, Config, ELECTIONS, Isolation, Load, REBALANCES, RETRIES, SHRINKS};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Counter, OpId};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 const SERVED: Claim = Claim::always(
     "served-in-the-calm",

@@ -1,13 +1,13 @@
 //! The rules of heartbeats. A phi detector computes a timeout from its threshold; the judge computes phi back from the timeout.
 
 use super::{Ruling, Step, WITNESS, must};
-use crate::actor::Input;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::gossip::member::LONGEST_GAP;
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::{Record, Status};
-use crate::patterns::gossip::{Config, Detector};
+use crate::gossip::member::LONGEST_GAP;
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::{Record, Status};
+use crate::gossip::{Config, Detector};
+use faultlab_core::actor::Input;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// For each member that is awaited: its last heartbeat, and the gaps so far. A transcript is shorter than a detector's window.
 #[derive(Default)]

@@ -1,11 +1,11 @@
 //! The rules for what changes a view: commands, news, and exchanges of whole views.
 
 use super::{Ruling, Step, WITNESS, must};
-use crate::actor::Actor;
-use crate::engine::NodeId;
-use crate::patterns::gossip::member::CATALOG;
-use crate::patterns::gossip::message::{Intent, Msg, Timer};
-use crate::patterns::gossip::view::Status;
+use crate::gossip::member::CATALOG;
+use crate::gossip::message::{Intent, Msg, Timer};
+use crate::gossip::view::Status;
+use faultlab_core::actor::Actor;
+use faultlab_core::engine::NodeId;
 
 /// `old` and `new` are the disk before and after the step.
 pub(super) fn obeys(step: &Step, old: Option<Intent>, new: Option<Intent>) -> Ruling {

@@ -9,15 +9,15 @@ mod probes;
 mod rumours;
 mod suspicions;
 
-use crate::actor::{Exchange, Input, Protocol};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::gossip::member::Member;
-use crate::patterns::gossip::message::{Intent, Rumour, Timer};
-use crate::patterns::gossip::view::{Name, Record, View};
-use crate::patterns::gossip::witness::WITNESS;
-use crate::patterns::gossip::{Config, Detector, Msg};
-use crate::sim::World;
+use crate::gossip::member::Member;
+use crate::gossip::message::{Intent, Rumour, Timer};
+use crate::gossip::view::{Name, Record, View};
+use crate::gossip::witness::WITNESS;
+use crate::gossip::{Config, Detector, Msg};
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::{Exchange, Input, Protocol};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
+use faultlab_core::sim::World;
 
 const DETECTS: Claim = Claim::always(
     "detectors-follow-their-settings",

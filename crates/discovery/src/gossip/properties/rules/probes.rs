@@ -1,12 +1,12 @@
 //! The rules of SWIM's probes, and of Lifeguard's local health.
 
 use super::{Ruling, Step, WITNESS, must};
-use crate::actor::Input;
-use crate::engine::NodeId;
-use crate::engine::ordered::OrderedMap;
-use crate::patterns::gossip::ProbeOrder;
-use crate::patterns::gossip::message::{Msg, Probe, Timer};
-use crate::patterns::gossip::view::{Record, Status};
+use crate::gossip::ProbeOrder;
+use crate::gossip::message::{Msg, Probe, Timer};
+use crate::gossip::view::{Record, Status};
+use faultlab_core::actor::Input;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 
 #[derive(Default)]
 pub(super) struct Probes {

@@ -1,12 +1,12 @@
 //! The rules of dissemination: which rumours a member keeps, what its packets carry, and which members get them.
 
 use super::{Ruling, Step, WITNESS, must};
-use crate::actor::Effect;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::gossip::Dissemination;
-use crate::patterns::gossip::message::{Msg, Rumour, Timer};
-use crate::patterns::gossip::view::Status;
+use crate::gossip::Dissemination;
+use crate::gossip::message::{Msg, Rumour, Timer};
+use crate::gossip::view::Status;
+use faultlab_core::actor::Effect;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 #[derive(Default)]
 pub(super) struct Rumours {

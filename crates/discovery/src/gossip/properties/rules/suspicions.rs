@@ -1,10 +1,10 @@
 //! The rules of suspicions: when one begins, and how Lifeguard's confirmations shorten it.
 
 use super::{Ruling, Step, WITNESS, must};
-use crate::engine::ordered::{OrderedMap, OrderedSet};
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::gossip::message::{Rumour, Timer};
-use crate::patterns::gossip::view::{Record, Status};
+use crate::gossip::message::{Rumour, Timer};
+use crate::gossip::view::{Record, Status};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{LocalTime, NodeId};
 
 #[derive(Default)]
 pub(super) struct Suspicions(OrderedMap<NodeId, Case>);

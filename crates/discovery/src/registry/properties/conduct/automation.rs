@@ -1,14 +1,14 @@
 //! The way from the registry to a record: the planner plans what it was told, enactors apply the newest plan, and the zone obeys.
 
 use super::{Duties, Numbers, Rules, Ruling, Turn};
-use crate::check::Claim;
-use crate::engine::ordered::OrderedSet;
-use crate::engine::{LocalTime, NodeId, Span, SpanRange};
-use crate::patterns::registry::automation::{Automated, Enactor, Plan, Planner, Version, ZoneServer};
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::revision::Mark;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::automation::{Automated, Enactor, Plan, Planner, Version, ZoneServer};
+use crate::registry::config::Config;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::revision::Mark;
+use crate::registry::transcript::Transcript;
+use faultlab_check::Claim;
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::collections::BTreeMap;
 
 const ENACTED: Claim = Claim::always(

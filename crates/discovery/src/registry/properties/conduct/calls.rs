@@ -2,15 +2,15 @@
 
 use super::discovery::Queries;
 use super::{Duties, Numbers, Rules, Ruling, Turn};
-use crate::actor::Input;
-use crate::check::Claim;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Discovery};
-use crate::patterns::registry::message::{Answer, Listed, Msg, Timer};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Discovery};
+use crate::registry::message::{Answer, Listed, Msg, Timer};
+use crate::registry::name::Occupant;
+use crate::registry::transcript::Transcript;
+use faultlab_check::Claim;
+use faultlab_core::actor::Input;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// How calls to an address have gone since its last success.
 #[derive(Default)]

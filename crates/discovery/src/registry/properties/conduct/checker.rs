@@ -1,15 +1,15 @@
 //! The health checker: its results are what instances answered, and a registry learns of them.
 
 use super::{Duties, Numbers, Rules, Ruling, Turn};
-use crate::actor::Input;
-use crate::check::Claim;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::checker::Checker;
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::message::{Msg, Timer, Told, Wish};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::checker::Checker;
+use crate::registry::config::Config;
+use crate::registry::message::{Msg, Timer, Told, Wish};
+use crate::registry::name::Occupant;
+use crate::registry::transcript::Transcript;
+use faultlab_check::Claim;
+use faultlab_core::actor::Input;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// The probes of an address.
 #[derive(Default)]

@@ -1,12 +1,12 @@
 //! A client's queries: each follows from an answer or a timeout, and only the answer to the latest one changes the list.
 
 use super::{Duties, Numbers, Ruling, Turn};
-use crate::actor::{Input, Protocol};
-use crate::engine::{LocalTime, NodeId, Span, SpanRange};
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::Discovery;
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::revision::Mark;
+use crate::registry::client::Client;
+use crate::registry::config::Discovery;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::revision::Mark;
+use faultlab_core::actor::{Input, Protocol};
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 
 /// The kinds of the messages that a client must send.
 type Due = &'static [&'static str];

@@ -1,14 +1,14 @@
 //! An instance: each phase has its cause and its length, each request has a reason, and its answers tell how it is.
 
 use super::{Duties, Numbers, Rules, Ruling, Turn};
-use crate::check::Claim;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::config::{Config, Deep};
-use crate::patterns::registry::instance::Phase::{Away, Draining, Leaving, Listed, Registering, Starting};
-use crate::patterns::registry::instance::{Instance, Phase};
-use crate::patterns::registry::message::{Msg, Told, Wish};
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::config::{Config, Deep};
+use crate::registry::instance::Phase::{Away, Draining, Leaving, Listed, Registering, Starting};
+use crate::registry::instance::{Instance, Phase};
+use crate::registry::message::{Msg, Told, Wish};
+use crate::registry::name::Occupant;
+use crate::registry::transcript::Transcript;
+use faultlab_check::Claim;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// After so many timeouts an instance gives up its deregistration.
 const GOODBYES: u32 = 5;

@@ -4,12 +4,12 @@
 
 use super::registry::Roll;
 use super::{Ruling, Turn};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::message::{Msg, Timer, Told, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::revision::{Change, Revision};
-use crate::patterns::registry::server::Server;
+use crate::registry::message::{Msg, Timer, Told, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::revision::{Change, Revision};
+use crate::registry::server::Server;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// When the leases of a registry can have begun at the latest.
 #[derive(Default)]

@@ -33,13 +33,13 @@ mod queries;
 mod registry;
 mod watches;
 
-use crate::actor::{Actor, Input};
-use crate::check::{Claim, Findings, Memory, Monitor};
-use crate::engine::{LocalTime, NodeId, Span, Time};
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::transcript::Transcript;
-use crate::sim::World;
+use crate::registry::config::Config;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::transcript::Transcript;
+use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_core::actor::{Actor, Input};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::sim::World;
 
 /// How often deadlines are checked.
 const PAUSE: Span = Span::from_millis(250);

@@ -2,11 +2,11 @@
 
 use super::registry::Roll;
 use super::{Duties, Numbers, Ruling, Turn};
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::config::Config;
-use crate::patterns::registry::message::{Msg, Timer, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::properties::departures::Lists;
+use crate::registry::config::Config;
+use crate::registry::message::{Msg, Timer, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::properties::departures::Lists;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// How often a peer asks for a list before it begins with none.
 const ATTEMPTS: u32 = 5;

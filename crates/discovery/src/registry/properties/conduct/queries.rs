@@ -1,12 +1,12 @@
 //! A registry's lists: it caches them as long as it should, and holds a waiting query until there is news or the time is up.
 
 use super::{Duties, Ruling, Turn};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId, Span};
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::Mark;
-use crate::patterns::registry::server::Server;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::name::Service;
+use crate::registry::revision::Mark;
+use crate::registry::server::Server;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// The queries that a registry has received.
 #[derive(Default)]

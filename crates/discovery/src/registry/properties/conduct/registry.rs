@@ -5,16 +5,16 @@ use super::peers::Copies;
 use super::queries::Lookups;
 use super::watches::Watchers;
 use super::{Duties, Rules, Ruling, Turn};
-use crate::check::Claim;
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::config::{Config, Discovery};
-use crate::patterns::registry::message::{Msg, Timer, Told, Wish};
-use crate::patterns::registry::name::{Occupant, Service};
-use crate::patterns::registry::properties::departures::Lists;
-use crate::patterns::registry::revision::{Origin, Revision};
-use crate::patterns::registry::server::Server;
-use crate::patterns::registry::transcript::Transcript;
+use crate::registry::config::{Config, Discovery};
+use crate::registry::message::{Msg, Timer, Told, Wish};
+use crate::registry::name::{Occupant, Service};
+use crate::registry::properties::departures::Lists;
+use crate::registry::revision::{Origin, Revision};
+use crate::registry::server::Server;
+use crate::registry::transcript::Transcript;
+use faultlab_check::Claim;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// The instances that a registry lists, and the latest at each address that has deregistered there.
 #[derive(Default)]

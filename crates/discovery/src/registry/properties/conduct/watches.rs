@@ -1,12 +1,12 @@
 //! A registry's watches: each is an unbroken series of messages, and ends only by compaction or by the silence of its client.
 
 use super::{Ruling, Turn};
-use crate::engine::ordered::OrderedMap;
-use crate::engine::{LocalTime, NodeId};
-use crate::patterns::registry::message::{Msg, Timer};
-use crate::patterns::registry::name::Service;
-use crate::patterns::registry::revision::{Mark, Revision};
-use crate::patterns::registry::server::Server;
+use crate::registry::message::{Msg, Timer};
+use crate::registry::name::Service;
+use crate::registry::revision::{Mark, Revision};
+use crate::registry::server::Server;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 /// A watch ends after so many intervals without a ping.
 const SILENCE: u64 = 10;

@@ -1,19 +1,19 @@
 //! How often clients find a registry that answers, when each one is down with some probability.
 
 use super::number;
-use crate::actor::history::HistoryEvent;
-use crate::engine::law::Law;
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange, Time};
-use crate::patterns::registry::config::{Config, Discovery, Kind};
-use crate::patterns::registry::layout::{self, Layout};
-use crate::patterns::registry::message::{Answer, Call};
-use crate::patterns::registry::workload::{Calls, Load};
-use crate::scenario::Pace;
-use crate::scenario::study::{By, Case, Law as Shares, Line, Measurement, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
-use crate::sim::workload::{Asking, Load as Driven};
-use crate::sim::{Setup, World};
+use crate::registry::config::{Config, Discovery, Kind};
+use crate::registry::layout::{self, Layout};
+use crate::registry::message::{Answer, Call};
+use crate::registry::workload::{Calls, Load};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::law::Law;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::workload::{Asking, Load as Driven};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pace;
+use faultlab_scenario::study::{By, Case, Law as Shares, Line, Measurement, Statistic, Study};
 
 /// How often a registry can be asked.
 pub(super) const AVAILABILITY: Study = Study {

@@ -5,16 +5,16 @@
 
 use super::models::{learns, unnoticed};
 use super::{number, secs, until, world};
-use crate::engine::random::{Domain, Stream};
-use crate::engine::{Span, SpanRange, Time};
-use crate::patterns::registry::Profile;
-use crate::patterns::registry::client::Client;
-use crate::patterns::registry::config::{Config, Discovery, Kind};
-use crate::patterns::registry::layout::Layout;
-use crate::patterns::registry::name::Occupant;
-use crate::patterns::registry::workload::Load;
-use crate::scenario::study::{By, Case, Figure, Measurement, Statistic, Study};
-use crate::sim::fault::{Action, Fault, Who};
+use crate::registry::Profile;
+use crate::registry::client::Client;
+use crate::registry::config::{Config, Discovery, Kind};
+use crate::registry::layout::Layout;
+use crate::registry::name::Occupant;
+use crate::registry::workload::Load;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_scenario::study::{By, Case, Figure, Measurement, Statistic, Study};
 
 /// How long a crash goes unnoticed by a client.
 pub(super) const CRASH_KNOWN: Study = Study {

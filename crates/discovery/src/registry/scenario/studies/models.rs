@@ -5,9 +5,9 @@
 use super::availability::{AVAILABILITY, available, up};
 use super::crash_known::{CRASH_KNOWN, Times, until_known};
 use super::{LEASE_DETECTION, PROBE_DETECTION, PROPAGATION, WAYS, probe_detected, until_expired, until_propagated};
-use crate::engine::{Span, SpanRange};
-use crate::patterns::registry::config::{Config, Discovery, Kind};
-use crate::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+use crate::registry::config::{Config, Discovery, Kind};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// All models.
 pub(in super::super) const ALL: &[Model] =

@@ -1,0 +1,19 @@
+//! A run as pictures and pages. The same trace gives the same bytes.
+//!
+//! - [`explorer`] puts a run into one page that a browser opens, and [`history_page`] a recorded history;
+//! - `charts` draws timelines, gauges and the results of sweeps and studies;
+//! - `export` writes a trace as other tools want it: ShiViz, Perfetto, Mermaid, OpenTelemetry, SVG, CSV.
+//!
+//! The last two need the feature `charts`.
+
+#[cfg(feature = "charts")]
+pub mod charts;
+mod disturbances;
+pub mod explorer;
+#[cfg(feature = "charts")]
+pub mod export;
+#[cfg(test)]
+#[path = "../../report/src/fixture.rs"]
+mod fixture;
+pub mod history_page;
+mod html;

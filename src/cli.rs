@@ -1,0 +1,33 @@
+//! The `faultlab` command, for programs that add patterns or scenarios of their own.
+
+use crate::patterns;
+use crate::scenario::AnyPattern;
+use faultlab_cli::Build;
+use std::process::ExitCode;
+
+#[doc(inline)]
+pub use faultlab_cli::carry;
+
+/// Runs the command with the arguments of this process.
+pub fn main() -> ExitCode {
+    run(None)
+}
+
+/// Runs the command for a program that has patterns of its own, beside those of Faultlab.
+///
+/// ```no_run
+/// # use faultlab::patterns::echo::Echo as MyStore;
+/// fn main() -> std::process::ExitCode {
+///     faultlab::cli::main_with(&[&MyStore])
+/// }
+/// ```
+///
+/// `cargo run -- run FILE` then runs a scenario of `MyStore`, and `sweep`, `shrink`, `explain` and all other commands know it too.
+/// `faultlab new` writes a crate that has this.
+pub fn main_with(patterns: &'static [&'static dyn AnyPattern]) -> ExitCode {
+    run(Some(patterns))
+}
+
+fn run(own: Option<&'static [&'static dyn AnyPattern]>) -> ExitCode {
+    faultlab_cli::main(Build { groups: patterns::GROUPS, own, source: env!("CARGO_MANIFEST_DIR") })
+}
