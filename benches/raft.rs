@@ -24,8 +24,10 @@ fn world() -> World<Msg> {
     let mut setup = Setup::new(Raft::cluster(&config, &load), 7, Span::from_secs(100));
     let (workload, pace) = <Raft as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency =
-        faultlab::engine::law::Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(8)));
+    setup.network.latency = faultlab::engine::distribution::Distribution::Uniform(SpanRange::new(
+        Span::from_millis(1),
+        Span::from_millis(8),
+    ));
     World::new(setup)
 }
 
@@ -77,10 +79,12 @@ fn busy(clients: u32) -> World<Msg> {
     let mut setup = Setup::new(Raft::cluster(&config, &load), 7, Span::from_secs(100_000));
     let (workload, pace) = <Raft as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency =
-        faultlab::engine::law::Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
+    setup.network.latency = faultlab::engine::distribution::Distribution::Uniform(SpanRange::new(
+        Span::from_millis(1),
+        Span::from_millis(3),
+    ));
     setup.network.loss = Share::from_ppm(10_000);
-    setup.sync = faultlab::engine::law::Law::Constant(Span::from_micros(100));
+    setup.sync = faultlab::engine::distribution::Distribution::Constant(Span::from_micros(100));
     World::new(setup)
 }
 

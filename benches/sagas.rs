@@ -6,7 +6,7 @@
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
 use faultlab::actor::Protocol;
 use faultlab::check::{Judge, Monitor};
-use faultlab::engine::law::Law;
+use faultlab::engine::distribution::Distribution;
 use faultlab::patterns::business::{Business, Traffic};
 use faultlab::patterns::{outbox, saga, tcc};
 use faultlab::prelude::*;
@@ -23,8 +23,8 @@ fn world<P: Pattern>(config: &P::Config, load: &P::Load) -> World<P::Protocol> {
     let mut setup = Setup::new(P::cluster(config, load), 7, Span::from_secs(100_000));
     let (workload, pace) = P::load(config, load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency = Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
-    setup.sync = Law::Constant(Span::from_micros(500));
+    setup.network.latency = Distribution::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
+    setup.sync = Distribution::Constant(Span::from_micros(500));
     World::new(setup)
 }
 

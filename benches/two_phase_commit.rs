@@ -6,7 +6,7 @@
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
 use faultlab::check::Judge;
-use faultlab::engine::law::Law;
+use faultlab::engine::distribution::Distribution;
 use faultlab::patterns::business::{Business, Traffic};
 use faultlab::patterns::two_phase_commit::message::Msg;
 use faultlab::patterns::two_phase_commit::{Config, Load, TwoPhaseCommit};
@@ -28,8 +28,8 @@ fn world(spread: u32) -> World<Msg> {
     let mut setup = Setup::new(TwoPhaseCommit::cluster(&config, &load), 7, Span::from_secs(1_000_000));
     let (workload, pace) = <TwoPhaseCommit as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency = Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
-    setup.sync = Law::Constant(Span::from_micros(100));
+    setup.network.latency = Distribution::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
+    setup.sync = Distribution::Constant(Span::from_micros(100));
     World::new(setup)
 }
 

@@ -11,7 +11,7 @@
 //!
 //! `cargo test --example job_queue` tests all three versions, and `cargo run --example job_queue` shows how money is paid twice.
 
-use faultlab::check::{Claim, Findings};
+use faultlab::check::{Findings, Property};
 use faultlab::engine::trace::RecordId;
 use faultlab::explore::mix::Mix;
 use faultlab::prelude::*;
@@ -208,7 +208,7 @@ impl Actor<Msg> for Worker {
     }
 }
 
-const ONCE: Claim = Claim::always("paid-once", "No job is paid twice", "The money is gone.");
+const ONCE: Property = Property::always("paid-once", "No job is paid twice", "The money is gone.");
 
 /// Notes after which event the bank had paid for a job.
 #[derive(Default)]
@@ -217,7 +217,7 @@ struct Payments {
 }
 
 impl Monitor<Msg> for Payments {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ONCE]
     }
 

@@ -10,7 +10,7 @@
 //! So reads carry a token, too. `cargo test --example lock_service` tests both storages, and `cargo run --example lock_service`
 //! shows how the trusting one fails. Let `Read` pass without a token and see.
 
-use faultlab::check::{Claim, Findings, Kind, Monitor};
+use faultlab::check::{Findings, Kind, Monitor, Property};
 use faultlab::explore::mix::Mix;
 use faultlab::prelude::*;
 use faultlab::scenario::{Class, NoSettings, Pattern};
@@ -176,11 +176,11 @@ const PROGRESS: &str = "something-is-added";
 struct Sum;
 
 impl Monitor<Msg> for Sum {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let why = "A lock promises exclusive access to what it guards.";
         vec![
-            Claim { name: NOTHING_LOST, claim: "Every write adds one to what is there", why, kind: Kind::Always },
-            Claim {
+            Property { name: NOTHING_LOST, claim: "Every write adds one to what is there", why, kind: Kind::Always },
+            Property {
                 name: PROGRESS,
                 claim: "Something is added",
                 why: "A storage that refuses all is safe.",

@@ -7,7 +7,7 @@
 //! `cargo test --example token_bucket` tests both, `cargo run --example token_bucket` tells how the window fails. See what is
 //! noticed: let a bucket that restarts begin full; fill it from what the clock shows and let the clock jump.
 
-use faultlab::check::{Claim, Findings, Kind, Monitor};
+use faultlab::check::{Findings, Kind, Monitor, Property};
 use faultlab::prelude::*;
 use faultlab::scenario::{NoSettings, Pattern, Tolerance, read_debug};
 use faultlab::sim::{Cluster, World, workload};
@@ -112,8 +112,8 @@ struct Turnstile {
 }
 
 impl Monitor<Msg> for Turnstile {
-    fn claims(&self) -> Vec<Claim> {
-        vec![Claim {
+    fn claims(&self) -> Vec<Property> {
+        vec![Property {
             name: NEVER_TOO_MANY,
             claim: "Within any length of time at most the burst, and the rate for each second of it, is admitted",
             why: "What stands behind the limit was built for that much.",

@@ -183,8 +183,8 @@ impl Actor<Datagram> for Program {
         let id = Id { node: ctx.id().0, start: ctx.disk().0 };
         ctx.write(());
         let config = Config { max_packet_size: NonZeroUsize::new(8_000).expect("it is not 0"), ..Config::simple() };
-        let chance = ChaCha8Rng::seed_from_u64(ctx.choose(u64::MAX));
-        let foca = Foca::new(id, config, chance, Json);
+        let rng = ChaCha8Rng::seed_from_u64(ctx.choose(u64::MAX));
+        let foca = Foca::new(id, config, rng, Json);
         self.machine.start(Machine { foca, runtime: AccumulatingRuntime::new(), timers: BTreeMap::new() });
         self.announce(ctx);
         self.carry_out(ctx);

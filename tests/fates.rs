@@ -5,11 +5,11 @@
 
 use faultlab::engine::network::LinkSettings;
 use faultlab::engine::network::pipe::Bandwidth;
-use faultlab::engine::network::window::{Change, Degraded, Release, Selection, Treatment, Which};
-use faultlab::engine::trace::{Passage, Record, Sink, What};
+use faultlab::engine::network::window::{Change, Degraded, MessageFault, Release, Selection, Which};
+use faultlab::engine::trace::{Delivery, Record, RecordKind, Sink};
 use faultlab::engine::{ByteRate, NodeId, Share, Span, SpanRange, Time};
 use faultlab::prelude::*;
-use faultlab::sim::fault::{Action, Fault, Links, Who};
+use faultlab::sim::fault::{Action, Fault, Links, Targets};
 use faultlab::sim::{Cluster, Setup, World};
 use std::collections::BTreeMap;
 
@@ -58,10 +58,10 @@ struct Fates(BTreeMap<(NodeId, NodeId), Vec<MessageFate>>);
 
 impl Sink for Fates {
     fn record(&mut self, record: Record) {
-        if let (What::Send { to, text, passage, .. }, Some(from)) = (record.what, record.node) {
+        if let (RecordKind::Send { to, text, passage, .. }, Some(from)) = (record.what, record.node) {
             // Which place in the timetable a clog has is no part of a message's fate.
             let passage = match passage {
-                Passage::Clogged { place, .. } => format!("clogged at {place}"),
+                Delivery::Clogged { place, .. } => format!("clogged at {place}"),
                 passage => format!("{passage:?}"),
             };
             self.0.entry((from, to)).or_default().push((record.time, text, passage));
@@ -89,8 +89,8 @@ fn run(faults: &[Fault], leaves_out: Option<(NodeId, NodeId, u32)>) -> Fates {
     std::mem::take(world.sink_mut::<Fates>().unwrap())
 }
 
-fn named(name: &str) -> Who {
-    Who::Named(vec![name.into()])
+fn named(name: &str) -> Targets {
+    Targets::Named(vec![name.into()])
 }
 
 fn links(from: &str, to: &str) -> Links {
@@ -101,20 +101,20 @@ fn fault(at: u64, action: Action) -> Fault {
     Fault { at: Time::ZERO + Span::from_millis(at), lasts: Some(Span::from_millis(100)), action }
 }
 
-fn select(which: Which, treatment: Treatment) -> Change {
+fn select(which: Which, treatment: MessageFault) -> Change {
     Change::Select(Selection { kind: None, which }, treatment)
 }
 
 /// One fault of each kind of chance, each on a link of its own; on n1 -> n2 two overlap.
 fn faults() -> Vec<Fault> {
-    let delay = Treatment::Delay(SpanRange::new(Span::from_millis(1), Span::from_millis(30)));
+    let delay = MessageFault::Delay(SpanRange::new(Span::from_millis(1), Span::from_millis(30)));
     let degraded = Degraded { loss: Some(share(50)), ..Degraded::default() };
     let narrow = Bandwidth { rate: ByteRate::per_second(50_000), queue: None };
     let window = |from, to, change| Action::Window(links(from, to), change);
     vec![
-        fault(50, window("n1", "n2", select(Which::Share(share(30)), Treatment::Drop))),
+        fault(50, window("n1", "n2", select(Which::Share(share(30)), MessageFault::Drop))),
         fault(60, window("n1", "n2", select(Which::Share(share(30)), delay))),
-        fault(70, window("n2", "n3", select(Which::Every(3), Treatment::Duplicate))),
+        fault(70, window("n2", "n3", select(Which::Every(3), MessageFault::Duplicate))),
         fault(80, window("n3", "n4", Change::Degrade(degraded))),
         fault(90, window("n4", "n5", Change::Clog(Release::Shuffled))),
         fault(100, window("n5", "n1", Change::Narrow(narrow))),
@@ -125,8 +125,8 @@ fn faults() -> Vec<Fault> {
 
 fn ends(action: &Action) -> (NodeId, NodeId) {
     let (Action::Window(links, _) | Action::OneWay(links)) = action else { panic!("{action:?}") };
-    let node = |who: &Who| match who {
-        Who::Named(names) => NodeId(names[0][1..].parse::<u32>().unwrap() - 1),
+    let node = |who: &Targets| match who {
+        Targets::Named(names) => NodeId(names[0][1..].parse::<u32>().unwrap() - 1),
         other => panic!("{other}"),
     };
     (node(&links.from), node(&links.to))
@@ -162,13 +162,13 @@ fn removing_a_fault_changes_only_its_own_links_and_nothing_before_it() {
 /// A fault that chooses at random chooses the same whatever other faults there are.
 #[test]
 fn removing_a_fault_leaves_the_choices_of_others() {
-    let random = |at| fault(at, Action::Ring(Who::Random(4)));
+    let random = |at| fault(at, Action::Ring(Targets::Random(4)));
     let text = |faults: &[Fault]| {
         #[derive(Default)]
         struct Texts(Vec<(Time, String)>);
         impl Sink for Texts {
             fn record(&mut self, record: Record) {
-                if let What::FaultBegin { text, .. } = record.what {
+                if let RecordKind::FaultBegin { text, .. } = record.what {
                     self.0.push((record.time, text));
                 }
             }

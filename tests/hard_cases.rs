@@ -1,7 +1,7 @@
 //! Scenarios that once made a right system look wrong, or the tool hang or fall over.
 #![cfg(feature = "patterns")]
 
-use faultlab::check::{Standing, Verdict};
+use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
 use faultlab::scenario::{self, RunOptions, RunReport};
 
@@ -68,7 +68,7 @@ fn a_node_that_two_faults_keep_down_starts_when_both_have_let_go() {
 fn holds(property: &str, text: &str) {
     let report = run(text);
     let found = report.properties.iter().find(|it| it.judged.claim.name == property).expect("a property");
-    assert!(!matches!(found.judged.standing, Standing::Broken(_)), "{:?}", found.judged.standing);
+    assert!(!matches!(found.judged.standing, PropertyStatus::Broken(_)), "{:?}", found.judged.standing);
 }
 
 #[test]

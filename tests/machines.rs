@@ -3,7 +3,7 @@
 #![cfg(feature = "patterns")]
 
 use faultlab::check::Verdict;
-use faultlab::engine::trace::{Passage, Record, What};
+use faultlab::engine::trace::{Delivery, Record, RecordKind};
 use faultlab::patterns;
 use faultlab::scenario::{self, RunOptions};
 use std::path::Path;
@@ -135,11 +135,11 @@ fn a_fault_begins_right_after_the_moment_that_it_waits_for() {
     let trace = report.trace.unwrap();
     let waits = |record: &Record| record.time.as_nanos() >= 1_000_000_000;
     let votes = trace.records.iter().filter(|record| match record.what {
-        What::Deliver { kind: "vote", .. } => waits(record),
+        RecordKind::Deliver { kind: "vote", .. } => waits(record),
         _ => false,
     });
     let third = votes.take(3).last().unwrap();
-    let crash = trace.records.iter().find(|record| matches!(record.what, What::Crash { .. })).unwrap();
+    let crash = trace.records.iter().find(|record| matches!(record.what, RecordKind::Crash { .. })).unwrap();
     assert_eq!((crash.time, crash.node), (third.time, third.node));
     assert_eq!(report.struck, [vec![vec!["coordinator".to_owned()]]]);
     assert_eq!(report.verdict, Verdict::Pass);
@@ -156,7 +156,9 @@ fn a_moment_that_never_comes_leaves_the_verdict_open() {
 fn a_copy_comes_as_late_as_the_fault_says() {
     let report = traced("at = \"1s\"\nlate_copy = { kind = \"prepare\", nth = 2, by = \"2s\" }");
     let late = report.trace.unwrap().records.into_iter().filter_map(|record| match record.what {
-        What::Send { passage: Passage::Duplicated { at, again }, .. } => Some(again.since(at).as_nanos() / 1_000_000),
+        RecordKind::Send { passage: Delivery::Duplicated { at, again }, .. } => {
+            Some(again.since(at).as_nanos() / 1_000_000)
+        }
         _ => None,
     });
     let late: Vec<u64> = late.collect();

@@ -1,7 +1,7 @@
 //! Random faults: what a nemesis did can be written down, and a core that is healed converges.
 #![cfg(feature = "patterns")]
 
-use faultlab::check::{Standing, Verdict};
+use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
 use faultlab::scenario::{self, AnyScenario, RunOptions};
 
@@ -109,9 +109,9 @@ fn settling_heals_the_core_and_nobody_else() {
     let scenario = load(&patient.replace("violates", "# violates"));
     let report = scenario.run(&RunOptions { trace: true, ..RunOptions::default() });
     let settles = report.properties.iter().find(|property| property.judged.claim.name == "core-settles").unwrap();
-    assert!(matches!(settles.judged.standing, Standing::Happened(_)), "{:?}", settles.judged.standing);
+    assert!(matches!(settles.judged.standing, PropertyStatus::Happened(_)), "{:?}", settles.judged.standing);
     let starts = report.trace.unwrap().records.into_iter().filter(
-        |record| matches!(record.what, faultlab::engine::trace::What::Start { incarnation } if incarnation > 0),
+        |record| matches!(record.what, faultlab::engine::trace::RecordKind::Start { incarnation } if incarnation > 0),
     );
     assert_eq!(starts.count(), 3, "three of five servers are a core");
 }

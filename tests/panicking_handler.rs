@@ -1,8 +1,8 @@
 //! A handler that panics: the run ends with a verdict that names the node and what it said.
 
-use faultlab::check::{Monitor, Standing, Verdict};
+use faultlab::check::{Monitor, PropertyStatus, Verdict};
 use faultlab::engine::random::Stream;
-use faultlab::engine::trace::{Outcome, What};
+use faultlab::engine::trace::{Outcome, RecordKind};
 use faultlab::prelude::*;
 use faultlab::scenario::{AnyPattern, Pattern, RunOptions, RunReport, SettingProblem, Status};
 use faultlab::sim::{Cluster, End, workload};
@@ -104,7 +104,7 @@ fn a_panicking_handler_fails_the_run_and_is_named() {
     assert_eq!((report.verdict, report.end), (Verdict::Fail, End::Panicked));
     let property = report.properties.iter().find(|property| property.judged.claim.name == "no-panic").unwrap();
     assert_eq!(property.status, Status::Unmet);
-    let Standing::Broken(violation) = &property.judged.standing else { panic!("{:?}", property.judged.standing) };
+    let PropertyStatus::Broken(violation) = &property.judged.standing else { panic!("{:?}", property.judged.standing) };
     assert_eq!(violation.text, "sleeper panicked: poked 4 times");
     assert!(violation.time < Time::ZERO + Span::from_secs(1), "it is noticed at once, not at the end");
 }
@@ -112,8 +112,10 @@ fn a_panicking_handler_fails_the_run_and_is_named() {
 #[test]
 fn a_panic_is_in_the_trace() {
     let trace = run("").trace.unwrap();
-    let panics =
-        trace.records.iter().filter(|record| matches!(&record.what, What::Panic { text } if text == "poked 4 times"));
+    let panics = trace
+        .records
+        .iter()
+        .filter(|record| matches!(&record.what, RecordKind::Panic { text } if text == "poked 4 times"));
     assert_eq!(panics.count(), 1);
 }
 

@@ -1,57 +1,13 @@
 //! What holds for all patterns alike: what follows from a formula is what is measured, settings are described, and those that cannot be are
 //! refused with a reason.
 //!
-//! What one pattern has of its own is in a module with its name.
+//! What one pattern has of its own is tested in its folder in `crates/`.
 #![cfg(feature = "patterns")]
 
-#[path = "patterns/barrier.rs"]
-mod barrier;
-#[path = "patterns/business.rs"]
-mod business;
-#[path = "patterns/configuration.rs"]
-mod configuration;
-#[path = "patterns/conversations.rs"]
-mod conversations;
-#[path = "patterns/crdt.rs"]
-mod crdt;
 #[path = "patterns/exhaustive.rs"]
 mod exhaustive;
-#[path = "patterns/failover.rs"]
-mod failover;
-#[path = "patterns/gossip.rs"]
-mod gossip;
-#[path = "patterns/healing.rs"]
-mod healing;
-#[path = "patterns/keyspace.rs"]
-mod keyspace;
-#[path = "patterns/log.rs"]
-mod log;
-#[path = "patterns/lookahead.rs"]
-mod lookahead;
-#[path = "patterns/operator.rs"]
-mod operator;
-#[path = "patterns/quorum.rs"]
-mod quorum;
-#[path = "patterns/raft.rs"]
-mod raft;
-#[path = "patterns/raft_flow.rs"]
-mod raft_flow;
-#[path = "patterns/raft_parts.rs"]
-mod raft_parts;
-#[path = "patterns/raft_runs.rs"]
-mod raft_runs;
-#[path = "patterns/registry.rs"]
-mod registry;
-#[path = "patterns/sagas.rs"]
-mod sagas;
-#[path = "patterns/services.rs"]
-mod services;
-#[path = "patterns/shards.rs"]
-mod shards;
 #[path = "patterns/studies.rs"]
 mod studies;
-#[path = "patterns/two_phase_commit.rs"]
-mod two_phase_commit;
 
 use faultlab::explore::study;
 use faultlab::patterns;

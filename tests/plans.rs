@@ -5,7 +5,7 @@
 mod beginnings;
 mod common;
 
-use faultlab::check::{Standing, Verdict};
+use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
 use faultlab::scenario::{self, AnyScenario, Class, Orders, PropertyReport, RunOptions, Status};
 use std::thread;
@@ -64,7 +64,7 @@ fn a_drawn_plan_is_not_held_to_what_the_file_expects_of_itself() {
         for seed in 0..6 {
             let report = scenario.draw(class, Orders::default(), seed).run(&RunOptions::default());
             // A short storm may leave no time for an operation. That breaks nothing.
-            let is_broken = |property: &&PropertyReport| matches!(property.judged.standing, Standing::Broken(_));
+            let is_broken = |property: &&PropertyReport| matches!(property.judged.standing, PropertyStatus::Broken(_));
             let broken: Vec<_> = report.properties.iter().filter(is_broken).collect();
             assert!(broken.is_empty() && report.expectations.is_empty(), "seed {seed} of class {class}: {broken:?}");
         }

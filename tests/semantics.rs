@@ -1,11 +1,11 @@
 //! What the simulator promises about nodes, disks, timers, workloads and faults, seen through small actors.
 
-use faultlab::engine::law::Law;
+use faultlab::engine::distribution::Distribution;
 use faultlab::engine::network::LinkSettings;
 use faultlab::engine::random::Stream;
-use faultlab::engine::trace::{DropReason, Outcome, Recorder, What};
+use faultlab::engine::trace::{DropReason, Outcome, RecordKind, Recorder};
 use faultlab::prelude::*;
-use faultlab::sim::fault::{Action, Fault, Who};
+use faultlab::sim::fault::{Action, Fault, Targets};
 use faultlab::sim::workload::{Load, Pace, Workload};
 use faultlab::sim::{Cluster, End, Limits, Setup, World};
 
@@ -132,7 +132,7 @@ fn setup(a: Probe, b: Probe) -> Setup<Say> {
     cluster.server("a", a);
     cluster.server("b", b);
     let mut setup = Setup::new(cluster, 7, Span::from_secs(1));
-    setup.network = LinkSettings { latency: Law::Constant(ms(1)), ..LinkSettings::default() };
+    setup.network = LinkSettings { latency: Distribution::Constant(ms(1)), ..LinkSettings::default() };
     setup
 }
 
@@ -147,7 +147,7 @@ fn probe(world: &World<Say>, node: NodeId) -> &Probe {
     world.actor(node).unwrap()
 }
 
-fn count(world: &mut World<Say>, wanted: impl Fn(&What) -> bool) -> usize {
+fn count(world: &mut World<Say>, wanted: impl Fn(&RecordKind) -> bool) -> usize {
     world.sink_mut::<Recorder>().unwrap().records().iter().filter(|record| wanted(&record.what)).count()
 }
 
@@ -171,7 +171,7 @@ fn an_inbox_has_a_bound_and_what_exceeds_it_is_counted() {
     let mut setup = setup(greeter, worker);
     setup.limits = Limits { inbox: 5, ..Limits::default() };
     let mut world = run(setup);
-    let full = |what: &What| matches!(what, What::Drop { reason: DropReason::InboxFull, .. });
+    let full = |what: &RecordKind| matches!(what, RecordKind::Drop { reason: DropReason::InboxFull, .. });
     assert_eq!(count(&mut world, full) as u64, world.stats().kinds()["message"].dropped);
     assert!(world.stats().kinds()["message"].dropped > 70);
 }
@@ -181,7 +181,7 @@ fn sends_wait_until_what_was_written_before_them_is_durable() {
     let greeter = Probe { greet: Some(B), ..Probe::default() };
     let writer = Probe { write: Some(5), answer_after: Some(Span::ZERO), ..Probe::default() };
     let mut setup = setup(greeter, writer);
-    setup.sync = Law::Constant(ms(30));
+    setup.sync = Distribution::Constant(ms(30));
     let world = run(setup);
     assert_eq!(world.synced(B), &Tally(5));
     // 1 ms there, 30 ms until it is durable, 1 ms back.
@@ -193,22 +193,22 @@ fn a_crash_takes_memory_alarms_and_what_was_not_durable() {
     let greeter = Probe { greet: Some(B), tick: Some(ms(10)), ..Probe::default() };
     let writer = Probe { write: Some(1), answer_after: Some(Span::ZERO), once: Some(ms(200)), ..Probe::default() };
     let mut setup = setup(greeter, writer);
-    setup.sync = Law::Constant(ms(30));
+    setup.sync = Distribution::Constant(ms(30));
     let crash = |from, lasts| Fault {
         at: at(from),
         lasts: Some(ms(lasts)),
-        action: Action::Crash(Who::Named(vec!["b".into()])),
+        action: Action::Crash(Targets::Named(vec!["b".into()])),
     };
     setup.faults = vec![crash(100, 50), crash(305, 1)];
     let mut world = run(setup);
     assert_eq!(world.incarnation(B), 2);
     // The timer of the first incarnation would have fired at 200 ms, that of the second at 350; only the third's fires.
-    assert_eq!(count(&mut world, |what| matches!(what, What::Timer { name, .. } if name == "Once")), 1);
+    assert_eq!(count(&mut world, |what| matches!(what, RecordKind::Timer { name, .. } if name == "Once")), 1);
     assert_eq!(probe(&world, B).starts_seen, 1, "a restarted node remembers nothing");
-    let lost = |what: &What| matches!(what, What::Crash { lost_writes } if *lost_writes > 0);
+    let lost = |what: &RecordKind| matches!(what, RecordKind::Crash { lost_writes } if *lost_writes > 0);
     assert_eq!(count(&mut world, lost), 2);
     assert!(world.synced(B).0 < world.stats().kinds()["message"].sent);
-    let down = |what: &What| matches!(what, What::Drop { reason: DropReason::Down, .. });
+    let down = |what: &RecordKind| matches!(what, RecordKind::Drop { reason: DropReason::Down, .. });
     assert_eq!(count(&mut world, down), 5, "what arrives in 50 ms finds nobody");
 }
 
@@ -217,7 +217,7 @@ fn a_paused_node_handles_nothing_and_then_everything_in_order() {
     let greeter = Probe { greet: Some(B), tick: Some(ms(10)), ..Probe::default() };
     let mut setup = setup(greeter, Probe { tick: Some(ms(1)), ..Probe::default() });
     setup.faults =
-        vec![Fault { at: at(100), lasts: Some(ms(300)), action: Action::Pause(Who::Named(vec!["b".into()])) }];
+        vec![Fault { at: at(100), lasts: Some(ms(300)), action: Action::Pause(Targets::Named(vec!["b".into()])) }];
     let world = run(setup);
     let heard = &probe(&world, B).heard;
     let while_paused = |time: LocalTime| (100_000_001..400_000_000).contains(&time.as_nanos());
@@ -231,8 +231,8 @@ fn a_paused_node_handles_nothing_and_then_everything_in_order() {
 fn a_partition_stops_what_is_sent_and_not_what_is_on_its_way() {
     let greeter = Probe { greet: Some(B), tick: Some(ms(10)), ..Probe::default() };
     let mut setup = setup(greeter, Probe::default());
-    setup.network.latency = Law::Constant(ms(15));
-    let groups = vec![Who::Named(vec!["a".into()]), Who::Rest];
+    setup.network.latency = Distribution::Constant(ms(15));
+    let groups = vec![Targets::Named(vec!["a".into()]), Targets::Rest];
     setup.faults = vec![Fault { at: at(95), lasts: Some(ms(100)), action: Action::Partition(groups) }];
     let world = run(setup);
     let during = |time: LocalTime| (95_000_001..195_000_000).contains(&time.as_nanos());
@@ -308,7 +308,7 @@ fn operations_of_a_client_that_crashes_end_unknown() {
     let pace = Pace::Closed { think: ms(10).into() };
     setup.load = Some(Load { workload: Box::new(Count), pace, from: Time::ZERO, until: at(1_000) });
     setup.faults =
-        vec![Fault { at: at(600), lasts: Some(ms(100)), action: Action::Crash(Who::Named(vec!["c1".into()])) }];
+        vec![Fault { at: at(600), lasts: Some(ms(100)), action: Action::Crash(Targets::Named(vec!["c1".into()])) }];
     let world = run(setup);
     assert_eq!(world.stats().unknown, 1);
     assert!(world.stats().ok >= 7, "it is asked again after its restart");

@@ -3,7 +3,7 @@
 //! what is right.
 #![cfg(feature = "patterns")]
 
-use faultlab::check::Standing;
+use faultlab::check::PropertyStatus;
 use faultlab::check::Verdict;
 use faultlab::explore::mix::Mix;
 use faultlab::explore::outcome::Outcome;
@@ -33,7 +33,7 @@ fn scenarios(bug: &Bug) -> [Box<dyn AnyScenario>; 2] {
 /// The property that broke first; of several at once the first in the pattern's own order.
 fn first(report: &RunReport) -> Option<&'static str> {
     let broken = report.properties.iter().filter_map(|property| match &property.judged.standing {
-        Standing::Broken(violation) => Some((violation.time, violation.record, property.judged.claim.name)),
+        PropertyStatus::Broken(violation) => Some((violation.time, violation.record, property.judged.claim.name)),
         _ => None,
     });
     broken.min_by_key(|(time, record, _)| (*time, *record)).map(|(.., name)| name)

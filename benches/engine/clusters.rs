@@ -1,6 +1,6 @@
 //! Small clusters that keep the simulator busy and do nearly nothing themselves.
 
-use faultlab::engine::law::Law;
+use faultlab::engine::distribution::Distribution;
 use faultlab::engine::network::LinkSettings;
 use faultlab::prelude::*;
 use faultlab::sim::{Cluster, Limits, Setup, World};
@@ -119,7 +119,7 @@ impl Actor<Msg> for Service {
 }
 
 pub(crate) fn uniform(min: u64, max: u64) -> LinkSettings {
-    let latency = Law::Uniform(SpanRange::new(Span::from_millis(min), Span::from_millis(max)));
+    let latency = Distribution::Uniform(SpanRange::new(Span::from_millis(min), Span::from_millis(max)));
     LinkSettings { latency, ..LinkSettings::default() }
 }
 

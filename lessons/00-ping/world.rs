@@ -14,7 +14,7 @@ pub use faultlab::engine::NodeId;
 use crate::Lesson;
 use crate::part::{Part, Settings, Version};
 use faultlab::actor::history::HistoryEvent;
-use faultlab::check::{self, Claim, Findings, Kind, Monitor};
+use faultlab::check::{self, Findings, Kind, Monitor, Property};
 use faultlab::engine::random::Stream;
 use faultlab::engine::trace::Outcome;
 use faultlab::prelude::*;
@@ -348,8 +348,8 @@ impl Books {
 }
 
 impl Monitor<Msg> for Books {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(ONCE, "No coin is counted twice", "A customer who asks again must not pay again."),
             always(
@@ -363,7 +363,7 @@ impl Monitor<Msg> for Books {
                 "The till remembers no more requests than it has customers",
                 "Memory that only grows ends in a crash.",
             ),
-            Claim {
+            Property {
                 name: PAID,
                 claim: "A coin is taken",
                 why: "Otherwise a version that does nothing would pass.",

@@ -4,7 +4,7 @@ use super::keeper::Registry;
 use super::machine::Machine;
 use super::shop::{PATIENCE, Shop};
 use super::*;
-use faultlab::check::{Claim, Findings, Kind};
+use faultlab::check::{Findings, Kind, Property};
 use faultlab::sim::World;
 
 /// How long news may take, on top of what a lease takes.
@@ -145,8 +145,8 @@ fn right(called: Instance, shop: &Shop, name: &str, findings: &mut Findings) {
 }
 
 impl Monitor<Msg> for Audit {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(SERVED, "Every customer can pay within 500 ms", "That is what the registry is for."),
             always(
@@ -175,7 +175,7 @@ impl Monitor<Msg> for Audit {
                 "Payments go to the present tenant of an address, as far as the shop's list shows",
                 "Addresses are reused.",
             ),
-            Claim {
+            Property {
                 name: PAID,
                 claim: "A customer pays",
                 why: "Otherwise a shop that never calls would pass.",

@@ -2,7 +2,7 @@
 
 use super::nodes::{Web, is_broken};
 use super::*;
-use faultlab::check::{Claim, Findings, Kind};
+use faultlab::check::{Findings, Kind, Property};
 use faultlab::sim::World;
 
 /// How long the web servers may take to notice that the service runs again.
@@ -64,8 +64,8 @@ impl Watch {
 }
 
 impl Monitor<Msg> for Watch {
-    fn claims(&self) -> Vec<Claim> {
-        vec![Claim {
+    fn claims(&self) -> Vec<Property> {
+        vec![Property {
             name: IN,
             claim: "When the login service has run for 10 s, no web server turns ten visitors away in a row",
             why: "A service that runs and lets no visitor in is down.",

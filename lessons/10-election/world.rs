@@ -15,7 +15,7 @@ pub use faultlab::engine::NodeId;
 use crate::Lesson;
 use crate::part::{Part, REFERENCE, Version};
 use faultlab::actor::Line;
-use faultlab::check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab::check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab::engine::random::Stream;
 use faultlab::engine::trace::{Outcome, RecordId};
 use faultlab::prelude::*;
@@ -437,21 +437,21 @@ impl Auditor {
 }
 
 impl Monitor<Msg> for Auditor {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
-            Claim {
+            Property {
                 name: ONE,
                 claim: "A term has at most one leader",
                 why: "All other rules rely on it: the leader of the later term is the right one.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: FENCED,
                 claim: "Once a leader has paid, no earlier one does",
                 why: "A leader that was paused does not know that it has been replaced.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: PAID,
                 claim: "When the run ends, salaries are being paid",
                 why: "Otherwise servers that never elect a leader would pass.",

@@ -2,7 +2,7 @@
 
 use super::*;
 use faultlab::actor::history::HistoryEvent;
-use faultlab::check::{Claim, Findings, Kind, Memory};
+use faultlab::check::{Findings, Kind, Memory, Property};
 use faultlab::engine::trace::RecordId;
 use faultlab::sim::World;
 
@@ -100,8 +100,8 @@ fn compare(id: Id, told: Told, decision: Decision, earlier: RecordId, findings: 
 }
 
 impl Monitor<Msg> for Auditor {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(
                 BOTH,
@@ -118,7 +118,7 @@ impl Monitor<Msg> for Auditor {
                 "No account stays locked for more than 500 ms while its bank and the desk are up",
                 "A locked account cannot be used.",
             ),
-            Claim {
+            Property {
                 name: MOVED,
                 claim: "Money moves from one bank to the other",
                 why: "Otherwise a desk that does nothing would pass.",

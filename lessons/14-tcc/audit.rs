@@ -2,7 +2,7 @@
 
 use super::*;
 use faultlab::actor::history::HistoryEvent;
-use faultlab::check::{Claim, Findings, Kind, Memory};
+use faultlab::check::{Findings, Kind, Memory, Property};
 use faultlab::sim::World;
 use std::any::Any;
 use std::panic::{self, AssertUnwindSafe};
@@ -88,8 +88,8 @@ impl Audit {
 }
 
 impl Monitor<Msg> for Audit {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(
                 SUM,
@@ -105,7 +105,7 @@ impl Monitor<Msg> for Audit {
                 "An empty house earns nothing.",
             ),
             always(FORGET, "No reservation lasts longer than 3 s", "Reserved places cannot be sold to others."),
-            Claim {
+            Property {
                 name: HAPPENED,
                 claim: "A trip is sold",
                 why: "Otherwise a house that refuses every order would pass.",
@@ -176,9 +176,9 @@ impl Heard {
 }
 
 impl Monitor<Msg> for Judge {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let why = "It is a test, and it is tested here.";
-        vec![Claim { name: YOURS, claim: "The property that you wrote holds", why, kind: Kind::Always }]
+        vec![Property { name: YOURS, claim: "The property that you wrote holds", why, kind: Kind::Always }]
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -1,7 +1,7 @@
 //! What must hold: of each order everything or nothing, and of each order one point.
 
 use super::*;
-use faultlab::check::{Claim, Findings, Kind, Memory};
+use faultlab::check::{Findings, Kind, Memory, Property};
 use faultlab::engine::trace::RecordId;
 use faultlab::sim::World;
 
@@ -13,8 +13,8 @@ const DELIVERED: &str = "an-order-is-delivered";
 /// How long an order may take, crashes included.
 const BOUND: Span = Span::from_secs(2);
 
-fn always(name: &'static str, claim: &'static str, why: &'static str) -> Claim {
-    Claim { name, claim, why, kind: Kind::Always }
+fn always(name: &'static str, claim: &'static str, why: &'static str) -> Property {
+    Property { name, claim, why, kind: Kind::Always }
 }
 
 /// Compares what the shop says of an order with what its services have taken.
@@ -81,7 +81,7 @@ impl Orders {
 }
 
 impl Monitor<Msg> for Orders {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
             always(
                 WHOLE,
@@ -94,7 +94,7 @@ impl Monitor<Msg> for Orders {
                 "What was done last rests on what was done before, so it goes first.",
             ),
             always(ENDS, "Every order ends within 2 s", "Half an order is a customer who calls."),
-            Claim {
+            Property {
                 name: DELIVERED,
                 claim: "An order is delivered",
                 why: "Otherwise a shop that does nothing would pass.",
@@ -197,7 +197,7 @@ fn first_late(since: &BTreeMap<Id, Time>, world: &World<Msg>) -> Option<Id> {
 }
 
 impl Monitor<Msg> for Points {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
             always(ONE, "No order earns two points", "Events come twice."),
             always(

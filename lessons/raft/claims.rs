@@ -3,7 +3,7 @@
 use super::server::Server;
 use super::{Disk, Entry, Msg, NodeId, SERVERS};
 use faultlab::actor::history::HistoryEvent;
-use faultlab::check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab::check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab::engine::trace::RecordId;
 use faultlab::prelude::*;
 use faultlab::sim::World;
@@ -71,8 +71,8 @@ impl Logs {
 }
 
 impl Monitor<Msg> for Logs {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(
                 KEPT,
@@ -85,7 +85,7 @@ impl Monitor<Msg> for Logs {
                 "Servers that execute different commands, or in another order, are not copies of each other.",
             ),
             always(FORWARD, "What is committed stays committed", "What was done cannot be taken back."),
-            Claim {
+            Property {
                 name: DONE,
                 claim: "When the run ends, commands are being done",
                 why: "Otherwise servers that commit nothing would pass.",

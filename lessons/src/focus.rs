@@ -5,8 +5,8 @@
 //! crashes stay, and so do the causes of the event itself.
 
 use faultlab::actor::Line;
-use faultlab::check::{Standing, Violation};
-use faultlab::engine::trace::{Record, RecordId, Trace, What};
+use faultlab::check::{PropertyStatus, Violation};
+use faultlab::engine::trace::{Record, RecordId, RecordKind, Trace};
 use faultlab::report::failure::Failure;
 use faultlab::scenario::RunReport;
 use std::collections::BTreeSet;
@@ -32,28 +32,29 @@ fn numbers(text: &str) -> BTreeSet<u64> {
 }
 
 /// The texts of a record.
-fn texts(what: &What) -> Vec<&str> {
+fn texts(what: &RecordKind) -> Vec<&str> {
     match what {
-        What::Send { text, .. }
-        | What::Deliver { text, .. }
-        | What::Return { text, .. }
-        | What::Write { text }
-        | What::Invoke { text, .. } => vec![text],
-        What::Timer { name, .. } => vec![name],
+        RecordKind::Send { text, .. }
+        | RecordKind::Deliver { text, .. }
+        | RecordKind::Return { text, .. }
+        | RecordKind::Write { text }
+        | RecordKind::Invoke { text, .. } => vec![text],
+        RecordKind::Timer { name, .. } => vec![name],
         _ => vec![],
     }
 }
 
 /// Whether it is something between nodes, and not something done to them.
-fn is_routine(what: &What) -> bool {
-    !texts(what).is_empty() || matches!(what, What::Sync { .. } | What::Note { .. } | What::Drop { .. })
+fn is_routine(what: &RecordKind) -> bool {
+    !texts(what).is_empty()
+        || matches!(what, RecordKind::Sync { .. } | RecordKind::Note { .. } | RecordKind::Drop { .. })
 }
 
 /// The first failure of a run, with what its finding is about in the middle.
 pub(crate) fn failure(report: &RunReport) -> Option<Failure> {
     let whole = report.failures.first()?;
     let property = report.properties.iter().find(|property| property.judged.claim.name == whole.property)?;
-    let (Standing::Broken(violation), Some(trace)) = (&property.judged.standing, &report.trace) else {
+    let (PropertyStatus::Broken(violation), Some(trace)) = (&property.judged.standing, &report.trace) else {
         return Some(whole.clone());
     };
     let subject: BTreeSet<u64> = numbers(&violation.text).into_iter().filter(|number| *number >= SUBJECT).collect();
@@ -91,7 +92,8 @@ fn about(subject: &BTreeSet<u64>, violation: &Violation, records: &[Record]) -> 
     let mut mentions = 0;
     for record in records.iter().take_while(|record| record.id <= violation.record) {
         let told = texts(&record.what).iter().any(|text| !numbers(text).is_disjoint(subject));
-        let effect = matches!(record.what, What::Write { .. } | What::Role { .. } | What::Return { .. });
+        let effect =
+            matches!(record.what, RecordKind::Write { .. } | RecordKind::Role { .. } | RecordKind::Return { .. });
         let follows = effect && record.cause.is_some_and(|cause| kept.contains(&cause));
         if told || follows || !is_routine(&record.what) {
             kept.insert(record.id);
@@ -107,9 +109,9 @@ pub(crate) fn last_events(trace: &Trace) -> String {
     let name = |node: usize| nodes.get(node).map_or("", |node| &node.name);
     let tell = |record: &Record| {
         let what = match &record.what {
-            What::Deliver { from, text, .. } => format!("gets {text} from {}", name(from.index())),
-            What::Timer { name, .. } => format!("timer {name}"),
-            What::Invoke { text, .. } => format!("is asked: {text}"),
+            RecordKind::Deliver { from, text, .. } => format!("gets {text} from {}", name(from.index())),
+            RecordKind::Timer { name, .. } => format!("timer {name}"),
+            RecordKind::Invoke { text, .. } => format!("is asked: {text}"),
             _ => return None,
         };
         Some(format!(

@@ -6,7 +6,7 @@
 use crate::cases::Cases;
 use crate::hunt::Culprit;
 use crate::{Lesson, answer, focus};
-use faultlab::check::{Kind, Standing, Verdict};
+use faultlab::check::{Kind, PropertyStatus, Verdict};
 use faultlab::engine::Span;
 use faultlab::engine::trace::RecordId;
 use faultlab::explore::outcome::Outcome;
@@ -261,11 +261,11 @@ fn summary(scenario: &dyn AnyScenario, report: &RunReport, version: &str) -> Str
     for property in &report.properties {
         let claim = &property.judged.claim;
         let word = match &property.judged.standing {
-            Standing::Held => "holds",
-            Standing::Happened(_) => "happened",
-            Standing::Broken(_) => "BROKEN",
-            Standing::NeverHappened => "NEVER",
-            Standing::Unknown => "unknown",
+            PropertyStatus::Held => "holds",
+            PropertyStatus::Happened(_) => "happened",
+            PropertyStatus::Broken(_) => "BROKEN",
+            PropertyStatus::NeverHappened => "NEVER",
+            PropertyStatus::Unknown => "unknown",
         };
         let _ = writeln!(text, "  {word:<9} {}: {}", claim.name, claim.claim);
     }

@@ -2,7 +2,7 @@
 
 use super::*;
 use faultlab::actor::history::HistoryEvent;
-use faultlab::check::{Claim, Findings, Kind};
+use faultlab::check::{Findings, Kind, Property};
 use faultlab::engine::trace::RecordId;
 use faultlab::sim::World;
 
@@ -101,8 +101,8 @@ impl Reader {
 }
 
 impl Monitor<Msg> for Reader {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(EVERYWHERE, "Every board that is up gets every headline within 100 ms", "People read all of them."),
             always(ONCE, "A board posts a headline once", "The second one takes the place of other news."),

@@ -6,27 +6,27 @@ use faultlab::testing::conversations::Conversations;
 
 /// The template's own code, compiled here as it is.
 #[allow(unreachable_pub, reason = "there it is a library")]
-#[path = "../../src/cli/new/template/lib.rs.txt"]
+#[path = "../../crates/cli/src/new/template/lib.rs.txt"]
 mod counter;
 
 /// The same for a pattern with settings and bugs.
 #[allow(unreachable_pub, reason = "there it is a library")]
-#[path = "../../src/cli/new/pattern/lib.rs.txt"]
+#[path = "../../crates/cli/src/new/pattern/lib.rs.txt"]
 mod pattern;
 
 #[test]
 #[ignore = "long"]
 fn a_new_pattern_holds_and_its_bug_is_found() {
-    let copies = include_str!("../../src/cli/new/pattern/count_copies.toml");
+    let copies = include_str!("../../crates/cli/src/new/pattern/count_copies.toml");
     Test::of(&pattern::Counter).scenario("duration = '2s'").check();
     Test::of(&pattern::Counter).scenario(copies).must_break("the-sum-is-right");
-    Conversations::of(&pattern::Counter, "src/cli/new/pattern/conversations").check();
+    Conversations::of(&pattern::Counter, "crates/cli/src/new/pattern/conversations").check();
 }
 
 #[test]
 #[ignore = "long"]
 fn what_it_promises_holds() {
-    let restarts = include_str!("../../src/cli/new/template/restarts.toml");
+    let restarts = include_str!("../../crates/cli/src/new/template/restarts.toml");
     Test::of(&counter::Counter).scenario("duration = '2s'").check();
     Test::of(&counter::Counter).scenario(restarts).check();
 }

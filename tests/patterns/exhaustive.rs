@@ -2,7 +2,7 @@
 //! The published numbers of states are tests of `examples/model_checking`.
 
 use faultlab::check::exhaustive::{Coverage, Ending};
-use faultlab::check::{Claim, Findings, Memory, Verdict};
+use faultlab::check::{Findings, Memory, Property, Verdict};
 use faultlab::engine::digest::Digest;
 use faultlab::prelude::*;
 use faultlab::testing::{Exhaustive, invariant};
@@ -228,8 +228,8 @@ struct Grudge {
 }
 
 impl Monitor<Msg> for Grudge {
-    fn claims(&self) -> Vec<Claim> {
-        vec![Claim::always("grudge", "", "")]
+    fn claims(&self) -> Vec<Property> {
+        vec![Property::always("grudge", "", "")]
     }
 
     fn memory(&self) -> Memory<'_, Msg> {

@@ -1,7 +1,7 @@
 //! Published results and formulas, with few trials: `faultlab reproduce` runs thousands.
 
-use faultlab::engine::law::Law;
-use faultlab::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab::engine::distribution::Distribution;
+use faultlab::engine::network::window::{Change, MessageFault, Selection, Which};
 use faultlab::engine::random::{Domain, Stream};
 use faultlab::engine::{NodeId, Span, SpanRange, Time};
 use faultlab::explore::study::{measure, measure_at};
@@ -12,7 +12,7 @@ use faultlab::patterns::raft::{Config, Core, Disk, Msg, Raft, Server, Write};
 use faultlab::prelude::Durable;
 use faultlab::scenario::Pattern;
 use faultlab::scenario::study::{Model, Study};
-use faultlab::sim::fault::{Action, Fault, Links, Who};
+use faultlab::sim::fault::{Action, Fault, Links, Targets};
 use faultlab::sim::{Setup, World};
 
 fn study(name: &str) -> &'static Study {
@@ -20,13 +20,13 @@ fn study(name: &str) -> &'static Study {
     studies.find(|study| study.name == name).unwrap_or_else(|| panic!("there is no study {name}"))
 }
 
-pub(super) fn model(name: &str) -> &'static Model {
+fn model(name: &str) -> &'static Model {
     let mut models = patterns::ALL.iter().flat_map(|pattern| pattern.models());
     models.find(|model| model.name == name).unwrap_or_else(|| panic!("there is no model {name}"))
 }
 
 /// What the formula of a model gives.
-pub(super) fn formula(name: &str, settings: &[&'static str]) -> f64 {
+fn formula(name: &str, settings: &[&'static str]) -> f64 {
     let model = model(name);
     let values = model.at(settings.iter().copied()).unwrap_or_else(|mistake| panic!("{settings:?}: {mistake:?}"));
     (model.cases)(&values)[0].published[0].value
@@ -158,13 +158,13 @@ fn orphaned(timeouts: SpanRange, request: Span, seed: u64) -> World<Msg> {
     let cluster = Raft::cluster(&config, &Load { clients: 0, ..Load::default() });
     let mut setup = Setup::new(cluster, seed, Span::from_secs(100));
     setup.disks = (1..).map(NodeId).zip([3, 3, 2, 1].map(disk)).collect();
-    setup.sync = Law::Constant(Span::ZERO);
-    setup.network.latency = Law::Constant(request);
+    setup.sync = Distribution::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(request);
     let votes = Selection { kind: Some("vote".into()), which: Which::All };
-    let late = Treatment::Delay(SpanRange::exactly(Span::from_millis(10)));
-    let everywhere = Links { from: Who::All, to: Who::All, both_ways: false };
+    let late = MessageFault::Delay(SpanRange::exactly(Span::from_millis(10)));
+    let everywhere = Links { from: Targets::All, to: Targets::All, both_ways: false };
     let faults =
-        [Action::Crash(Who::Named(vec!["n1".into()])), Action::Window(everywhere, Change::Select(votes, late))];
+        [Action::Crash(Targets::Named(vec!["n1".into()])), Action::Window(everywhere, Change::Select(votes, late))];
     setup.faults = faults.into_iter().map(|action| Fault { at: Time::ZERO, lasts: None, action }).collect();
     World::new(setup)
 }

@@ -7,7 +7,7 @@
 //! well: it shows what appends that overtake one another do to a pipeline.
 
 use faultlab::engine::Share;
-use faultlab::engine::law::Law;
+use faultlab::engine::distribution::Distribution;
 use faultlab::patterns::raft::workload::{Load, Mix};
 use faultlab::patterns::raft::{Config, Raft};
 use faultlab::prelude::*;
@@ -67,7 +67,7 @@ impl Ord for Flying {
 struct Cluster {
     nodes: Vec<RawNode<MemStorage>>,
     flying: BinaryHeap<Reverse<Flying>>,
-    chance: Chance,
+    rng: Chance,
     now: u64,
     sent: u64,
     /// How many commands each server has seen committed.
@@ -94,7 +94,7 @@ impl Cluster {
         Self {
             nodes: (1..=SERVERS).map(node).collect(),
             flying: BinaryHeap::new(),
-            chance: Chance(7),
+            rng: Chance(7),
             now: 0,
             sent: 0,
             committed: vec![0; SERVERS as usize],
@@ -104,8 +104,8 @@ impl Cluster {
     fn send(&mut self, messages: Vec<Message>) {
         for message in messages {
             self.sent += 1;
-            if self.chance.below(100) > 0 {
-                let at = self.now + 1_000 + self.chance.below(2_001);
+            if self.rng.below(100) > 0 {
+                let at = self.now + 1_000 + self.rng.below(2_001);
                 self.flying.push(Reverse(Flying { at, number: self.sent, message }));
             }
         }
@@ -190,9 +190,9 @@ fn world(clients: u32) -> World<faultlab::patterns::raft::Msg> {
     let mut setup = Setup::new(Raft::cluster(&config, &load), 7, Span::from_secs(100_000));
     let (workload, pace) = <Raft as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency = Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
+    setup.network.latency = Distribution::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(3)));
     setup.network.loss = Share::from_ppm(10_000);
-    setup.sync = Law::Constant(Span::from_micros(100));
+    setup.sync = Distribution::Constant(Span::from_micros(100));
     World::new(setup)
 }
 

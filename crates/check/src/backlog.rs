@@ -4,13 +4,13 @@
 //! released harm others, and perhaps much later. So [`Backlog`] lists now and then what the servers have not finished ([`Task`]), and
 //! compares two such lists. A task that has had its chance in between, while nothing went wrong, must have got further.
 
-use super::{Claim, Findings, Interest, Memory, Monitor};
+use super::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 /// Servers finish their work.
-const FINISHED: Claim = Claim::always(
+const FINISHED: Property = Property::always(
     "work-ends-in-the-calm",
     "While nothing goes wrong, servers finish within a bound what they have begun",
     "What is never finished is lost: money that stays reserved, a follower that gets no further, a lock that is never freed.",
@@ -69,7 +69,7 @@ impl<P: Protocol> Backlog<P> {
 }
 
 impl<P: Protocol> Monitor<P> for Backlog<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![FINISHED]
     }
 
@@ -92,7 +92,7 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
             return;
         }
         let up = || world.ids().all(|id| world.info(id).client || world.is_up(id));
-        let calm = world.calm_since().is_some_and(|since| since <= self.looked) && up();
+        let calm = world.fault_free_since().is_some_and(|since| since <= self.looked) && up();
         let tasks = (self.tasks)(world);
         let known = |task: &Task| self.known.iter().find(|(old, _)| old == task);
         if let Some(Task { node, name, .. }) =

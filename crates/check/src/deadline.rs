@@ -2,13 +2,13 @@
 //!
 //! This is the one promise about time that needs no calm. It is measured on the client's own clock.
 
-use super::{Claim, Findings, Interest, Memory, Monitor};
+use super::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, Span, Time};
 use faultlab_core::sim::World;
 
-const IN_TIME: Claim = Claim::always(
+const IN_TIME: Property = Property::always(
     "clients-give-up-in-time",
     "A client that gets no answer gives up after its deadline",
     "A call without a deadline blocks its caller for as long as the outage lasts.",
@@ -47,7 +47,7 @@ impl Deadline {
 }
 
 impl<P: Protocol> Monitor<P> for Deadline {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![IN_TIME]
     }
 

@@ -4,7 +4,7 @@
 //! wait. So a run can pass although a part of the protocol is broken. A [`Fork`] tries one part alone. It gives a copy of a node an input
 //! that could come now, and shows what the node does. The run itself does not change.
 
-use super::Claim;
+use super::Property;
 use faultlab_core::actor::{Actor, Counter, Effect, FirstChoice, Input, Node, Protocol};
 use faultlab_core::engine::{NodeId, Span, SpanRange};
 use faultlab_core::sim::World;
@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The first rule that a continuation breaks, and how.
-pub type Ruling<T = ()> = Result<T, (&'static Claim, String)>;
+pub type Ruling<T = ()> = Result<T, (&'static Property, String)>;
 
 /// A message that a copy has sent.
 #[derive(Clone, Debug)]
@@ -215,12 +215,12 @@ impl<'w, P: Protocol> Fork<'w, P> {
     ///
     /// # Errors
     /// If the rule does not hold.
-    pub fn demand(&self, holds: bool, claim: &'static Claim, id: NodeId, mistake: &str) -> Ruling {
+    pub fn demand(&self, holds: bool, claim: &'static Property, id: NodeId, mistake: &str) -> Ruling {
         if holds { Ok(()) } else { Err(self.blame(claim, id, mistake)) }
     }
 
     /// The error of a rule that does not hold.
-    pub fn blame(&self, claim: &'static Claim, id: NodeId, mistake: &str) -> (&'static Claim, String) {
+    pub fn blame(&self, claim: &'static Property, id: NodeId, mistake: &str) -> (&'static Property, String) {
         (claim, format!("{} would {mistake}", self.world.info(id).name))
     }
 }

@@ -4,12 +4,12 @@
 //! lists its detours: what happens only after a timeout. [`GoodPath`] reports a detour if nothing has gone wrong since the run began, and
 //! if the timeout was long enough for the slowest messages and disk writes so far.
 
-use super::{Claim, Findings, Interest, Memory, Monitor};
+use super::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::{Counter, Protocol};
 use faultlab_core::engine::{LocalTime, Span, Time};
 use faultlab_core::sim::{Stats, World};
 
-const DIRECT: Claim = Claim::always(
+const DIRECT: Property = Property::always(
     "no-retry-without-a-fault",
     "Until the first fault, no node repeats a message or gives up, unless its timeout is too short for the network",
     "A retry hides that a node forgot to send a message. Each operation then costs a timeout and more messages.",
@@ -79,7 +79,7 @@ impl GoodPath {
         let elapsed = world.now().since(Time::ZERO);
         let counted = world.ids().map(|id| world.steady_clock(id).since(self.clocks[id.index()]));
         let fastest = counted.fold(elapsed, Span::max);
-        if world.calm_since() != Some(Time::ZERO) || self.during.is_some_and(|during| fastest >= during) {
+        if world.fault_free_since() != Some(Time::ZERO) || self.during.is_some_and(|during| fastest >= during) {
             self.look_at = Time::MAX;
             return;
         }
@@ -104,7 +104,7 @@ impl GoodPath {
 }
 
 impl<P: Protocol> Monitor<P> for GoodPath {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![DIRECT]
     }
 
@@ -126,10 +126,10 @@ impl<P: Protocol> Monitor<P> for GoodPath {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Deadline, Judge, Standing};
+    use crate::{Deadline, Judge, PropertyStatus};
     use faultlab_core::actor::{Actor, Context, OpId};
     use faultlab_core::engine::NodeId;
-    use faultlab_core::engine::law::Law;
+    use faultlab_core::engine::distribution::Distribution;
     use faultlab_core::sim::{Cluster, Setup};
 
     const TIMEOUT: Span = Span::from_millis(100);
@@ -161,7 +161,7 @@ mod tests {
         cluster.server("server", Deaf);
         let client = cluster.client("c1", Deaf);
         let mut setup = Setup::new(cluster, 1, Span::from_secs(2));
-        setup.network.latency = Law::Constant(Span::from_millis(latency));
+        setup.network.latency = Distribution::Constant(Span::from_millis(latency));
         let mut world = World::new(setup);
         world.run_for(Span::from_millis(1));
         world.request(client, ());
@@ -173,7 +173,8 @@ mod tests {
         while let Some(step) = world.step() {
             judge.step(&world, step.record);
         }
-        let broken = judge.finish(&world).into_iter().map(|judged| matches!(judged.standing, Standing::Broken(_)));
+        let broken =
+            judge.finish(&world).into_iter().map(|judged| matches!(judged.standing, PropertyStatus::Broken(_)));
         broken.rev().take(2).rev().collect()
     }
 

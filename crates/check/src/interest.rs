@@ -63,7 +63,7 @@ impl Interest {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Claim, Findings, Judge, Monitor};
+    use crate::{Findings, Judge, Monitor, Property};
     use faultlab_core::actor::{Actor, Context, OpId};
     use faultlab_core::engine::{NodeId, Span};
     use faultlab_core::sim::{Cluster, Setup};
@@ -100,7 +100,7 @@ mod tests {
     }
 
     impl Monitor<Silence> for Sleeper {
-        fn claims(&self) -> Vec<Claim> {
+        fn claims(&self) -> Vec<Property> {
             Vec::new()
         }
 

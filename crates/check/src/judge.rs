@@ -1,7 +1,7 @@
 //! From findings to a verdict.
 
 use super::history::History;
-use super::{Claim, Finding, Findings, Interest, Kind, Monitor, Remark};
+use super::{Finding, Findings, Interest, Kind, Monitor, Property, Remark};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::trace::RecordId;
@@ -24,7 +24,7 @@ pub struct Violation {
 
 /// Where a claim stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum PropertyStatus {
     /// It held throughout the run.
     Held,
     /// What it asks for happened; first at this moment.
@@ -41,9 +41,9 @@ pub enum Standing {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged {
     /// The claim.
-    pub claim: Claim,
+    pub claim: Property,
     /// Where it stands.
-    pub standing: Standing,
+    pub standing: PropertyStatus,
 }
 
 /// Runs the monitors of one run.
@@ -63,11 +63,11 @@ struct Watch<P: Protocol> {
 }
 
 /// Where the claims of one monitor stand. It names no protocol, so it is compiled once.
-struct Ledger(Vec<(Claim, Option<Standing>)>);
+struct Ledger(Vec<(Property, Option<PropertyStatus>)>);
 
 /// The claims of these monitors, in their order.
 #[doc(hidden)]
-pub fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
+pub fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Property> {
     let mut claims = Vec::new();
     monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
     claims
@@ -75,7 +75,7 @@ pub fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Claim> {
 
 /// The claim that every run is judged by: no handler panics.
 #[doc(hidden)]
-pub const NO_PANIC: Claim = Claim {
+pub const NO_PANIC: Property = Property {
     name: "no-panic",
     claim: "No handler panics",
     why: "A panic takes a node down with everything that it had not yet written; in production it is a crash loop.",
@@ -169,12 +169,12 @@ impl<P: Protocol> Watch<P> {
     }
 }
 
-fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> Standing {
+fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> PropertyStatus {
     match world.panic() {
-        None => Standing::Held,
+        None => PropertyStatus::Held,
         Some(panic) => {
             let text = format!("{} panicked: {}", world.info(panic.node).name, panic.text);
-            Standing::Broken(Violation {
+            PropertyStatus::Broken(Violation {
                 time: world.now(),
                 record,
                 event: Some(world.stats().events),
@@ -186,7 +186,7 @@ fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> Standing {
 }
 
 impl Ledger {
-    fn new(claims: Vec<Claim>) -> Self {
+    fn new(claims: Vec<Property>) -> Self {
         Self(claims.into_iter().map(|claim| (claim, None)).collect())
     }
 
@@ -194,10 +194,10 @@ impl Ledger {
     fn close(&mut self, complete: bool, judged: &mut Vec<Judged>) {
         for (claim, standing) in self.0.drain(..) {
             let standing = standing.unwrap_or(match (claim.kind, complete) {
-                (Kind::Always, _) => Standing::Held,
-                (Kind::AtEnd, true) => Standing::Held,
-                (Kind::Sometimes | Kind::Settles, true) => Standing::NeverHappened,
-                (_, false) => Standing::Unknown,
+                (Kind::Always, _) => PropertyStatus::Held,
+                (Kind::AtEnd, true) => PropertyStatus::Held,
+                (Kind::Sometimes | Kind::Settles, true) => PropertyStatus::NeverHappened,
+                (_, false) => PropertyStatus::Unknown,
             });
             judged.push(Judged { claim, standing });
         }
@@ -218,12 +218,15 @@ impl Ledger {
                     panic!("a monitor may only speak of its own claims, and `{name}` is none of them")
                 });
             match (finding, &standing) {
-                (Finding::Broken(text, against), None | Some(Standing::Happened(_) | Standing::Unknown)) => {
+                (
+                    Finding::Broken(text, against),
+                    None | Some(PropertyStatus::Happened(_) | PropertyStatus::Unknown),
+                ) => {
                     broken.push((claim.name, text.clone()));
-                    *standing = Some(Standing::Broken(Violation { time, record, event, text, against }));
+                    *standing = Some(PropertyStatus::Broken(Violation { time, record, event, text, against }));
                 }
-                (Finding::Unknown(_), None) => *standing = Some(Standing::Unknown),
-                (Finding::Happened, None) => *standing = Some(Standing::Happened(time)),
+                (Finding::Unknown(_), None) => *standing = Some(PropertyStatus::Unknown),
+                (Finding::Happened, None) => *standing = Some(PropertyStatus::Happened(time)),
                 _ => {}
             }
         }

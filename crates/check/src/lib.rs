@@ -1,8 +1,8 @@
 //! Judging a run: claims, and the monitors that test them.
 //!
-//! A [`Claim`] is a sentence that should be true of every run. A [`Monitor`] watches a run from outside and reports
+//! A [`Property`] is a sentence that should be true of every run. A [`Monitor`] watches a run from outside and reports
 //! when one of its claims breaks, or, for claims that something must happen, when it has happened. A [`Judge`] runs the
-//! monitors of a run and turns their findings into a [`Standing`] for each claim. One monitor may test several claims: Raft's, for
+//! monitors of a run and turns their findings into a [`PropertyStatus`] for each claim. One monitor may test several claims: Raft's, for
 //! example, share one picture of the logs.
 //!
 //! A monitor sees the world between two events by shared reference, so it can change nothing. It should look only at
@@ -19,6 +19,7 @@ mod judge;
 mod linearizable;
 mod lookahead;
 mod memory;
+mod old_names;
 mod progress;
 mod prompt;
 mod service;
@@ -35,12 +36,14 @@ pub use faultlab_history::{
 pub use fork::{Fork, Output, Packet, Ruling};
 pub use good_path::GoodPath;
 pub use interest::Interest;
-pub use judge::{Judge, Judged, Standing, Violation};
+pub use judge::{Judge, Judged, PropertyStatus, Violation};
 #[doc(hidden)]
 pub use linearizable::NAME as LINEARIZABLE;
 pub use linearizable::{Calls, Linearizable, Words};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
+#[doc(hidden)]
+pub use old_names::{Claim, Standing};
 pub use progress::Progress;
 pub use service::Service;
 pub use settling::Settling;
@@ -83,7 +86,7 @@ impl Kind {
 
 /// A sentence that should be true of every run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Claim {
+pub struct Property {
     /// Its name in scenario files: `election-safety`.
     pub name: &'static str,
     /// The sentence.
@@ -94,7 +97,7 @@ pub struct Claim {
     pub kind: Kind,
 }
 
-impl Claim {
+impl Property {
     /// A claim that must hold after every event. As a constant it is named in one place, so that no name can be misspelt.
     pub const fn always(name: &'static str, claim: &'static str, why: &'static str) -> Self {
         Self { name, claim, why, kind: Kind::Always }
@@ -114,7 +117,7 @@ impl Claim {
 /// Watches a run and tests claims about it.
 pub trait Monitor<P: Protocol>: Send {
     /// The claims that this monitor tests.
-    fn claims(&self) -> Vec<Claim>;
+    fn claims(&self) -> Vec<Property>;
 
     /// Looks at the world after an event.
     fn step(&mut self, world: &World<P>, findings: &mut Findings);
@@ -161,12 +164,12 @@ impl Findings {
     }
 
     /// The property is broken; `what` was seen, in a sentence.
-    pub fn violated(&mut self, property: &Claim, what: impl Into<String>) {
+    pub fn violated(&mut self, property: &Property, what: impl Into<String>) {
         self.broken(property.name, what);
     }
 
     /// What the *sometimes* or *settles* property asks for has happened.
-    pub fn reached(&mut self, property: &Claim) {
+    pub fn reached(&mut self, property: &Property) {
         self.happened(property.name);
     }
 

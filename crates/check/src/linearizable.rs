@@ -8,7 +8,7 @@ use super::history::{Datum, History, Recorder};
 use super::judgement::linearizable;
 use super::linearizability::Limits;
 use super::models::Model;
-use super::{Claim, Findings, Interest, Kind, Memory, Monitor, Verdict};
+use super::{Findings, Interest, Kind, Memory, Monitor, Property, Verdict};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::NodeId;
@@ -122,8 +122,8 @@ impl<P: Protocol, M: Model> Linearizable<P, M> {
 }
 
 impl<P: Protocol, M: Model + Send> Monitor<P> for Linearizable<P, M> {
-    fn claims(&self) -> Vec<Claim> {
-        vec![Claim {
+    fn claims(&self) -> Vec<Property> {
+        vec![Property {
             name: NAME,
             claim: "Clients cannot tell the service from a single object that does one thing at a time",
             why: "Users of a linearizable object need not think about its replicas (Herlihy and Wing 1990).",

@@ -1,6 +1,6 @@
 //! Tries rules on copies of nodes, at a few moments of each run.
 
-use super::{Claim, Findings, Fork, Interest, Memory, Monitor, Ruling};
+use super::{Findings, Fork, Interest, Memory, Monitor, Property, Ruling};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -16,11 +16,11 @@ type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
 /// says what the node *would* do, and the trace does not show these steps. The model checker leaves this monitor out.
 ///
 /// ```
-/// use faultlab::check::{Claim, Lookahead};
+/// use faultlab::check::{Property, Lookahead};
 /// use faultlab::patterns::lock::{Lock, message::{Msg, STORAGE}};
 /// use faultlab::testing::Test;
 ///
-/// const ANSWERS: Claim = Claim::always("reads-are-answered", "The storage answers each read", "Retries hide a lost answer.");
+/// const ANSWERS: Property = Property::always("reads-are-answered", "The storage answers each read", "Retries hide a lost answer.");
 ///
 /// let rules = || {
 ///     Lookahead::new(vec![ANSWERS], |mut fork, node| {
@@ -31,14 +31,14 @@ type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
 /// Test::of(&Lock).also(rules).seeds(10).check();
 /// ```
 pub struct Lookahead<P: Protocol> {
-    claims: Vec<Claim>,
+    claims: Vec<Property>,
     rules: Rules<P>,
     next: u64,
 }
 
 impl<P: Protocol> Lookahead<P> {
     /// A monitor of these claims. The rules get a continuation and the node to try.
-    pub fn new(claims: Vec<Claim>, rules: impl Fn(Fork<P>, NodeId) -> Ruling + Send + 'static) -> Self {
+    pub fn new(claims: Vec<Property>, rules: impl Fn(Fork<P>, NodeId) -> Ruling + Send + 'static) -> Self {
         Self { claims, rules: Box::new(rules), next: FIRST }
     }
 
@@ -57,7 +57,7 @@ impl<P: Protocol> Lookahead<P> {
 }
 
 impl<P: Protocol> Monitor<P> for Lookahead<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         self.claims.clone()
     }
 

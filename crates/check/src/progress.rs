@@ -4,7 +4,7 @@
 //! timetable of faults and demands one operation after the last of them. The calm between two faults is judged by
 //! [`Service`](super::Service) and [`Backlog`](super::Backlog).
 
-use super::{Claim, Findings, Interest, Kind, Monitor};
+use super::{Findings, Interest, Kind, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::trace::Outcome;
@@ -15,7 +15,7 @@ const NAME: &str = "progress-after-faults";
 
 /// The claim, for catalogues.
 #[doc(hidden)]
-pub const CLAIM: Claim = Claim {
+pub const CLAIM: Property = Property {
     name: NAME,
     claim: "Operations complete again within a bound once no fault begins or ends any more",
     why: "An inert cluster breaks no safety property; this is what tells it from a healthy one.",
@@ -38,7 +38,7 @@ impl Progress {
 }
 
 impl<P: Protocol> Monitor<P> for Progress {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![CLAIM]
     }
 

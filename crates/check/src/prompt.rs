@@ -6,13 +6,13 @@
 //!
 //! The first operation of a client in such a calm is not judged: the client may first have to find out whom to ask.
 
-use super::Claim;
+use super::Property;
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use std::fmt;
 
-pub(super) const PROMPT: Claim = Claim::always(
+pub(super) const PROMPT: Property = Property::always(
     "prompt-in-the-calm",
     "Once nothing has gone wrong for a while, an operation takes no longer than its messages and disk writes",
     "A client that asks again hides that a server forgot to answer. It costs a timeout each time.",

@@ -1,11 +1,11 @@
 //! Service in the calm: while nothing goes wrong, every operation is answered.
 //!
-//! A [`Service`] asks the [world](World::calm_since) when anything last went wrong, so it also judges the time between two faults. A
+//! A [`Service`] asks the [world](World::fault_free_since) when anything last went wrong, so it also judges the time between two faults. A
 //! pattern that promises an answer adds it to its monitors, with the time that an answer may take. That time has room for clients that
 //! ask again. Where nothing should have to be asked twice, [`Service::promptly`] demands that too.
 
 use super::prompt::{PROMPT, Prompt};
-use super::{Claim, Findings, Interest, Memory, Monitor};
+use super::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -13,7 +13,7 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const SERVED: Claim = Claim::always(
+const SERVED: Property = Property::always(
     "served-in-the-calm",
     "While nothing goes wrong, every operation is answered within a bound",
     "A service can refuse or forget some requests for ever, and still answer others.",
@@ -102,7 +102,7 @@ impl<P: Protocol> Service<P> {
     }
 
     fn listen(&mut self, world: &World<P>, findings: &mut Findings) {
-        let (now, calm) = (world.now(), world.calm_since());
+        let (now, calm) = (world.now(), world.fault_free_since());
         for event in world.history() {
             match event {
                 HistoryEvent::Invoke { id, client, .. } => {
@@ -134,7 +134,7 @@ impl<P: Protocol> Service<P> {
     /// Looks for an operation that has waited too long.
     fn look(&mut self, world: &World<P>, findings: &mut Findings) {
         let (now, order) = (world.now(), (self.order)(world));
-        let calm = world.calm_since().unwrap_or(now);
+        let calm = world.fault_free_since().unwrap_or(now);
         let bound = self.within + world.slowest().times(self.steps);
         let late = self.queue.late(order, calm, bound, now);
         self.queue.look_at = now + self.within / 4;
@@ -176,7 +176,7 @@ impl Queue {
 }
 
 impl<P: Protocol> Monitor<P> for Service<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         [SERVED].into_iter().chain(self.prompt.is_some().then_some(PROMPT)).collect()
     }
 
@@ -204,10 +204,10 @@ impl<P: Protocol> Monitor<P> for Service<P> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Judge, Standing};
+    use crate::{Judge, PropertyStatus};
     use faultlab_core::actor::{Actor, Context};
     use faultlab_core::engine::random::Stream;
-    use faultlab_core::sim::fault::{Action, Fault, Who};
+    use faultlab_core::sim::fault::{Action, Fault, Targets};
     use faultlab_core::sim::workload::{Load, Pace, Workload};
     use faultlab_core::sim::{Cluster, Setup};
 
@@ -275,7 +275,7 @@ mod tests {
             judge.step(&world, step.record);
         }
         let judged = judge.finish(&world).pop().expect("one claim is judged");
-        if let Standing::Broken(violation) = judged.standing { Some(violation.time) } else { None }
+        if let PropertyStatus::Broken(violation) = judged.standing { Some(violation.time) } else { None }
     }
 
     #[test]
@@ -287,7 +287,7 @@ mod tests {
 
     #[test]
     fn nothing_is_demanded_while_a_fault_lasts_and_shortly_after() {
-        let server = || Who::Named(vec!["server".into()]);
+        let server = || Targets::Named(vec!["server".into()]);
         assert_eq!(broken(None, Some((50, None, Action::Crash(server())))), None, "no server is up");
         let pause = |lasts| Some((10, Some(lasts), Action::Pause(server())));
         assert_eq!(broken(None, pause(500)), None);

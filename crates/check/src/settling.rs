@@ -4,7 +4,7 @@
 //! a pattern may require. Then every operation must end before the run does, and the servers of the core must agree. If not,
 //! the failure lists the nodes that wait, and what they wait for.
 
-use super::{Claim, Findings, Kind, Monitor};
+use super::{Findings, Kind, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -13,7 +13,7 @@ const NAME: &str = "core-settles";
 
 /// The claim, for catalogues.
 #[doc(hidden)]
-pub const CLAIM: Claim = Claim {
+pub const CLAIM: Property = Property {
     name: NAME,
     claim: "Once a core of servers is healed and all else stays as it is, the core converges within a bound",
     why: "A cluster that recovers only when all servers work again is not fault tolerant.",
@@ -52,7 +52,7 @@ impl<P: Protocol> Settling<P> {
 }
 
 impl<P: Protocol> Monitor<P> for Settling<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![CLAIM]
     }
 

@@ -5,7 +5,7 @@ use super::layout::wrapped;
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::text::replay;
 use super::{Exit, catalogue, faults, format, lab, limits, list};
-use faultlab_check::{Claim, NO_PANIC, PROGRESS, SETTLING};
+use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING};
 use faultlab_scenario::{AnyPattern, EVERY_FAULT, SettingInfo, SettingTable, nearest};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -104,7 +104,7 @@ fn topics() -> String {
 }
 
 /// Every property with its pattern's name, those that every run is judged by first.
-fn claims() -> impl Iterator<Item = (&'static str, Claim)> {
+fn claims() -> impl Iterator<Item = (&'static str, Property)> {
     let own =
         catalogue::all().iter().flat_map(|pattern| pattern.claims().into_iter().map(|claim| (pattern.name(), claim)));
     [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT].into_iter().map(|claim| ("every pattern", claim)).chain(own)
@@ -214,13 +214,13 @@ fn bugs(pattern: &dyn AnyPattern, scenarios: &Path) -> String {
     out
 }
 
-fn property(pattern: &str, claim: &Claim) -> String {
+fn property(pattern: &str, claim: &Property) -> String {
     let (kind, why) = (claim.kind.word(), wrapped(claim.why, "  "));
     format!("{} ({pattern}, {kind}): {}.\n  {why}\n", styled(BOLD, claim.name), claim.claim)
 }
 
-fn property_json(found: &[(&str, Claim)]) -> String {
-    let value = |(pattern, claim): &(&str, Claim)| serde_json::json!({ "pattern": pattern, "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
+fn property_json(found: &[(&str, Property)]) -> String {
+    let value = |(pattern, claim): &(&str, Property)| serde_json::json!({ "pattern": pattern, "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
     let values: Vec<_> = found.iter().map(value).collect();
     serde_json::to_string_pretty(&values).expect("an explanation is plain data") + "\n"
 }
@@ -229,7 +229,7 @@ fn json(pattern: &dyn AnyPattern) -> String {
     let setting = |setting: &SettingInfo| serde_json::json!({ "name": setting.name, "default": setting.default, "about": setting.about });
     let settings = |list: Vec<SettingInfo>| list.iter().map(setting).collect::<Vec<_>>();
     let table = |table: &SettingTable| serde_json::json!({ "path": table.path, "settings": table.settings.iter().map(setting).collect::<Vec<_>>(), "also": table.also });
-    let claim = |claim: &Claim| serde_json::json!({ "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
+    let claim = |claim: &Property| serde_json::json!({ "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
     let value = serde_json::json!({
         "name": pattern.name(),
         "summary": pattern.summary(),

@@ -8,6 +8,7 @@
 
 pub mod actor;
 pub mod engine;
+mod old_names;
 #[cfg(feature = "files")]
 mod quantities;
 pub mod sim;

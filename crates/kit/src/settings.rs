@@ -60,9 +60,9 @@ macro_rules! settings {
             }
 
             /// Draws other values, where a sweep tries some.
-            pub fn vary(&mut self, class: $crate::__private::scenario::Class, chance: &mut $crate::__private::engine::random::Stream) {
-                let _ = (&class, &chance);
-                $($($crate::vary(&mut self.$field, &$values, class, chance);)?)*
+            pub fn vary(&mut self, class: $crate::__private::scenario::Class, rng: &mut $crate::__private::engine::random::Stream) {
+                let _ = (&class, &rng);
+                $($($crate::vary(&mut self.$field, &$values, class, rng);)?)*
             }
         }
     };
@@ -99,8 +99,8 @@ pub fn problem<T: PartialOrd + Display>(
 }
 
 /// Draws one of the values for a plan that varies settings.
-pub fn vary<T: Clone>(setting: &mut T, values: &[T], class: Class, chance: &mut Stream) {
+pub fn vary<T: Clone>(setting: &mut T, values: &[T], class: Class, rng: &mut Stream) {
     if class >= Class::Swarm && !values.is_empty() {
-        *setting = values[chance.below(values.len() as u64) as usize].clone();
+        *setting = values[rng.below(values.len() as u64) as usize].clone();
     }
 }

@@ -14,6 +14,12 @@
 
 pub mod calling;
 pub mod detecting;
+mod old_names;
 pub mod scaling;
 pub mod serving;
 pub mod tracing;
+
+// What the interfaces of the policies name, so that a service needs no other crate.
+pub use faultlab_core::actor::{Choices, FirstChoice};
+pub use faultlab_core::engine::random::{Domain, Stream};
+pub use faultlab_core::engine::{LocalTime, Rate, Share, Span};

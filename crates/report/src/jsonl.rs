@@ -14,7 +14,7 @@ pub(super) use values::Values;
 
 use std::io::{self, Write};
 
-use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, Record, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 
 /// The `format_version` of what [`write()`] writes.
@@ -127,23 +127,23 @@ impl Lines {
         self.raw("}\n");
     }
 
-    fn what(&mut self, what: &What, names: &[Vec<u8>]) {
+    fn what(&mut self, what: &RecordKind, names: &[Vec<u8>]) {
         self.raw(",\"event\":");
         match what {
-            What::Start { incarnation } => self.number("\"start\",\"incarnation\":", u64::from(*incarnation)),
-            What::Send { to, kind, text, passage } => {
+            RecordKind::Start { incarnation } => self.number("\"start\",\"incarnation\":", u64::from(*incarnation)),
+            RecordKind::Send { to, kind, text, passage } => {
                 self.node("\"send\",\"to\":", *to, names);
                 self.text(",\"kind\":", kind);
                 self.text(",\"text\":", text);
                 self.passage(*passage);
             }
-            What::Deliver { from, kind, text, waited } => {
+            RecordKind::Deliver { from, kind, text, waited } => {
                 self.node("\"deliver\",\"from\":", *from, names);
                 self.text(",\"kind\":", kind);
                 self.text(",\"text\":", text);
                 self.number(",\"waited_ns\":", waited.as_nanos());
             }
-            What::Drop { from, kind, reason } => {
+            RecordKind::Drop { from, kind, reason } => {
                 match from {
                     Some(from) => self.node("\"drop\",\"from\":", *from, names),
                     None => self.raw("\"drop\",\"from\":null"),
@@ -154,15 +154,15 @@ impl Lines {
                     DropReason::InboxFull => ",\"reason\":\"inbox_full\"",
                 });
             }
-            What::Timer { name, waited } => {
+            RecordKind::Timer { name, waited } => {
                 self.text("\"timer\",\"name\":", name);
                 self.number(",\"waited_ns\":", waited.as_nanos());
             }
-            What::Invoke { op, text } => {
+            RecordKind::Invoke { op, text } => {
                 self.number("\"invoke\",\"op\":", *op);
                 self.text(",\"text\":", text);
             }
-            What::Return { op, text, outcome } => {
+            RecordKind::Return { op, text, outcome } => {
                 self.number("\"return\",\"op\":", *op);
                 self.text(",\"text\":", text);
                 self.raw(match outcome {
@@ -171,14 +171,14 @@ impl Lines {
                     Outcome::Unknown => ",\"outcome\":\"unknown\"",
                 });
             }
-            What::Write { text } => self.text("\"write\",\"text\":", text),
-            What::Sync { writes } => self.number("\"sync\",\"writes\":", *writes),
-            What::Role { role } => self.text("\"role\",\"role\":", role),
-            What::Note { name, amount } => {
+            RecordKind::Write { text } => self.text("\"write\",\"text\":", text),
+            RecordKind::Sync { writes } => self.number("\"sync\",\"writes\":", *writes),
+            RecordKind::Role { role } => self.text("\"role\",\"role\":", role),
+            RecordKind::Note { name, amount } => {
                 self.text("\"note\",\"name\":", name);
                 self.number(",\"amount\":", *amount);
             }
-            What::FaultBegin { fault, text, groups, ends } => {
+            RecordKind::FaultBegin { fault, text, groups, ends } => {
                 self.number("\"fault_begin\",\"fault\":", u64::from(*fault));
                 self.text(",\"text\":", text);
                 self.groups(groups, names);
@@ -188,46 +188,46 @@ impl Lines {
                     self.raw("]");
                 }
             }
-            What::FaultEnd { fault } => self.number("\"fault_end\",\"fault\":", u64::from(*fault)),
-            What::Settle { text, core } => {
+            RecordKind::FaultEnd { fault } => self.number("\"fault_end\",\"fault\":", u64::from(*fault)),
+            RecordKind::Settle { text, core } => {
                 self.text("\"settle\",\"text\":", text);
                 self.groups(std::slice::from_ref(core), names);
             }
-            What::Crash { lost_writes } => self.number("\"crash\",\"lost_writes\":", *lost_writes),
-            What::Pause => self.raw("\"pause\""),
-            What::Resume => self.raw("\"resume\""),
-            What::Impaired { by } => self.text("\"impaired\",\"impairment\":", by.word()),
-            What::Mended { of } => self.text("\"mended\",\"impairment\":", of.word()),
-            What::TornWrite => self.raw("\"torn_write\""),
-            What::DiskFailed { by } => self.text("\"disk_failed\",\"impairment\":", by.word()),
-            What::ClockStep { by } => {
+            RecordKind::Crash { lost_writes } => self.number("\"crash\",\"lost_writes\":", *lost_writes),
+            RecordKind::Pause => self.raw("\"pause\""),
+            RecordKind::Resume => self.raw("\"resume\""),
+            RecordKind::Impaired { by } => self.text("\"impaired\",\"impairment\":", by.word()),
+            RecordKind::Mended { of } => self.text("\"mended\",\"impairment\":", of.word()),
+            RecordKind::TornWrite => self.raw("\"torn_write\""),
+            RecordKind::DiskFailed { by } => self.text("\"disk_failed\",\"impairment\":", by.word()),
+            RecordKind::ClockStep { by } => {
                 let sign = if by.as_nanos() < 0 { "-" } else { "" };
                 self.raw("\"clock_step\",\"by_ns\":");
                 self.number(sign, by.as_nanos().unsigned_abs());
             }
-            What::Panic { text } => self.text("\"panic\",\"text\":", text),
-            What::Violation { property, text } => {
+            RecordKind::Panic { text } => self.text("\"panic\",\"text\":", text),
+            RecordKind::Violation { property, text } => {
                 self.text("\"violation\",\"property\":", property);
                 self.text(",\"text\":", text);
             }
         }
     }
 
-    fn passage(&mut self, passage: Passage) {
+    fn passage(&mut self, passage: Delivery) {
         match passage {
-            Passage::Arrives { at } => self.time(",\"passage\":\"arrives\",\"at\":", at),
-            Passage::Duplicated { at, again } => {
+            Delivery::Arrives { at } => self.time(",\"passage\":\"arrives\",\"at\":", at),
+            Delivery::Duplicated { at, again } => {
                 self.time(",\"passage\":\"duplicated\",\"at\":", at);
                 self.time(",\"again\":", again);
             }
-            Passage::Lost => self.raw(",\"passage\":\"lost\""),
-            Passage::Cut => self.raw(",\"passage\":\"cut\""),
-            Passage::Capped => self.raw(",\"passage\":\"capped\""),
-            Passage::Dropped => self.raw(",\"passage\":\"dropped\""),
-            Passage::Corrupted => self.raw(",\"passage\":\"corrupted\""),
-            Passage::Overflowed => self.raw(",\"passage\":\"overflowed\""),
-            Passage::Clogged { by, .. } => self.number(",\"passage\":\"clogged\",\"by\":", u64::from(by)),
-            Passage::Altered { at, .. } => self.time(",\"passage\":\"altered\",\"at\":", at),
+            Delivery::Lost => self.raw(",\"passage\":\"lost\""),
+            Delivery::Cut => self.raw(",\"passage\":\"cut\""),
+            Delivery::Capped => self.raw(",\"passage\":\"capped\""),
+            Delivery::Dropped => self.raw(",\"passage\":\"dropped\""),
+            Delivery::Corrupted => self.raw(",\"passage\":\"corrupted\""),
+            Delivery::Overflowed => self.raw(",\"passage\":\"overflowed\""),
+            Delivery::Clogged { by, .. } => self.number(",\"passage\":\"clogged\",\"by\":", u64::from(by)),
+            Delivery::Altered { at, .. } => self.time(",\"passage\":\"altered\",\"at\":", at),
         }
     }
 
@@ -254,52 +254,57 @@ mod tests {
     use faultlab_core::engine::trace::{Header, Impairment, NodeInfo, RecordId};
     use faultlab_core::engine::{SignedSpan, Span};
 
-    fn every_variant() -> Vec<What> {
+    fn every_variant() -> Vec<RecordKind> {
         let at = Time::from_nanos(2_000);
-        let send = |passage| What::Send { to: NodeId(1), kind: "Ping", text: "Ping(\"é\n\")".into(), passage };
+        let send = |passage| RecordKind::Send { to: NodeId(1), kind: "Ping", text: "Ping(\"é\n\")".into(), passage };
         vec![
-            What::Start { incarnation: 0 },
-            send(Passage::Arrives { at }),
-            send(Passage::Duplicated { at, again: Time::MAX }),
-            send(Passage::Lost),
-            send(Passage::Cut),
-            send(Passage::Capped),
-            send(Passage::Dropped),
-            send(Passage::Corrupted),
-            send(Passage::Overflowed),
-            send(Passage::Clogged { by: 3, place: 5 }),
-            send(Passage::Altered { at, by: 9 }),
-            What::Deliver { from: NodeId(1), kind: "Ping", text: "Ping".into(), waited: Span::from_nanos(7) },
-            What::Drop { from: Some(NodeId(1)), kind: "Ping", reason: DropReason::Down },
-            What::Drop { from: None, kind: "op", reason: DropReason::InboxFull },
-            What::Timer { name: "Election".into(), waited: Span::ZERO },
-            What::Invoke { op: 3, text: "Put(1)".into() },
-            What::Return { op: 3, text: "Done".into(), outcome: Outcome::Ok },
-            What::Return { op: 4, text: "NotLeader".into(), outcome: Outcome::Failed },
-            What::Return { op: 5, text: String::new(), outcome: Outcome::Unknown },
-            What::Write { text: "term = 2".into() },
-            What::Sync { writes: 2 },
-            What::Role { role: "leader" },
-            What::Note { name: "retries", amount: 1 },
-            What::FaultBegin {
+            RecordKind::Start { incarnation: 0 },
+            send(Delivery::Arrives { at }),
+            send(Delivery::Duplicated { at, again: Time::MAX }),
+            send(Delivery::Lost),
+            send(Delivery::Cut),
+            send(Delivery::Capped),
+            send(Delivery::Dropped),
+            send(Delivery::Corrupted),
+            send(Delivery::Overflowed),
+            send(Delivery::Clogged { by: 3, place: 5 }),
+            send(Delivery::Altered { at, by: 9 }),
+            RecordKind::Deliver { from: NodeId(1), kind: "Ping", text: "Ping".into(), waited: Span::from_nanos(7) },
+            RecordKind::Drop { from: Some(NodeId(1)), kind: "Ping", reason: DropReason::Down },
+            RecordKind::Drop { from: None, kind: "op", reason: DropReason::InboxFull },
+            RecordKind::Timer { name: "Election".into(), waited: Span::ZERO },
+            RecordKind::Invoke { op: 3, text: "Put(1)".into() },
+            RecordKind::Return { op: 3, text: "Done".into(), outcome: Outcome::Ok },
+            RecordKind::Return { op: 4, text: "NotLeader".into(), outcome: Outcome::Failed },
+            RecordKind::Return { op: 5, text: String::new(), outcome: Outcome::Unknown },
+            RecordKind::Write { text: "term = 2".into() },
+            RecordKind::Sync { writes: 2 },
+            RecordKind::Role { role: "leader" },
+            RecordKind::Note { name: "retries", amount: 1 },
+            RecordKind::FaultBegin {
                 fault: 0,
                 text: "split".into(),
                 groups: vec![vec![NodeId(0)], vec![NodeId(1), NodeId(9)]],
                 ends: Vec::new(),
             },
-            What::FaultBegin { fault: 1, text: "cut".into(), groups: Vec::new(), ends: vec![NodeId(0), NodeId(1)] },
-            What::FaultEnd { fault: 0 },
-            What::Settle { text: "settle: n1 must converge".into(), core: vec![NodeId(0)] },
-            What::Crash { lost_writes: 1 },
-            What::Pause,
-            What::Resume,
-            What::Panic { text: "index out of bounds".into() },
-            What::Impaired { by: Impairment::Slow },
-            What::Mended { of: Impairment::Slow },
-            What::TornWrite,
-            What::DiskFailed { by: Impairment::DiskFull },
-            What::ClockStep { by: SignedSpan::backwards(Span::from_secs(2)) },
-            What::Violation { property: "one leader".into(), text: "n1 and c1 lead term 2".into() },
+            RecordKind::FaultBegin {
+                fault: 1,
+                text: "cut".into(),
+                groups: Vec::new(),
+                ends: vec![NodeId(0), NodeId(1)],
+            },
+            RecordKind::FaultEnd { fault: 0 },
+            RecordKind::Settle { text: "settle: n1 must converge".into(), core: vec![NodeId(0)] },
+            RecordKind::Crash { lost_writes: 1 },
+            RecordKind::Pause,
+            RecordKind::Resume,
+            RecordKind::Panic { text: "index out of bounds".into() },
+            RecordKind::Impaired { by: Impairment::Slow },
+            RecordKind::Mended { of: Impairment::Slow },
+            RecordKind::TornWrite,
+            RecordKind::DiskFailed { by: Impairment::DiskFull },
+            RecordKind::ClockStep { by: SignedSpan::backwards(Span::from_secs(2)) },
+            RecordKind::Violation { property: "one leader".into(), text: "n1 and c1 lead term 2".into() },
         ]
     }
 
@@ -314,8 +319,11 @@ mod tests {
             id: RecordId(place as u64 * 10),
             time: Time::from_nanos(place as u64 * 100),
             cause: (place % 2 == 1).then(|| RecordId(place as u64 * 10 - 10)),
-            node: (!matches!(what, What::FaultBegin { .. } | What::FaultEnd { .. } | What::Settle { .. }))
-                .then_some(NodeId(0)),
+            node: (!matches!(
+                what,
+                RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } | RecordKind::Settle { .. }
+            ))
+            .then_some(NodeId(0)),
             what,
         });
         Trace {

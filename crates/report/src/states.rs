@@ -130,9 +130,9 @@ mod tests {
     use super::*;
     use faultlab_core::actor::line::{Line, State};
     use faultlab_core::actor::{Actor, Context, Durable, Protocol};
-    use faultlab_core::engine::law::Law;
+    use faultlab_core::engine::distribution::Distribution;
     use faultlab_core::engine::{Span, SpanRange, Time};
-    use faultlab_core::sim::fault::{Action, Fault, Who};
+    use faultlab_core::sim::fault::{Action, Fault, Targets};
     use faultlab_core::sim::{Cluster, Setup};
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -200,9 +200,9 @@ mod tests {
         cluster.server("a", Counter { other: NodeId(1), ticks: 0, last: None });
         cluster.server("b", Counter { other: NodeId(0), ticks: 0, last: None });
         let mut setup = Setup::new(cluster, 7, Span::from_millis(500));
-        setup.sync = Law::Constant(Span::from_millis(2));
+        setup.sync = Distribution::Constant(Span::from_millis(2));
         let (at, lasts) = (Time::ZERO + Span::from_millis(200), Some(Span::from_millis(50)));
-        setup.faults = vec![Fault { at, lasts, action: Action::Crash(Who::Named(vec!["a".into()])) }];
+        setup.faults = vec![Fault { at, lasts, action: Action::Crash(Targets::Named(vec!["a".into()])) }];
         World::new(setup)
     }
 
@@ -222,7 +222,7 @@ mod tests {
         let unsynced = unsynced.map(|count| (Slot::Unsynced, String::new(), count.to_string()));
         let durable = if world.unsynced(id) == 0 { Vec::new() } else { durable };
         let lines = lines.into_iter().map(text(Slot::State)).chain(durable.into_iter().map(text(Slot::Durable)));
-        let mut all: Vec<_> = lines.chain(world.alarms(id).map(due)).chain(unsynced).collect();
+        let mut all: Vec<_> = lines.chain(world.timers(id).map(due)).chain(unsynced).collect();
         all.sort();
         all
     }

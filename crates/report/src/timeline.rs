@@ -9,7 +9,7 @@
 
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
-use faultlab_core::engine::trace::{DropReason, Impairment, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Impairment, Outcome, Record, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Span, Time};
 
 #[cfg(test)]
@@ -208,9 +208,9 @@ impl<'t> Timeline<'t> {
 /// A timeline's [`end`](Timeline::end) and [`cut`](Timeline::cut), without the rest of it.
 pub fn ends(trace: &Trace) -> (Time, Option<Time>) {
     let last = trace.records.last().map_or(Time::ZERO, |record| record.time);
-    let panicked = || trace.records.iter().any(|record| matches!(record.what, What::Panic { .. }));
+    let panicked = || trace.records.iter().any(|record| matches!(record.what, RecordKind::Panic { .. }));
     // A violation is kept even beyond the limit of a trace, and tells nothing of what lies between.
-    let known = || trace.records.iter().rfind(|record| !matches!(record.what, What::Violation { .. }));
+    let known = || trace.records.iter().rfind(|record| !matches!(record.what, RecordKind::Violation { .. }));
     let cut = (trace.left_out > 0 || panicked()).then(|| known().map_or(Time::ZERO, |record| record.time));
     ((Time::ZERO + trace.header.duration).max(last), cut)
 }
@@ -270,7 +270,7 @@ impl<'t> Pairing<'t> {
             self.take_of_node(record, node);
         }
         match &record.what {
-            What::FaultBegin { fault, text, groups, ends } => {
+            RecordKind::FaultBegin { fault, text, groups, ends } => {
                 let during = Interval { from: record.time, to: Time::MAX };
                 // A fault that begins again without an end starts over.
                 if let Some(open) = self.open_faults.insert(*fault, self.faults.len()) {
@@ -278,22 +278,22 @@ impl<'t> Pairing<'t> {
                 }
                 self.faults.push(FaultSpan { fault: *fault, text, groups, ends, during });
             }
-            What::FaultEnd { fault } => {
+            RecordKind::FaultEnd { fault } => {
                 if let Some(open) = self.open_faults.remove(fault) {
                     self.faults[open].during.to = record.time;
                 }
             }
-            What::Settle { text, .. } => {
+            RecordKind::Settle { text, .. } => {
                 let during = Interval { from: record.time, to: Time::MAX };
                 self.faults.push(FaultSpan { fault: FaultSpan::SETTLING, text, groups: &[], ends: &[], during });
             }
-            What::Violation { property, text } => {
+            RecordKind::Violation { property, text } => {
                 self.violations.push(ViolationMark { time: record.time, node: record.node, property, text });
             }
-            What::Panic { text } => {
+            RecordKind::Panic { text } => {
                 self.violations.push(ViolationMark { time: record.time, node: record.node, property: "panic", text });
             }
-            What::Return { op, outcome, .. } => {
+            RecordKind::Return { op, outcome, .. } => {
                 if let Some(open) = self.open_operations.remove(op) {
                     self.operations[open].ended = Some((record.time, *outcome));
                 }
@@ -303,13 +303,13 @@ impl<'t> Pairing<'t> {
     }
 
     fn take_of_node(&mut self, record: &'t Record, node: NodeId) {
-        if let What::Invoke { op, text } = &record.what {
+        if let RecordKind::Invoke { op, text } = &record.what {
             self.open_operations.insert(*op, self.operations.len());
             self.operations.push(Operation { op: *op, client: node, text, invoked: record.time, ended: None });
         }
         let Some((line, open)) = self.lines.get_mut(node.index()) else { return };
         match record.what {
-            What::Start { incarnation } => {
+            RecordKind::Start { incarnation } => {
                 if let Some(from) = open.down.take() {
                     line.down.push(Interval { from, to: record.time });
                     open.up = Some(record.time);
@@ -318,19 +318,19 @@ impl<'t> Pairing<'t> {
                     open.up = Some(record.time);
                 }
             }
-            What::Crash { .. } => {
+            RecordKind::Crash { .. } => {
                 open.close_role(line, record.time);
                 open.close_pause(line, record.time);
                 open.down.get_or_insert(record.time);
             }
-            What::Pause => {
+            RecordKind::Pause => {
                 open.paused.get_or_insert(record.time);
             }
-            What::Resume => open.close_pause(line, record.time),
-            What::Impaired { by } => open.impaired.push((by, record.time)),
-            What::Mended { of } => open.close_impaired(line, of, record.time),
-            What::ClockStep { .. } => line.clock_steps.push(record.time),
-            What::Role { role } => {
+            RecordKind::Resume => open.close_pause(line, record.time),
+            RecordKind::Impaired { by } => open.impaired.push((by, record.time)),
+            RecordKind::Mended { of } => open.close_impaired(line, of, record.time),
+            RecordKind::ClockStep { .. } => line.clock_steps.push(record.time),
+            RecordKind::Role { role } => {
                 if open.role.is_some_and(|before| before != role) {
                     self.changes.push(RoleChange { node, time: record.time, role });
                     let up = open.up.is_some();
@@ -344,24 +344,24 @@ impl<'t> Pairing<'t> {
         }
     }
 
-    fn count(&mut self, what: &What) {
+    fn count(&mut self, what: &RecordKind) {
         match *what {
-            What::Send { kind, passage, .. } => {
+            RecordKind::Send { kind, passage, .. } => {
                 let count = self.messages.entry(kind).or_default();
                 count.sent += 1;
                 match passage {
-                    Passage::Arrives { .. } | Passage::Clogged { .. } | Passage::Altered { .. } => {}
-                    Passage::Dropped => count.picked += 1,
-                    Passage::Corrupted => count.corrupted += 1,
-                    Passage::Overflowed => count.overflowed += 1,
-                    Passage::Duplicated { .. } => count.duplicated += 1,
-                    Passage::Lost => count.lost += 1,
-                    Passage::Cut => count.cut += 1,
-                    Passage::Capped => count.capped += 1,
+                    Delivery::Arrives { .. } | Delivery::Clogged { .. } | Delivery::Altered { .. } => {}
+                    Delivery::Dropped => count.picked += 1,
+                    Delivery::Corrupted => count.corrupted += 1,
+                    Delivery::Overflowed => count.overflowed += 1,
+                    Delivery::Duplicated { .. } => count.duplicated += 1,
+                    Delivery::Lost => count.lost += 1,
+                    Delivery::Cut => count.cut += 1,
+                    Delivery::Capped => count.capped += 1,
                 }
             }
-            What::Deliver { kind, .. } => self.messages.entry(kind).or_default().handled += 1,
-            What::Drop { from: Some(_), kind, reason } => {
+            RecordKind::Deliver { kind, .. } => self.messages.entry(kind).or_default().handled += 1,
+            RecordKind::Drop { from: Some(_), kind, reason } => {
                 let count = self.messages.entry(kind).or_default();
                 match reason {
                     DropReason::Down => count.met_down += 1,

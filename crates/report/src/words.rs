@@ -1,7 +1,7 @@
 //! Records in words, and texts that fit a page.
 
 use faultlab_check::violation::named;
-use faultlab_core::engine::trace::{NodeInfo, Outcome, Record, What};
+use faultlab_core::engine::trace::{NodeInfo, Outcome, Record, RecordKind};
 use faultlab_core::engine::{NodeId, Time};
 
 /// No line of a card is longer than this, in characters.
@@ -30,40 +30,40 @@ pub fn line(record: &Record, nodes: &[NodeInfo]) -> String {
 }
 
 /// What a record says.
-pub fn words(what: &What, name: impl Fn(NodeId) -> String) -> String {
+pub fn words(what: &RecordKind, name: impl Fn(NodeId) -> String) -> String {
     match what {
-        What::Start { incarnation: 0 } => "starts".into(),
-        What::Start { .. } => "starts again".into(),
-        What::Send { to, text, .. } => format!("sends {text} to {}", name(*to)),
-        What::Deliver { from, text, .. } => format!("gets {text} from {}", name(*from)),
-        What::Drop { kind, .. } => format!("drops {kind}"),
-        What::Timer { name, .. } => format!("timer {name} goes off"),
-        What::Invoke { op, text } => format!("is asked: {text} (op {op})"),
-        What::Return { op, text, outcome } => match outcome {
+        RecordKind::Start { incarnation: 0 } => "starts".into(),
+        RecordKind::Start { .. } => "starts again".into(),
+        RecordKind::Send { to, text, .. } => format!("sends {text} to {}", name(*to)),
+        RecordKind::Deliver { from, text, .. } => format!("gets {text} from {}", name(*from)),
+        RecordKind::Drop { kind, .. } => format!("drops {kind}"),
+        RecordKind::Timer { name, .. } => format!("timer {name} goes off"),
+        RecordKind::Invoke { op, text } => format!("is asked: {text} (op {op})"),
+        RecordKind::Return { op, text, outcome } => match outcome {
             Outcome::Ok => format!("answers: {text} (op {op})"),
             Outcome::Failed => format!("refuses: {text} (op {op})"),
             Outcome::Unknown => format!("gives up (op {op})"),
         },
-        What::Write { text } => format!("writes {text}"),
-        What::Sync { writes: 1 } => "1 write is durable".into(),
-        What::Sync { writes } => format!("{writes} writes are durable"),
-        What::Role { role } => format!("becomes {role}"),
-        What::Note { name, amount } => format!("counts {name} +{amount}"),
-        What::FaultBegin { text, .. } => format!("fault begins: {text}"),
-        What::FaultEnd { fault } => format!("fault {} ends", fault + 1),
-        What::Settle { text, .. } => text.clone(),
-        What::Crash { lost_writes: 0 } => "crashes".into(),
-        What::Crash { lost_writes: 1 } => "crashes and loses 1 write".into(),
-        What::Crash { lost_writes } => format!("crashes and loses {lost_writes} writes"),
-        What::Pause => "is paused".into(),
-        What::Resume => "goes on".into(),
-        What::Impaired { by } => format!("from now on: {}", by.word()),
-        What::Mended { of } => format!("no longer: {}", of.word()),
-        What::TornWrite => "finds its last record torn".into(),
-        What::DiskFailed { by } => format!("stops: {}", by.word()),
-        What::ClockStep { by } => format!("clock is set by {by}"),
-        What::Panic { text } => format!("panics: {text}"),
-        What::Violation { property, text } => format!("{property} breaks: {text}"),
+        RecordKind::Write { text } => format!("writes {text}"),
+        RecordKind::Sync { writes: 1 } => "1 write is durable".into(),
+        RecordKind::Sync { writes } => format!("{writes} writes are durable"),
+        RecordKind::Role { role } => format!("becomes {role}"),
+        RecordKind::Note { name, amount } => format!("counts {name} +{amount}"),
+        RecordKind::FaultBegin { text, .. } => format!("fault begins: {text}"),
+        RecordKind::FaultEnd { fault } => format!("fault {} ends", fault + 1),
+        RecordKind::Settle { text, .. } => text.clone(),
+        RecordKind::Crash { lost_writes: 0 } => "crashes".into(),
+        RecordKind::Crash { lost_writes: 1 } => "crashes and loses 1 write".into(),
+        RecordKind::Crash { lost_writes } => format!("crashes and loses {lost_writes} writes"),
+        RecordKind::Pause => "is paused".into(),
+        RecordKind::Resume => "goes on".into(),
+        RecordKind::Impaired { by } => format!("from now on: {}", by.word()),
+        RecordKind::Mended { of } => format!("no longer: {}", of.word()),
+        RecordKind::TornWrite => "finds its last record torn".into(),
+        RecordKind::DiskFailed { by } => format!("stops: {}", by.word()),
+        RecordKind::ClockStep { by } => format!("clock is set by {by}"),
+        RecordKind::Panic { text } => format!("panics: {text}"),
+        RecordKind::Violation { property, text } => format!("{property} breaks: {text}"),
     }
 }
 

@@ -12,7 +12,7 @@ use super::plans::order::Orders;
 use super::reading::diagnostic::{Problem, ScenarioError};
 use super::running::checking::{CheckError, CheckReport};
 use super::running::run::{RunOptions, RunReport};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_check::exhaustive::{Options, Progress};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::RecordId;
@@ -47,7 +47,7 @@ pub trait AnyPattern: Sync {
         Vec::new()
     }
     /// The claims that its runs are judged by under default settings.
-    fn claims(&self) -> Vec<Claim>;
+    fn claims(&self) -> Vec<Property>;
     /// [`Pattern::bugs`](super::Pattern::bugs).
     fn bugs(&self) -> &'static [Bug];
     /// [`Pattern::studies`](super::Pattern::studies).
@@ -86,7 +86,7 @@ pub trait AnyPattern: Sync {
 impl AnyPattern for &dyn AnyPattern {
     crate::forward! { |pattern| **pattern;
         name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str], kinds: Vec<&'static str>,
-        claims: Vec<Claim>, bugs: &'static [Bug], studies: &'static [Study], models: &'static [Model], counters: &'static [Counter],
+        claims: Vec<Property>, bugs: &'static [Bug], studies: &'static [Study], models: &'static [Model], counters: &'static [Counter],
         gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>,
         tables: Vec<SettingTable>, schema: schemars::Schema
     }

@@ -11,7 +11,7 @@ use super::context::{Aside, Spent};
 use super::deeds::Deed;
 use super::fixed::Fixed;
 use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
-use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 
@@ -157,7 +157,7 @@ impl Actor<Msg> for Activator {
         "activator"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        self.describe(sheet);
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        self.describe(lines);
     }
 }

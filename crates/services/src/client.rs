@@ -3,7 +3,7 @@
 use super::calls::{Calls, Need, Split};
 use super::fixed::Fixed;
 use super::message::{Alarm, Asked, Installed, Msg, Status, Visit};
-use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId};
 
 /// What clients ask: a route, and the endpoint at its end.
@@ -69,7 +69,7 @@ impl Actor<Msg> for Client {
         "client"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        self.describe(sheet);
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        self.describe(lines);
     }
 }

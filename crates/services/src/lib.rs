@@ -154,16 +154,16 @@ impl Pattern for Services {
         read_debug(text)
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        config.vary(class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        config.vary(class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
         if class >= Class::Swarm {
             // With few keys, requests meet in caches.
-            load.keys = chance.one_of(&[3, 20, 1_000]);
-            load.pace.rate = Some(Rate::per_second(chance.one_of(&[20, 40, 100])));
+            load.keys = rng.one_of(&[3, 20, 1_000]);
+            load.pace.rate = Some(Rate::per_second(rng.one_of(&[20, 40, 100])));
         }
     }
 

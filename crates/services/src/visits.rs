@@ -35,16 +35,15 @@ fn sums(weights: impl Iterator<Item = u64>) -> Vec<u64> {
 }
 
 /// One of the things with these sums of weights.
-fn draw(sums: &[u64], chance: &mut Stream) -> u32 {
-    let drawn = chance.below(sums.last().copied().unwrap_or(1));
+fn draw(sums: &[u64], rng: &mut Stream) -> u32 {
+    let drawn = rng.below(sums.last().copied().unwrap_or(1));
     sums.partition_point(|sum| *sum <= drawn) as u32
 }
 
 impl Workload<Msg> for Visits {
-    fn next(&mut self, _: usize, _: u64, chance: &mut Stream) -> Option<Visit> {
-        let ask = if self.targets.len() > 1 { draw(&self.targets, chance) } else { 0 };
-        let key =
-            if self.popular.is_empty() { chance.below(self.keys.into()) as u32 } else { draw(&self.popular, chance) };
+    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Visit> {
+        let ask = if self.targets.len() > 1 { draw(&self.targets, rng) } else { 0 };
+        let key = if self.popular.is_empty() { rng.below(self.keys.into()) as u32 } else { draw(&self.popular, rng) };
         Some(Visit { ask, key })
     }
 

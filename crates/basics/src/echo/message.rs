@@ -140,9 +140,9 @@ impl Protocol for Msg {
     const CORRUPTIBLE: bool = true;
 
     /// Flips one bit of the number or of the text, each bit equally likely.
-    fn corrupt(&mut self, chance: &mut Stream) -> bool {
+    fn corrupt(&mut self, rng: &mut Stream) -> bool {
         let (Self::Request { id, text } | Self::Reply { id, text }) = self;
-        let bit = chance.below(128);
+        let bit = rng.below(128);
         match bit < 64 {
             true => id.0 ^= 1 << bit,
             false => *text ^= 1 << (bit - 64),

@@ -166,14 +166,14 @@ impl Pattern for Echo {
         text.parse()
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
         // Drawn faults may keep a server away for longer than any other patience.
         config.give_up = NEVER;
-        config.vary(class, chance);
+        config.vary(class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

@@ -1,29 +1,29 @@
 //! What the three delivery guarantees promise.
 
 use super::message::{Answer, Echo, Msg, RequestId, Write};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 
-const NO_REPEAT: Claim = Claim::always(
+const NO_REPEAT: Property = Property::always(
     "no-request-is-executed-twice",
     "No request is executed twice",
     "A payment that is executed twice is the typical damage of a retry without deduplication.",
 );
-const NO_LOSS: Claim = Claim::always(
+const NO_LOSS: Property = Property::always(
     "every-request-is-answered",
     "Every request is answered before its client gives up",
     "Without retries, each lost message is a lost request.",
 );
-const ECHO: Claim = Claim::always(
+const ECHO: Property = Property::always(
     "a-reply-echoes-its-request",
     "A reply echoes the request that it answers",
     "A late reply must not be mistaken for the answer to a later request.",
 );
-const HAPPENED: Claim = Claim::sometimes(
+const HAPPENED: Property = Property::sometimes(
     "a-request-completes",
     "A request completes",
     "A server that does nothing would satisfy all other properties.",
@@ -108,7 +108,7 @@ fn has_executed_nothing(world: &World<Msg>, server: NodeId) -> bool {
 }
 
 impl Monitor<Msg> for Promises {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![NO_REPEAT, NO_LOSS, ECHO, HAPPENED]
     }
 

@@ -1,6 +1,6 @@
 //! How to search, and what a search covered.
 
-use crate::Claim;
+use crate::Property;
 
 /// Which states a search continues first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -115,7 +115,7 @@ pub struct Explored {
     /// If it is not complete: all runs of up to so many steps were judged.
     pub whole_to_depth: Option<u32>,
     /// Each property, unless one broke.
-    pub properties: Vec<(Claim, Coverage)>,
+    pub properties: Vec<(Property, Coverage)>,
     /// Whether a handler had more choices than were tried.
     pub choices_left_out: bool,
     /// The names of the timers that nodes set, without their arguments, and whether each fired in some run.

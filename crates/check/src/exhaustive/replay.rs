@@ -1,20 +1,20 @@
 //! The properties of a run that follows a schedule. They confirm a cycle without help from the search that found it.
 
-use crate::{Claim, Findings, Monitor};
+use crate::{Findings, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::sim::World;
 
 #[doc(hidden)]
-pub const FOLLOWED: Claim = Claim::always(
+pub const FOLLOWED: Property = Property::always(
     "every-step-is-possible",
     "Every step of the schedule can be taken",
     "A schedule fits the settings and the code that it was found with. After a change, check again.",
 );
 
 #[doc(hidden)]
-pub const LIVE: Claim = Claim::at_end(
+pub const LIVE: Property = Property::at_end(
     "no-node-waits-for-ever",
     "No node waits for ever in a run in which every message arrives and every timer fires",
     "A cluster that goes round in circles, or stands still, breaks no safety property.",
@@ -78,7 +78,7 @@ impl<P: Protocol> Replay<P> {
 }
 
 impl<P: Protocol> Monitor<P> for Replay<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         if self.repeats_after.is_some() { vec![FOLLOWED, LIVE] } else { vec![FOLLOWED] }
     }
 

@@ -13,7 +13,7 @@ use super::successors::{Rules, Worker};
 use super::symmetry::Symmetry;
 use super::tables::{Cache, Input, Set, Store};
 use super::witness::Witness;
-use crate::{Claim, Kind, NO_PANIC};
+use crate::{Kind, NO_PANIC, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
 use std::sync::Mutex;
@@ -198,7 +198,7 @@ impl<'s, 'a> Search<'s, 'a> {
         tables + seen + caches + self.frontier_bytes + self.tree.capacity() * size_of::<Edge>() + self.graph.bytes
     }
 
-    fn explored(&self, claims: Vec<(Claim, Group)>, broken: bool) -> Result<Explored, Refusal> {
+    fn explored(&self, claims: Vec<(Property, Group)>, broken: bool) -> Result<Explored, Refusal> {
         let (bounds, store) = (self.rules.bounds, self.workers[0].cache.store());
         let ending = match () {
             () if broken => Ending::Violation,
@@ -221,13 +221,13 @@ impl<'s, 'a> Search<'s, 'a> {
         }
         // The search itself judges these two, in every run.
         let own = [NO_PANIC].into_iter().chain(bounds.liveness.then_some(LIVE)).map(|claim| (claim, Group::History));
-        let covered = |(claim, group): (Claim, Group)| (claim.clone(), self.coverage(&claim, group));
+        let covered = |(claim, group): (Property, Group)| (claim.clone(), self.coverage(&claim, group));
         let properties = own.chain(claims).filter(|_| !broken).map(covered).collect();
         let (progress, choices_left_out) = (self.progress, store.choices_left_out);
         Ok(Explored { ending, progress, whole_to_depth, properties, choices_left_out, timers })
     }
 
-    fn coverage(&self, claim: &Claim, group: Group) -> Coverage {
+    fn coverage(&self, claim: &Property, group: Group) -> Coverage {
         let observers = || self.workers.iter().map(|worker| &worker.observer);
         match (claim.kind, group) {
             _ if !self.rules.bounds.counts(claim.name) => Coverage::Ignored,

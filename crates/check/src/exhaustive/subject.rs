@@ -5,7 +5,7 @@
 
 use super::replay::{Unsettled, waiting};
 use crate::memory::Recall;
-use crate::{Claim, Findings, Monitor};
+use crate::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Choices, Protocol};
 use faultlab_core::engine::digest::Digest;
@@ -63,7 +63,7 @@ pub trait Subject: Send {
     /// The kind and the text of a message.
     fn describe(&self, message: &Value) -> (&'static str, String);
 
-    fn claims(&self) -> Vec<(Claim, Group)>;
+    fn claims(&self) -> Vec<(Property, Group)>;
     /// New monitors of these groups, for a run that begins.
     fn monitors(&mut self, groups: &[Group]) -> Value;
     /// Only for the group that remembers.
@@ -177,7 +177,7 @@ impl<P: Protocol> Subject for Typed<'_, P> {
         (message.kind(), format!("{message:?}"))
     }
 
-    fn claims(&self) -> Vec<(Claim, Group)> {
+    fn claims(&self) -> Vec<(Property, Group)> {
         let mut all = Vec::new();
         for monitor in &(self.monitors)() {
             all.extend(monitor.claims().into_iter().zip(std::iter::repeat(group(&**monitor))));

@@ -9,7 +9,7 @@ use super::numbers::{how_many, jobs};
 use super::output::{self, Failure};
 use super::sweep::{bar, seeds, threads};
 use super::{Exit, catalogue, interrupt};
-use faultlab_core::engine::trace::What;
+use faultlab_core::engine::trace::RecordKind;
 use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::scoreboard::{self, ENOUGH, Effort, Row};
@@ -210,8 +210,8 @@ impl Story {
         let broken = report.failures.iter().map(|failure| failure.when).min()?;
         let records =
             || report.trace.iter().flat_map(|trace| &trace.records).take_while(|record| record.time <= broken);
-        let faults = records().filter(|record| matches!(record.what, What::FaultBegin { .. })).count();
-        let operations = records().filter(|record| matches!(record.what, What::Invoke { .. })).count();
+        let faults = records().filter(|record| matches!(record.what, RecordKind::FaultBegin { .. })).count();
+        let operations = records().filter(|record| matches!(record.what, RecordKind::Invoke { .. })).count();
         Some(Self { faults, operations })
     }
 

@@ -13,7 +13,7 @@ use super::text::Table;
 use super::{Exit, programs, text, verify};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::trace::{Record, What};
+use faultlab_core::engine::trace::{Record, RecordKind};
 use faultlab_report::timeline::Interval;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Summary};
 use std::path::{Path, PathBuf};
@@ -291,7 +291,7 @@ pub(super) fn record(scenario: &dyn AnyScenario, path: &Path, folder: &Path) -> 
 /// The record of the first violation that is told.
 fn first_violation(report: &RunReport) -> Option<u64> {
     let told = report.failures.first()?.property;
-    let is_it = |record: &&Record| matches!(&record.what, What::Violation { property, .. } if property == told);
+    let is_it = |record: &&Record| matches!(&record.what, RecordKind::Violation { property, .. } if property == told);
     report.trace.as_ref()?.records.iter().find(is_it).map(|record| record.id.0)
 }
 

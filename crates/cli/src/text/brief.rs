@@ -5,7 +5,7 @@ use super::{availability, head, mark, quantile, reason, remark, replay, rounded,
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, properties_of, thousands};
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
-use faultlab_check::Standing;
+use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::KindCounts;
@@ -59,7 +59,7 @@ fn properties(out: &mut String, report: &RunReport) {
 /// Properties of one status: the earliest in full, of the others the names.
 fn group(out: &mut String, report: &RunReport, mut group: Vec<&PropertyReport>, mark: &str) {
     group.order_by_key(|property| match &property.judged.standing {
-        Standing::Broken(violation) => (violation.time, violation.record.0),
+        PropertyStatus::Broken(violation) => (violation.time, violation.record.0),
         _ => (Time::MAX, 0),
     });
     let Some((first, others)) = group.split_first() else { return };

@@ -4,7 +4,7 @@ use super::{availability, head, mark, quantile, reason, remark, replay, rounded,
 use crate::layout::{self, wrapped};
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BOLD, DIM, styled};
-use faultlab_check::Standing;
+use faultlab_check::PropertyStatus;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::KindCounts;
 use faultlab_scenario::{Expectation, FaultReport, RunReport, Status};
@@ -58,7 +58,7 @@ fn properties(out: &mut String, report: &RunReport) {
         let to_break = report.violates.iter().any(|name| name == claim.name);
         let remark = remark(report, property, to_break);
         let fits = 4 + line.chars().count() + 3 + remark.chars().count() <= layout::width();
-        let _ = match (remark.is_empty(), !matches!(property.judged.standing, Standing::Broken(_)) && fits) {
+        let _ = match (remark.is_empty(), !matches!(property.judged.standing, PropertyStatus::Broken(_)) && fits) {
             (true, _) => writeln!(out),
             (_, true) => writeln!(out, "{}", styled(DIM, &format!(" ({remark})"))),
             _ => writeln!(out, "\n      {}", styled(DIM, &wrapped(&remark, "      "))),

@@ -15,7 +15,7 @@ use super::catalogue::program;
 use super::layout::wrapped;
 use super::numbers::{count, first_of, moment, short, thousands};
 use super::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
-use faultlab_check::{LINEARIZABLE, Standing, Verdict, Violation};
+use faultlab_check::{LINEARIZABLE, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use faultlab_scenario::{EVERY_FAULT, Expectation, Orders, PropertyReport, RunReport, Status};
@@ -166,26 +166,26 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
         return "not judged".into();
     }
     match &property.judged.standing {
-        Standing::Held if to_break => "it holds, but the scenario expects a violation".into(),
-        Standing::Held => String::new(),
-        Standing::Happened(time) if to_break => {
+        PropertyStatus::Held if to_break => "it holds, but the scenario expects a violation".into(),
+        PropertyStatus::Held => String::new(),
+        PropertyStatus::Happened(time) if to_break => {
             format!("it happened at {}, but the scenario expects that it never happens", moment(*time))
         }
-        Standing::Happened(time) => format!("first at {}", moment(*time)),
-        Standing::Broken(Violation { time, record, text, .. }) => {
+        PropertyStatus::Happened(time) => format!("first at {}", moment(*time)),
+        PropertyStatus::Broken(Violation { time, record, text, .. }) => {
             let how = if to_break { "broken as expected" } else { "broken" };
             format!("{how} at {}, event {}: {text}", moment(*time), record.0)
         }
-        Standing::NeverHappened if to_break => "it never happens, as expected".into(),
-        Standing::NeverHappened => "it never happened".into(),
-        Standing::Unknown if property.judged.claim.name == EVERY_FAULT.name => {
+        PropertyStatus::NeverHappened if to_break => "it never happens, as expected".into(),
+        PropertyStatus::NeverHappened => "it never happened".into(),
+        PropertyStatus::Unknown if property.judged.claim.name == EVERY_FAULT.name => {
             "a fault affected no node, link or message".into()
         }
-        Standing::Unknown if report.end != End::Finished => "the run stopped before this was known".into(),
-        Standing::Unknown if property.judged.claim.name == LINEARIZABLE => {
+        PropertyStatus::Unknown if report.end != End::Finished => "the run stopped before this was known".into(),
+        PropertyStatus::Unknown if property.judged.claim.name == LINEARIZABLE => {
             "the search for a legal order reached its limits".into()
         }
-        Standing::Unknown => "the run showed too little to decide this".into(),
+        PropertyStatus::Unknown => "the run showed too little to decide this".into(),
     }
 }
 

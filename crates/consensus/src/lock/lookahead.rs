@@ -4,16 +4,16 @@ use super::Config;
 use super::client::Client;
 use super::message::{Add, Answer, LOCK, Msg, STORAGE, Timer, Token};
 use super::server::LockService;
-use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_check::{Fork, Lookahead, Property, Ruling};
 use faultlab_core::actor::{Input, OpId};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
-const KEEPS: Claim = Claim::always(
+const KEEPS: Property = Property::always(
     "clients-keep-to-their-leases",
     "A client uses and renews a lease at once, stops when it ends, and gives back a grant that it does not need",
     "Otherwise all other clients wait until the lease has ended.",
 );
-const ANSWERS: Claim = Claim::always(
+const ANSWERS: Property = Property::always(
     "servers-answer-as-configured",
     "The storage answers each write, and the lock stays closed for `lock_delay` after a lease that was not released",
     "A client that gets no answer cannot tell whether its addition was made.",

@@ -182,12 +182,12 @@ impl Pattern for Lock {
         read_debug(text)
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        config.vary(class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        config.vary(class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
     }
 
     /// A tenth of the lease covers clocks that differ by 5 %, either way.

@@ -3,34 +3,34 @@
 use super::client::Client;
 use super::message::{Answer, Change, LOCK, Msg, STORAGE, Token};
 use super::server::LockService;
-use faultlab_check::{Claim, Findings, Memory, Monitor, Task};
+use faultlab_check::{Findings, Memory, Monitor, Property, Task};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 
-const NOTHING_LOST: Claim = Claim::always(
+const NOTHING_LOST: Property = Property::always(
     "no-addition-is-lost",
     "Every write adds 1 to the number that is there",
     "Two clients that read the same number overwrite each other's addition. The lock is there to prevent this.",
 );
-const ALONE: Claim = Claim::always(
+const ALONE: Property = Property::always(
     "one-lease-at-a-time",
     "No two clients trust their leases at the same time",
     "Otherwise they use the storage together, although nothing went wrong.",
 );
-const ASCENDING: Claim = Claim::always(
+const ASCENDING: Property = Property::always(
     "tokens-ascend",
     "Each grant has a larger token than all before",
     "A storage recognises late requests by their smaller token.",
 );
-const TOLD: Claim = Claim::always(
+const TOLD: Property = Property::always(
     "answers-are-true",
     "An addition that a client reports as made was written, and one that it reports as not made never is",
     "After a failure is reported, the caller tries again. If the first attempt was written all the same, the addition is made twice.",
 );
-const ADDED: Claim = Claim::sometimes(
+const ADDED: Property = Property::sometimes(
     "an-addition-succeeds",
     "An addition succeeds",
     "A lock that is never granted would satisfy all other properties.",
@@ -66,7 +66,7 @@ pub(super) fn standstill(world: &World<Msg>) -> Option<u64> {
 pub(super) fn kept(world: &World<Msg>) -> Vec<Task> {
     let service = world.actor::<LockService>(LOCK);
     let service =
-        service.filter(|it| world.calm_since().is_some_and(|calm| world.now().since(calm) > it.lease().times(2)));
+        service.filter(|it| world.fault_free_since().is_some_and(|calm| world.now().since(calm) > it.lease().times(2)));
     let held = service.and_then(LockService::holder);
     let over = |(client, op): &(NodeId, OpId)| {
         world.is_up(*client) && world.actor::<Client>(*client).is_some_and(|client| client.op() != Some(*op))
@@ -115,7 +115,7 @@ impl Answers {
 }
 
 impl Monitor<Msg> for Answers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![TOLD]
     }
 
@@ -170,7 +170,7 @@ fn holds(world: &World<Msg>, client: NodeId) -> Option<Token> {
 }
 
 impl Monitor<Msg> for Exclusion {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![NOTHING_LOST, ALONE, ASCENDING, ADDED]
     }
 

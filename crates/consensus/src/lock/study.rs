@@ -2,10 +2,10 @@
 
 use super::message::{Add, Msg};
 use super::{Config, GRANTS, Load, Lock};
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::workload::{Asking, Load as Asked};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -73,14 +73,14 @@ fn trial(case: usize, seed: u64) -> Option<Span> {
 
 /// Whether another client gets the lock during one pause of its holder.
 fn given_to_another(lease: Span, mean_pause: Span, seed: u64) -> Span {
-    let mut chance = Stream::new(seed, Domain::Fault, u64::MAX);
-    let pause = Law::exponential(mean_pause).draw(chance.bits()).max(Span::from_nanos(1));
+    let mut rng = Stream::new(seed, Domain::Fault, u64::MAX);
+    let pause = Distribution::exponential(mean_pause).draw(rng.bits()).max(Span::from_nanos(1));
     let third = Span::from_nanos(lease.as_nanos() / 3);
-    let begin = Time::ZERO + Span::from_secs(2) + chance.span(SpanRange::new(Span::ZERO, third));
+    let begin = Time::ZERO + Span::from_secs(2) + rng.span(SpanRange::new(Span::ZERO, third));
     let mut world = World::new(setup(
         seed,
         lease,
-        Fault { at: begin, lasts: Some(pause), action: Action::Pause(Who::Named(vec!["c1".into()])) },
+        Fault { at: begin, lasts: Some(pause), action: Action::Pause(Targets::Named(vec!["c1".into()])) },
     ));
     while world.step().is_some_and(|step| step.time < begin + pause) && world.stats().note(GRANTS.name) < 2 {}
     let happened = world.stats().note(GRANTS.name) > 1 && world.now() < begin + pause;
@@ -94,8 +94,8 @@ fn setup(seed: u64, lease: Span, fault: Fault) -> Setup<Msg> {
     let config = Config { lease, fencing: false, work, retry, give_up: work.max, ..Config::default() };
     let load = Load { clients: 2, ..Load::default() };
     let mut setup = Setup::new(Lock::cluster(&config, &load), seed, Span::from_secs(60));
-    setup.network.latency = Law::Constant(Span::from_micros(100));
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(Span::from_micros(100));
+    setup.sync = Distribution::Constant(Span::ZERO);
     let (workload, pace) = <Lock as Pattern>::load(&config, &load);
     setup.load = Some(Asked { workload, pace, from: Time::ZERO, until: Time::MAX });
     let ask = |client, millis| Asking { at: Time::ZERO + Span::from_millis(millis), client: NodeId(client), op: Add };

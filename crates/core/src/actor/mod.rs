@@ -57,7 +57,7 @@ mod journal;
 pub mod line;
 mod node;
 mod protocol;
-pub mod sheet;
+pub mod state_lines;
 mod transcript;
 
 pub use context::{Choices, Context, FirstChoice};
@@ -67,5 +67,8 @@ pub use journal::Journal;
 pub use line::Line;
 pub use node::{Actor, Node, State};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol};
-pub use sheet::Sheet;
+pub use state_lines::StateLines;
 pub use transcript::{Exchange, Transcript};
+
+#[doc(hidden)]
+pub use crate::old_names::{Sheet, sheet};

@@ -3,7 +3,7 @@
 use super::context::{Choices, Context, Effects};
 use super::line::Line;
 use super::protocol::{Durable, Effect, Input, OpId, Protocol};
-use super::sheet::Sheet;
+use super::state_lines::StateLines;
 use crate::engine::digest::Digest;
 use crate::engine::{LocalTime, NodeId};
 use std::any::Any;
@@ -47,13 +47,19 @@ pub trait Actor<P: Protocol>: State<P> {
     /// The node's state in a few lines, its memory and its disk, for readers of a failure: what determines its next
     /// steps, and nothing that never changes. No lines, the default, stand for all that `Debug` shows of both.
     fn show(&self, disk: &P::Disk) -> Vec<Line> {
-        Sheet::of(|sheet| self.tell(disk, sheet))
+        StateLines::of(|lines| self.describe(disk, lines))
     }
 
     /// The same lines one by one, in place of [`show`](Self::show): each with what it is made from. The recorder of states reads a node
     /// after every event, and formats only the lines that are new. Worth it for a program that receives messages all the time.
-    fn tell(&self, disk: &P::Disk, sheet: &mut Sheet) {
-        let _ = (disk, sheet);
+    fn describe(&self, disk: &P::Disk, lines: &mut StateLines) {
+        lines.forward::<Self>(|lines| self.tell(disk, lines));
+    }
+
+    /// The name of `describe` in version 0.1.0. An actor may define either, and a caller may use either.
+    #[doc(hidden)]
+    fn tell(&self, disk: &P::Disk, lines: &mut StateLines) {
+        lines.forward::<Self>(|lines| self.describe(disk, lines));
     }
 }
 

@@ -61,10 +61,10 @@ pub trait Protocol: Data {
     /// not.
     const CORRUPTIBLE: bool = false;
 
-    /// Changes the message as a flipped bit would that no checksum notices, by `chance`; tells whether there was anything to
+    /// Changes the message as a flipped bit would that no checksum notices, by `rng`; tells whether there was anything to
     /// change. The message stays one that could have been sent: what cannot be decoded is a matter of checksums.
-    fn corrupt(&mut self, chance: &mut Stream) -> bool {
-        let _ = chance;
+    fn corrupt(&mut self, rng: &mut Stream) -> bool {
+        let _ = rng;
         false
     }
 }

@@ -111,11 +111,11 @@ mod tests {
     fn lengths_are_exact_to_the_nanosecond() {
         let million = u128::from(MILLION);
         let saturated = |nanos: u128| u64::try_from(nanos).unwrap_or(u64::MAX);
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         for ppm in [i32::MIN, -200, -1, 0, 1, 200, i32::MAX] {
             let clock = Clock { drift: Drift::from_ppm(ppm), ..Clock::default() };
             let rate = u128::from(clock.rate());
-            let drawn = (0..64).map(|bits| chance.bits() >> bits);
+            let drawn = (0..64).map(|bits| rng.bits() >> bits);
             for nanos in drawn.chain([0, 1, 999_999, 1_000_000, u64::MAX]) {
                 let (span, wide) = (Span::from_nanos(nanos), u128::from(nanos));
                 assert_eq!(clock.counts(span).as_nanos(), saturated(wide * rate / million), "{ppm} {nanos}");

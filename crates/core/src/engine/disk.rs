@@ -4,7 +4,7 @@
 //! at a time and includes all writes made before it began (group commit). A write may be *lazy*: nothing waits for it and
 //! it begins no sync, but the next sync includes it. This module only counts writes; the layers above keep their content.
 
-use super::law::Law;
+use super::distribution::Distribution;
 use super::random::{Domain, Fate};
 use super::time::Span;
 
@@ -16,7 +16,7 @@ pub struct SyncQueue {
     durable: u64,
     /// The last write that is not lazy.
     forced: u64,
-    law: Law,
+    law: Distribution,
     key: u64,
     syncs: u64,
     /// The sync under way makes the writes up to this one durable.
@@ -25,7 +25,7 @@ pub struct SyncQueue {
 
 impl SyncQueue {
     /// The disk of node `node`, whose syncs take as long as `law` says.
-    pub fn new(seed: u64, node: u32, law: Law) -> Self {
+    pub fn new(seed: u64, node: u32, law: Distribution) -> Self {
         let key = Fate::key(seed, Domain::Disk, u64::from(node));
         Self { law, key, syncs: 0, written: 0, durable: 0, forced: 0, syncing: None }
     }
@@ -101,7 +101,7 @@ mod tests {
 
     #[test]
     fn a_sync_takes_along_what_was_written_before_it_began_and_no_more() {
-        let mut disk = SyncQueue::new(1, 0, Law::Constant(Span::from_millis(2)));
+        let mut disk = SyncQueue::new(1, 0, Distribution::Constant(Span::from_millis(2)));
         assert_eq!(disk.begin(), None);
         disk.write();
         assert_eq!(disk.begin(), Some(Span::from_millis(2)));
@@ -114,7 +114,7 @@ mod tests {
 
     #[test]
     fn a_lazy_write_waits_for_somebody_elses_sync() {
-        let mut disk = SyncQueue::new(1, 0, Law::Constant(Span::from_millis(2)));
+        let mut disk = SyncQueue::new(1, 0, Distribution::Constant(Span::from_millis(2)));
         disk.write_lazily();
         assert_eq!((disk.begin(), disk.is_behind()), (None, false));
         disk.write();

@@ -7,7 +7,7 @@
 pub mod clock;
 pub mod digest;
 pub mod disk;
-pub mod law;
+pub mod distribution;
 pub mod metrics;
 pub mod network;
 #[doc(hidden)]
@@ -29,6 +29,9 @@ pub use signed::{Drift, SignedSpan};
 pub use size::{ByteRate, Bytes};
 pub use time::{LocalTime, Span, SpanRange, Time};
 pub use units::{Rate, Share};
+
+#[doc(hidden)]
+pub use crate::old_names::law;
 
 /// A node of a run: a server or a client. Nodes are numbered from zero in the order in which they were added.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -276,25 +276,25 @@ mod tests {
     use crate::engine::random::{Domain, Stream};
 
     /// Numbers as two clients give them, in any order.
-    fn number(chance: &mut Stream) -> u64 {
-        chance.below(2) << 40 | chance.below(12)
+    fn number(rng: &mut Stream) -> u64 {
+        rng.below(2) << 40 | rng.below(12)
     }
 
     #[test]
     fn it_is_a_tree_map_to_whoever_looks() {
-        let mut chance = Stream::new(7, Domain::Client, 0);
+        let mut rng = Stream::new(7, Domain::Client, 0);
         let (mut table, mut tree) = (Table::<u64, u64>::default(), OrderedMap::new());
         for round in 0..2_000 {
-            let key = number(&mut chance);
-            match chance.below(4) {
+            let key = number(&mut rng);
+            match rng.below(4) {
                 0 => assert_eq!(table.insert(key, round), tree.insert(key, round)),
                 1 => assert_eq!(*table.get_or_insert_with(key, || round), *tree.entry(key).or_insert(round)),
                 _ => assert_eq!(table.remove(key), tree.remove(&key)),
             }
-            let key = number(&mut chance);
+            let key = number(&mut rng);
             assert_eq!((table.get(key), table.len()), (tree.get(&key), tree.len()));
             assert!(table.iter().eq(tree.iter().map(|(key, row)| (*key, row))));
-            let to = key + number(&mut chance);
+            let to = key + number(&mut rng);
             assert!(table.range(key, to).eq(tree.range(key..to).map(|(key, row)| (*key, row))));
             assert_eq!((format!("{table:?}"), Digest::of(&table)), (format!("{tree:?}"), Digest::of(&tree)));
         }

@@ -11,6 +11,9 @@ use super::signed::SignedSpan;
 use super::time::{Span, Time};
 use std::any::Any;
 
+#[doc(hidden)]
+pub use crate::old_names::{Passage, What};
+
 /// The number of a record in its run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordId(pub u64);
@@ -27,12 +30,12 @@ pub struct Record {
     /// On which node it happened; `None` for what concerns the world.
     pub node: Option<NodeId>,
     /// What it was.
-    pub what: What,
+    pub what: RecordKind,
 }
 
 /// What can happen. Texts are the `Debug` form of typed values: for people, never for decisions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum RecordKind {
     /// The node started; incarnation 0 is the first boot, each restart adds one.
     Start {
         /// How often the node has restarted.
@@ -47,7 +50,7 @@ pub enum What {
         /// The message.
         text: String,
         /// What the network does with it.
-        passage: Passage,
+        passage: Delivery,
     },
     /// The node handled a message.
     Deliver {
@@ -184,7 +187,7 @@ pub enum What {
 
 /// What the network does with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Passage {
+pub enum Delivery {
     /// It arrives.
     Arrives {
         /// When.
@@ -373,7 +376,7 @@ impl Recorder {
 impl Sink for Recorder {
     /// A violation is kept even beyond the limit: it is what the trace will be read for.
     fn record(&mut self, record: Record) {
-        if self.records.len() < self.limit || matches!(record.what, What::Violation { .. }) {
+        if self.records.len() < self.limit || matches!(record.what, RecordKind::Violation { .. }) {
             self.records.push(record);
         } else {
             self.left_out += 1;

@@ -1,10 +1,10 @@
 //! What a world is built from.
 
-use super::ailment::NodeSettings;
-use super::fault::{Fault, Who};
+use super::fault::{Fault, Targets};
+use super::node_fault::NodeSettings;
 use super::workload::{Asking, Load};
 use crate::actor::{Actor, Protocol};
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::network::order::Order;
 use crate::engine::network::{LinkSettings, MAX_IN_FLIGHT};
 use crate::engine::trace::NodeInfo;
@@ -93,7 +93,7 @@ pub struct Settle {
     /// When it begins.
     pub at: Time,
     /// The servers that are healed.
-    pub core: Who,
+    pub core: Targets,
 }
 
 /// Everything that decides a run.
@@ -112,7 +112,7 @@ pub struct Setup<P: Protocol> {
     /// Which messages are held back to come in another order.
     pub order: Option<Order>,
     /// How long a disk sync takes.
-    pub sync: Law,
+    pub sync: Distribution,
     /// What nodes find on their disks when they first start, durably; one that is not named finds an empty disk. A disk that is
     /// wiped is empty afterwards.
     pub disks: Vec<(NodeId, P::Disk)>,
@@ -140,7 +140,7 @@ impl<P: Protocol> Setup<P> {
             network: LinkSettings::default(),
             links: Vec::new(),
             order: None,
-            sync: Law::Constant(Span::from_millis(1)),
+            sync: Distribution::Constant(Span::from_millis(1)),
             disks: Vec::new(),
             nodes: NodeSettings::default(),
             faults: Vec::new(),

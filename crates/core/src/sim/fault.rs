@@ -3,10 +3,10 @@
 //! The targets of a fault are chosen when it begins: "the leader" is the leader at that moment. The trace records the
 //! nodes chosen.
 
-use super::ailment::{Ailment, Slowness};
 use super::links;
 pub use super::links::Links;
 use super::names;
+use super::node_fault::{NodeFault, Slowness};
 use super::some_of::SomeOf;
 use crate::engine::digest::Digest;
 use crate::engine::network::window::Change;
@@ -16,6 +16,9 @@ use crate::engine::trace::NodeInfo;
 use crate::engine::{NodeId, Span, Time};
 use std::fmt;
 use std::hash::{Hash as _, Hasher as _};
+
+#[doc(hidden)]
+pub use crate::old_names::Who;
 
 /// Something that goes wrong at a given moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,13 +61,13 @@ impl Action {
     /// This is no variant, because programs that match on `Action` must go on compiling. It is written as the role `workload`, whose
     /// work is multiplied.
     pub fn surge(times: u32) -> Self {
-        Self::Node(Who::Role(WORKLOAD.into()), Ailment::Slow(Slowness { work: times, disk: 1 }))
+        Self::Node(Targets::Role(WORKLOAD.into()), NodeFault::Slow(Slowness { work: times, disk: 1 }))
     }
 
     /// How many times as often clients are asked, if this is a surge.
     pub(super) fn as_surge(&self) -> Option<u32> {
         match self {
-            Self::Node(Who::Role(role), Ailment::Slow(Slowness { work, .. })) if role == WORKLOAD => Some(*work),
+            Self::Node(Targets::Role(role), NodeFault::Slow(Slowness { work, .. })) if role == WORKLOAD => Some(*work),
             _ => None,
         }
     }
@@ -76,7 +79,7 @@ impl Action {
             Self::Partition(_) => "partition",
             Self::Crash(_) => "crash",
             Self::Pause(_) => "pause",
-            Self::Node(_, ailment) => ailment.word(),
+            Self::Node(_, node_fault) => node_fault.word(),
             Self::OneWay(_) => "one_way",
             Self::Bridge(_) => "bridge",
             Self::Ring(_) => "ring",
@@ -85,7 +88,7 @@ impl Action {
     }
 
     /// Its selectors.
-    pub fn whom(&self) -> Vec<&Who> {
+    pub fn whom(&self) -> Vec<&Targets> {
         match self {
             Self::Partition(groups) => groups.iter().collect(),
             Self::Crash(who) | Self::Pause(who) | Self::Node(who, _) | Self::Bridge(who) | Self::Ring(who) => vec![who],
@@ -98,26 +101,26 @@ impl Action {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
     /// Groups of nodes cannot reach each other. Nodes in no group can reach all nodes.
-    Partition(Vec<Who>),
+    Partition(Vec<Targets>),
     /// Nodes lose their memory and all writes that were not durable; they start again when the fault ends.
-    Crash(Who),
+    Crash(Targets),
     /// Nodes handle nothing until the fault ends; their clocks go on.
-    Pause(Who),
+    Pause(Targets),
     /// Something is wrong with single nodes: how they crash, their speed, their disk, their clock.
-    Node(Who, Ailment),
+    Node(Targets, NodeFault),
     /// Messages no longer pass some links.
     OneWay(Links),
     /// The other servers fall into two halves that cannot reach each other; these nodes reach both, and so do clients.
-    Bridge(Who),
+    Bridge(Targets),
     /// Each of these nodes can reach only its two neighbours among them, in the order of the nodes, and all other nodes.
-    Ring(Who),
+    Ring(Targets),
     /// What messages meet on some links is changed.
     Window(Links, Change),
 }
 
 /// Selects the targets of a fault. Selectors other than names choose among servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Who {
+pub enum Targets {
     /// All nodes whose name matches one of these, where `*` and `?` stand for any text and any letter. A name without its number stands
     /// for all nodes that have it: `shop` for `shop-1` and `shop-2`, unless a node is called `shop`.
     Named(Vec<String>),
@@ -150,9 +153,9 @@ pub(super) struct Candidate<'a> {
     pub(super) present: bool,
 }
 
-impl Who {
+impl Targets {
     /// The nodes chosen just now, ascending.
-    pub(super) fn choose(&self, candidates: &[Candidate<'_>], chance: &mut Stream) -> Vec<NodeId> {
+    pub(super) fn choose(&self, candidates: &[Candidate<'_>], rng: &mut Stream) -> Vec<NodeId> {
         let all = || candidates.iter().enumerate().map(|(index, candidate)| (NodeId(index as u32), candidate));
         let servers = || all().filter(|(_, candidate)| !candidate.info.client);
         // Only a name, a role, a region and "rest" can mean a server that takes no part.
@@ -170,16 +173,16 @@ impl Who {
             Self::One(text) => {
                 let some = SomeOf::read(text);
                 let pool = servers().filter(|(_, c)| c.up && some.has(c)).map(|(id, _)| id).collect();
-                draw(pool, some.count.unwrap_or(1) as usize, chance)
+                draw(pool, some.count.unwrap_or(1) as usize, rng)
             }
             Self::Region(region) => {
                 all().filter(|(_, c)| c.info.region.as_ref() == Some(region)).map(|(id, _)| id).collect()
             }
             Self::Random(wanted) => {
-                draw(present().filter(|(_, c)| c.up).map(|(id, _)| id).collect(), *wanted as usize, chance)
+                draw(present().filter(|(_, c)| c.up).map(|(id, _)| id).collect(), *wanted as usize, rng)
             }
-            Self::Minority => draw(present().map(|(id, _)| id).collect(), count.saturating_sub(1) / 2, chance),
-            Self::Majority => draw(present().map(|(id, _)| id).collect(), count / 2 + 1, chance),
+            Self::Minority => draw(present().map(|(id, _)| id).collect(), count.saturating_sub(1) / 2, rng),
+            Self::Majority => draw(present().map(|(id, _)| id).collect(), count / 2 + 1, rng),
             Self::All => present().map(|(id, _)| id).collect(),
             Self::Rest => servers().map(|(id, _)| id).collect(),
         }
@@ -190,7 +193,7 @@ impl Who {
         &self,
         taken: &[bool],
         candidates: &[Candidate<'a>],
-        chance: &mut Stream,
+        rng: &mut Stream,
     ) -> Vec<NodeId> {
         let free = |(candidate, taken): (&Candidate<'a>, &bool)| Candidate { up: candidate.up && !taken, ..*candidate };
         let is_drawn = match self {
@@ -199,8 +202,8 @@ impl Who {
             _ => false,
         };
         match is_drawn {
-            true => self.choose(&candidates.iter().zip(taken).map(free).collect::<Vec<_>>(), chance),
-            false => self.choose(candidates, chance),
+            true => self.choose(&candidates.iter().zip(taken).map(free).collect::<Vec<_>>(), rng),
+            false => self.choose(candidates, rng),
         }
     }
 
@@ -220,12 +223,12 @@ impl Who {
 
 /// Chooses the groups of a partition: first those that say whom they want, then the rest. A node named twice belongs
 /// to the first group that names it.
-pub(super) fn choose_groups(groups: &[Who], candidates: &[Candidate<'_>], chance: &mut Stream) -> Vec<Vec<NodeId>> {
+pub(super) fn choose_groups(groups: &[Targets], candidates: &[Candidate<'_>], rng: &mut Stream) -> Vec<Vec<NodeId>> {
     let mut chosen = vec![Vec::new(); groups.len()];
     let mut taken = vec![false; candidates.len()];
     for rest in [false, true] {
-        for (group, who) in groups.iter().enumerate().filter(|(_, who)| (**who == Who::Rest) == rest) {
-            let mut nodes = who.choose_beside(&taken, candidates, chance);
+        for (group, who) in groups.iter().enumerate().filter(|(_, who)| (**who == Targets::Rest) == rest) {
+            let mut nodes = who.choose_beside(&taken, candidates, rng);
             nodes.retain(|node| !std::mem::replace(&mut taken[node.index()], true));
             chosen[group] = nodes;
         }
@@ -234,10 +237,10 @@ pub(super) fn choose_groups(groups: &[Who], candidates: &[Candidate<'_>], chance
 }
 
 /// Draws `wanted` of `pool` without putting back.
-fn draw(mut pool: Vec<NodeId>, wanted: usize, chance: &mut Stream) -> Vec<NodeId> {
+fn draw(mut pool: Vec<NodeId>, wanted: usize, rng: &mut Stream) -> Vec<NodeId> {
     let wanted = wanted.min(pool.len());
     for place in 0..wanted {
-        let other = place + chance.below((pool.len() - place) as u64) as usize;
+        let other = place + rng.below((pool.len() - place) as u64) as usize;
         pool.swap(place, other);
     }
     pool.truncate(wanted);
@@ -246,7 +249,7 @@ fn draw(mut pool: Vec<NodeId>, wanted: usize, chance: &mut Stream) -> Vec<NodeId
 }
 
 /// As a person would say it: `n1, n2`, `the leader`, `2 random servers`.
-impl fmt::Display for Who {
+impl fmt::Display for Targets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Named(patterns) => f.write_str(&patterns.join(", ")),
@@ -273,7 +276,7 @@ mod tests {
         vec![info("n1", false), info("n2", false), info("n3", false), info("c1", true)]
     }
 
-    fn groups(who: &[Who]) -> Vec<Vec<u32>> {
+    fn groups(who: &[Targets]) -> Vec<Vec<u32>> {
         let infos = infos();
         let candidate = |info| Candidate {
             info,
@@ -288,21 +291,21 @@ mod tests {
 
     #[test]
     fn the_rest_is_all_servers_that_nobody_named() {
-        assert_eq!(groups(&[Who::Rest, Who::Role("leader".into())]), [vec![0, 2], vec![1]]);
-        assert_eq!(groups(&[Who::Named(vec!["c?".into(), "n1".into()]), Who::Rest]), [vec![0, 3], vec![1, 2]]);
+        assert_eq!(groups(&[Targets::Rest, Targets::Role("leader".into())]), [vec![0, 2], vec![1]]);
+        assert_eq!(groups(&[Targets::Named(vec!["c?".into(), "n1".into()]), Targets::Rest]), [vec![0, 3], vec![1, 2]]);
     }
 
     #[test]
     fn a_random_server_is_not_one_that_another_group_has() {
-        assert_eq!(groups(&[Who::Role("leader".into()), Who::Random(2)]), [vec![1], vec![0, 2]]);
+        assert_eq!(groups(&[Targets::Role("leader".into()), Targets::Random(2)]), [vec![1], vec![0, 2]]);
     }
 
     #[test]
     fn a_role_may_have_a_number_and_a_region() {
-        let one = |text: &str| Who::One(text.into());
+        let one = |text: &str| Targets::One(text.into());
         assert_eq!(groups(&[one("5 follower")]), [vec![0, 2]]);
-        assert_eq!(groups(&[Who::Named(vec!["n1".into()]), one("1 follower")]), [vec![0], vec![2]]);
-        assert_eq!(groups(&[Who::Role("follower in eu".into())]), [Vec::<u32>::new()]);
+        assert_eq!(groups(&[Targets::Named(vec!["n1".into()]), one("1 follower")]), [vec![0], vec![2]]);
+        assert_eq!(groups(&[Targets::Role("follower in eu".into())]), [Vec::<u32>::new()]);
         assert_eq!(one("2 follower in eu").to_string(), "2 servers in the role follower in region eu");
     }
 
@@ -316,21 +319,28 @@ mod tests {
             Candidate { info, role, up: true, present: present(index) }
         };
         let candidates: Vec<_> = infos.iter().enumerate().map(candidate).collect();
-        let chosen = |who: Who| who.choose(&candidates, &mut Stream::new(1, Domain::Fault, 0));
-        for (who, size) in
-            [(Who::Random(9), 3), (Who::Minority, 1), (Who::Majority, 2), (Who::All, 3), (Who::One("9 *".into()), 3)]
-        {
+        let chosen = |who: Targets| who.choose(&candidates, &mut Stream::new(1, Domain::Fault, 0));
+        for (who, size) in [
+            (Targets::Random(9), 3),
+            (Targets::Minority, 1),
+            (Targets::Majority, 2),
+            (Targets::All, 3),
+            (Targets::One("9 *".into()), 3),
+        ] {
             let nodes = chosen(who.clone());
             assert!(nodes.len() == size && nodes.iter().all(|node| present(node.index())), "{who}: {nodes:?}");
         }
-        for (who, size) in [(Who::Role("absent".into()), 6), (Who::Named(vec!["shop".into()]), 9), (Who::Rest, 9)] {
+        for (who, size) in
+            [(Targets::Role("absent".into()), 6), (Targets::Named(vec!["shop".into()]), 9), (Targets::Rest, 9)]
+        {
             assert_eq!(chosen(who.clone()).len(), size, "{who}");
         }
     }
 
     #[test]
     fn a_minority_leaves_a_majority() {
-        for (who, size) in [(Who::Minority, 1), (Who::Majority, 2), (Who::Random(9), 3), (Who::All, 3)] {
+        for (who, size) in [(Targets::Minority, 1), (Targets::Majority, 2), (Targets::Random(9), 3), (Targets::All, 3)]
+        {
             assert_eq!(groups(std::slice::from_ref(&who))[0].len(), size, "{who}");
         }
     }

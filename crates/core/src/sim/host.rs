@@ -6,7 +6,7 @@ use super::operations::OpenOps;
 use super::timers::Timers;
 use crate::actor::{Choices, Durable, Effect, Input, Node, Protocol};
 use crate::engine::disk::SyncQueue;
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::queue::EventId;
 use crate::engine::random::{Domain, Fate};
 use crate::engine::trace::{NodeInfo, RecordId};
@@ -72,7 +72,7 @@ pub(super) struct Held<P: Protocol> {
 }
 
 impl<P: Protocol> Host<P> {
-    pub(super) fn new(seed: u64, info: NodeInfo, node: Node<P>, sync: Law) -> Self {
+    pub(super) fn new(seed: u64, info: NodeInfo, node: Node<P>, sync: Distribution) -> Self {
         let id = node.id();
         Self {
             info,
@@ -155,7 +155,7 @@ pub(super) struct Disk<P: Protocol> {
 }
 
 impl<P: Protocol> Disk<P> {
-    fn new(seed: u64, id: NodeId, law: Law) -> Self {
+    fn new(seed: u64, id: NodeId, law: Distribution) -> Self {
         Self {
             synced: P::Disk::default(),
             unsynced: VecDeque::new(),

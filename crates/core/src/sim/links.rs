@@ -1,9 +1,9 @@
 //! Faults of links: which links they choose, and how they are told.
 
-use super::fault::{Candidate, Who};
+use super::fault::{Candidate, Targets};
 use crate::engine::NodeId;
 use crate::engine::network::pipe::Bandwidth;
-use crate::engine::network::window::{Change, Degraded, Release, Selection, Treatment, Which};
+use crate::engine::network::window::{Change, Degraded, MessageFault, Release, Selection, Which};
 use crate::engine::random::Stream;
 use std::fmt;
 
@@ -11,23 +11,23 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Links {
     /// The senders.
-    pub from: Who,
+    pub from: Targets,
     /// The receivers.
-    pub to: Who,
+    pub to: Targets,
     /// Whether the links back are meant too.
     pub both_ways: bool,
 }
 
 impl Links {
     /// The senders and the receivers chosen just now.
-    pub(super) fn choose(&self, candidates: &[Candidate<'_>], chance: &mut Stream) -> (Vec<NodeId>, Vec<NodeId>) {
-        let mut from = self.from.choose(candidates, chance);
+    pub(super) fn choose(&self, candidates: &[Candidate<'_>], rng: &mut Stream) -> (Vec<NodeId>, Vec<NodeId>) {
+        let mut from = self.from.choose(candidates, rng);
         let mut taken = vec![false; candidates.len()];
         from.iter().for_each(|node| taken[node.index()] = true);
-        let mut to = self.to.choose_beside(&taken, candidates, chance);
-        if self.from == Who::Rest {
+        let mut to = self.to.choose_beside(&taken, candidates, rng);
+        if self.from == Targets::Rest {
             from.retain(|node| !to.contains(node));
-        } else if self.to == Who::Rest {
+        } else if self.to == Targets::Rest {
             to.retain(|node| !from.contains(node));
         }
         (from, to)
@@ -51,9 +51,9 @@ pub(super) fn word(change: &Change) -> &'static str {
         Change::Narrow(_) => "bandwidth",
         Change::Corrupt { silently: false, .. } => "corrupt",
         Change::Corrupt { silently: true, .. } => "corrupt_silently",
-        Change::Select(_, Treatment::Drop) => "drop",
-        Change::Select(_, Treatment::Delay(_)) => "delay",
-        Change::Select(_, Treatment::Duplicate) => "duplicate",
+        Change::Select(_, MessageFault::Drop) => "drop",
+        Change::Select(_, MessageFault::Delay(_)) => "delay",
+        Change::Select(_, MessageFault::Duplicate) => "duplicate",
     }
 }
 
@@ -67,9 +67,9 @@ pub(super) fn describe(change: &Change, which: &str) -> String {
         Change::Narrow(Bandwidth { rate, queue: Some(queue) }) => format!("narrow {which} to {rate}, queue {queue}"),
         Change::Corrupt { share, silently: false } => format!("corrupt {share} of {which}"),
         Change::Corrupt { share, silently: true } => format!("corrupt {share} of {which} unnoticed"),
-        Change::Select(selection, Treatment::Drop) => format!("drop {} {which}", Selected(selection)),
-        Change::Select(selection, Treatment::Duplicate) => format!("duplicate {} {which}", Selected(selection)),
-        Change::Select(selection, Treatment::Delay(by)) => format!("delay {} {which} by {by}", Selected(selection)),
+        Change::Select(selection, MessageFault::Drop) => format!("drop {} {which}", Selected(selection)),
+        Change::Select(selection, MessageFault::Duplicate) => format!("duplicate {} {which}", Selected(selection)),
+        Change::Select(selection, MessageFault::Delay(by)) => format!("delay {} {which} by {by}", Selected(selection)),
     }
 }
 

@@ -1,8 +1,8 @@
 //! What a host stores about the faults of its machine, and what they do to it. This is cold data: it is not read while the
 //! host's flags show no fault.
 
-use super::ailment::{Ailment, Slowness};
 use super::host::{Host, Write};
+use super::node_fault::{NodeFault, Slowness};
 use crate::actor::{Durable, Protocol};
 use crate::engine::clock::Clock;
 use crate::engine::survival::OnCrash;
@@ -37,28 +37,28 @@ pub(super) struct Machine {
 
 impl Machine {
     /// A fault begins. What is over at once, such as a crash, leaves nothing here.
-    pub(super) fn begin(&mut self, fault: usize, ailment: &Ailment) {
-        match ailment {
-            Ailment::Crash { .. } | Ailment::ClockStep(_) => {}
-            Ailment::Slow(slowness) => self.slow.push((fault, *slowness)),
-            Ailment::Stall => self.stalls += 1,
-            Ailment::LyingSync => self.lies += 1,
-            Ailment::DiskFull => self.full += 1,
-            Ailment::DiskError => self.errors += 1,
-            Ailment::ClockDrift(drift) => self.drifts.push((Some(fault), *drift)),
+    pub(super) fn begin(&mut self, fault: usize, node_fault: &NodeFault) {
+        match node_fault {
+            NodeFault::Crash { .. } | NodeFault::ClockStep(_) => {}
+            NodeFault::Slow(slowness) => self.slow.push((fault, *slowness)),
+            NodeFault::Stall => self.stalls += 1,
+            NodeFault::LyingSync => self.lies += 1,
+            NodeFault::DiskFull => self.full += 1,
+            NodeFault::DiskError => self.errors += 1,
+            NodeFault::ClockDrift(drift) => self.drifts.push((Some(fault), *drift)),
         }
     }
 
     /// The fault ends; others of its kind may go on.
-    pub(super) fn end(&mut self, fault: usize, ailment: &Ailment) {
-        match ailment {
-            Ailment::Crash { .. } | Ailment::ClockStep(_) => {}
-            Ailment::Slow(_) => self.slow.retain(|(other, _)| *other != fault),
-            Ailment::Stall => self.stalls -= 1,
-            Ailment::LyingSync => self.lies -= 1,
-            Ailment::DiskFull => self.full -= 1,
-            Ailment::DiskError => self.errors -= 1,
-            Ailment::ClockDrift(_) => self.drifts.retain(|(other, _)| *other != Some(fault)),
+    pub(super) fn end(&mut self, fault: usize, node_fault: &NodeFault) {
+        match node_fault {
+            NodeFault::Crash { .. } | NodeFault::ClockStep(_) => {}
+            NodeFault::Slow(_) => self.slow.retain(|(other, _)| *other != fault),
+            NodeFault::Stall => self.stalls -= 1,
+            NodeFault::LyingSync => self.lies -= 1,
+            NodeFault::DiskFull => self.full -= 1,
+            NodeFault::DiskError => self.errors -= 1,
+            NodeFault::ClockDrift(_) => self.drifts.retain(|(other, _)| *other != Some(fault)),
         }
     }
 

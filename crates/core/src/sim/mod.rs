@@ -32,17 +32,17 @@
 //! assert!(world.actor::<Player>(NodeId(0)).unwrap().rallies > 100);
 //! ```
 
-pub mod ailment;
 mod availability;
-mod calm;
 mod cluster;
 pub mod fault;
+mod fault_free;
 mod host;
 mod links;
 mod machine;
 pub mod moment;
 #[doc(hidden)]
 pub mod names;
+pub mod node_fault;
 mod operations;
 mod pace;
 mod remark;
@@ -62,4 +62,7 @@ mod world;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
 pub use stats::{KindCounts, Stats};
-pub use world::{End, Inflicted, Panic, Settled, Step, Strike, World};
+pub use world::{End, Injected, Panic, Settled, Step, Strike, World};
+
+#[doc(hidden)]
+pub use crate::old_names::{Inflicted, ailment};

@@ -3,13 +3,16 @@
 //! Some bugs need a crash at one moment, such as between two steps of a transaction, and its time is not known before the run. So a fault
 //! may wait from its time on. It begins right after the event in which the moment comes, and can strike the node where that happened.
 
-use super::fault::{Action, Who};
+use super::fault::{Action, Targets};
 use crate::engine::Span;
+
+#[doc(hidden)]
+pub use crate::old_names::Deed;
 
 /// What a node does at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Deed {
+pub enum NodeEvent {
     /// It receives a message.
     Receives,
     /// It sends a message.
@@ -23,11 +26,11 @@ pub enum Deed {
 #[non_exhaustive]
 pub struct Moment {
     /// What a node does.
-    pub deed: Deed,
+    pub deed: NodeEvent,
     /// Only with messages of this kind.
     pub kind: Option<String>,
     /// The nodes that count, chosen when the fault begins to wait.
-    pub on: Who,
+    pub on: Targets,
     /// How often they do it until the fault begins, all together; at least once.
     pub nth: u64,
     /// How long after that the fault begins.
@@ -38,18 +41,18 @@ pub struct Moment {
 
 impl Moment {
     /// The first time that any server does this.
-    pub fn new(deed: Deed) -> Self {
-        Self { deed, kind: None, on: Who::All, nth: 1, after: Span::ZERO, within: None }
+    pub fn new(deed: NodeEvent) -> Self {
+        Self { deed, kind: None, on: Targets::All, nth: 1, after: Span::ZERO, within: None }
     }
 }
 
 /// The role of the node where the moment comes. No node has it.
 const THERE: &str = "where it happens";
 
-impl Who {
+impl Targets {
     /// The node where the moment comes that the fault waits for.
     ///
-    /// This is no variant, because programs that match on `Who` must go on compiling. It is written as a role.
+    /// This is no variant, because programs that match on `Targets` must go on compiling. It is written as a role.
     pub fn there() -> Self {
         Self::Role(THERE.into())
     }
@@ -62,7 +65,7 @@ impl Who {
 
 /// Names the node where the moment came, wherever the action means it.
 pub(super) fn aim(action: &mut Action, node: &str) {
-    let whom: Vec<&mut Who> = match action {
+    let whom: Vec<&mut Targets> = match action {
         Action::Partition(groups) => groups.iter_mut().collect(),
         Action::Crash(who) | Action::Pause(who) | Action::Node(who, _) | Action::Bridge(who) | Action::Ring(who) => {
             vec![who]
@@ -70,6 +73,6 @@ pub(super) fn aim(action: &mut Action, node: &str) {
         Action::OneWay(links) | Action::Window(links, _) => vec![&mut links.from, &mut links.to],
     };
     for who in whom.into_iter().filter(|who| who.is_there()) {
-        *who = Who::Named(vec![node.to_owned()]);
+        *who = Targets::Named(vec![node.to_owned()]);
     }
 }

@@ -78,14 +78,14 @@ mod tests {
 
     /// Operations begin and end under numbers with this distance.
     fn check(distance: usize) {
-        let mut chance = Stream::new(5, Domain::Client, 0);
+        let mut rng = Stream::new(5, Domain::Client, 0);
         let (mut open, mut plain) = (OpenOps::default(), Vec::<u64>::new());
         for number in (1..5_000).step_by(distance) {
             open.begin(OpenOp { id: OpId(number), invoked: Time::ZERO, record: RecordId(number) });
             plain.push(number);
             // In every other thousand more operations begin than end.
-            while !plain.is_empty() && chance.below(100) < if number / 1_000 % 2 == 0 { 40 } else { 55 } {
-                let id = plain.remove(chance.below(plain.len() as u64) as usize);
+            while !plain.is_empty() && rng.below(100) < if number / 1_000 % 2 == 0 { 40 } else { 55 } {
+                let id = plain.remove(rng.below(plain.len() as u64) as usize);
                 assert_eq!(open.end(OpId(id)).map(|op| op.record), Some(RecordId(id)));
                 assert_eq!(open.end(OpId(id)), None, "an operation ends once");
             }

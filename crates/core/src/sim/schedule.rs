@@ -3,7 +3,7 @@
 //! A model checker writes its counterexample as a schedule. A world that [follows](super::World::follow) one draws no delay and no
 //! choice. It takes exactly these steps, and a message that no step receives is lost.
 
-use crate::engine::trace::Passage;
+use crate::engine::trace::Delivery;
 use crate::engine::{NodeId, Time};
 
 /// The steps of a run.
@@ -75,16 +75,16 @@ impl Schedule {
     }
 
     /// What the trace says of a message when it is sent.
-    pub(super) fn passage(&self, to: NodeId, label: &Label, end: Time) -> Passage {
+    pub(super) fn passage(&self, to: NodeId, label: &Label, end: Time) -> Delivery {
         let steps = || self.steps.iter().filter(|step| step.node == to);
         let mut arrivals = steps().filter(|step| matches!(&step.cue, Cue::Receive { message, .. } if message == label));
         let lost = steps().any(|step| matches!(&step.cue, Cue::Lose(message) if message == label));
         match (arrivals.next(), arrivals.next()) {
-            (Some(first), Some(second)) => Passage::Duplicated { at: first.at, again: second.at },
-            (Some(first), None) => Passage::Arrives { at: first.at },
+            (Some(first), Some(second)) => Delivery::Duplicated { at: first.at, again: second.at },
+            (Some(first), None) => Delivery::Arrives { at: first.at },
             // It arrives in the next round of the cycle.
-            (None, _) if self.repeats_after.is_some() && !lost => Passage::Arrives { at: end },
-            (None, _) => Passage::Lost,
+            (None, _) if self.repeats_after.is_some() && !lost => Delivery::Arrives { at: end },
+            (None, _) => Delivery::Lost,
         }
     }
 }

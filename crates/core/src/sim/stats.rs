@@ -3,7 +3,7 @@
 use super::availability::Availability;
 use super::remark::Remark;
 use crate::engine::metrics::{Histogram, Series};
-use crate::engine::trace::{Outcome, Passage};
+use crate::engine::trace::{Delivery, Outcome};
 use crate::engine::{Share, Span, Time};
 use std::collections::BTreeMap;
 
@@ -147,19 +147,19 @@ impl Stats {
         counts
     }
 
-    pub(super) fn count_send(&mut self, kind: &'static str, size: u32, passage: &Passage) {
+    pub(super) fn count_send(&mut self, kind: &'static str, size: u32, passage: &Delivery) {
         let counts = self.count_message(kind, size);
         match passage {
-            Passage::Arrives { .. } => {}
-            Passage::Duplicated { .. } => counts.duplicated += 1,
-            Passage::Lost => counts.lost += 1,
-            Passage::Cut => counts.cut += 1,
-            Passage::Capped => counts.capped += 1,
-            Passage::Dropped => counts.picked += 1,
-            Passage::Corrupted => counts.corrupted += 1,
-            Passage::Overflowed => counts.overflowed += 1,
-            Passage::Clogged { .. } => counts.clogged += 1,
-            Passage::Altered { .. } => counts.altered += 1,
+            Delivery::Arrives { .. } => {}
+            Delivery::Duplicated { .. } => counts.duplicated += 1,
+            Delivery::Lost => counts.lost += 1,
+            Delivery::Cut => counts.cut += 1,
+            Delivery::Capped => counts.capped += 1,
+            Delivery::Dropped => counts.picked += 1,
+            Delivery::Corrupted => counts.corrupted += 1,
+            Delivery::Overflowed => counts.overflowed += 1,
+            Delivery::Clogged { .. } => counts.clogged += 1,
+            Delivery::Altered { .. } => counts.altered += 1,
         }
     }
 

@@ -2,30 +2,30 @@
 //!
 //! None of this depends on a protocol, so it stands outside the world and is compiled once.
 
-use super::fault::{Action, Candidate, Who, choose_groups};
+use super::fault::{Action, Candidate, Targets, choose_groups};
 use super::{links, names};
 use crate::engine::network::reach::Cut;
 use crate::engine::network::window::Scope;
 use crate::engine::random::Stream;
-use crate::engine::trace::What;
+use crate::engine::trace::RecordKind;
 use crate::engine::{NodeId, SpanRange};
 
 /// The nodes that the fault affects now: the groups of a partition; the two sides of a bridge, then the bridge; the
 /// senders and the receivers of links; else one group.
-pub(super) fn choose(action: &Action, candidates: &[Candidate], chance: &mut Stream) -> Vec<Vec<NodeId>> {
+pub(super) fn choose(action: &Action, candidates: &[Candidate], rng: &mut Stream) -> Vec<Vec<NodeId>> {
     match action {
-        Action::Partition(groups) => choose_groups(groups, candidates, chance),
+        Action::Partition(groups) => choose_groups(groups, candidates, rng),
         Action::Crash(who) | Action::Pause(who) | Action::Node(who, _) | Action::Ring(who) => {
-            vec![who.choose(candidates, chance)]
+            vec![who.choose(candidates, rng)]
         }
         Action::Bridge(who) => {
-            let bridge = who.choose(candidates, chance);
+            let bridge = who.choose(candidates, rng);
             let mut groups = links::sides_of_bridge(&bridge, candidates);
             groups.push(bridge);
             groups
         }
         Action::OneWay(links) | Action::Window(links, _) => {
-            let (from, to) = links.choose(candidates, chance);
+            let (from, to) = links.choose(candidates, rng);
             vec![from, to]
         }
     }
@@ -38,12 +38,12 @@ pub(super) fn record(
     groups: &[Vec<NodeId>],
     nodes: &[Candidate],
     late: Option<SpanRange>,
-) -> What {
+) -> RecordKind {
     let (mut text, (groups, ends)) = (describe(action, groups, nodes), picture(action, groups));
     if let Some(by) = late {
         text += &format!(", the copy {by} later");
     }
-    What::FaultBegin { fault, text, groups, ends }
+    RecordKind::FaultBegin { fault, text, groups, ends }
 }
 
 /// What a fault does, with the names of its targets: `crash n2 (the leader)`.
@@ -55,8 +55,8 @@ fn describe(action: &Action, groups: &[Vec<NodeId>], nodes: &[Candidate]) -> Str
             names::told(&some, nodes.iter().map(|node| node.info.name.as_str()))
         }
     };
-    let one = |verb: &str, who: &Who| match who {
-        Who::Named(_) => format!("{verb} {}", names(&groups[0])),
+    let one = |verb: &str, who: &Targets| match who {
+        Targets::Named(_) => format!("{verb} {}", names(&groups[0])),
         _ => format!("{verb} {} ({who})", names(&groups[0])),
     };
     if let Some(times) = action.as_surge() {
@@ -69,14 +69,14 @@ fn describe(action: &Action, groups: &[Vec<NodeId>], nodes: &[Candidate]) -> Str
         }
         Action::Crash(who) => one("crash", who),
         Action::Pause(who) => one("pause", who),
-        Action::Node(who, ailment) => ailment.describe(one("", who).trim_start()),
+        Action::Node(who, node_fault) => node_fault.describe(one("", who).trim_start()),
         Action::Bridge(who) => {
             format!("{} joins {} | {}", one("", who).trim_start(), names(&groups[0]), names(&groups[1]))
         }
         Action::Ring(_) => format!("ring {}", names(&groups[0])),
         Action::OneWay(links) | Action::Window(links, _) => {
-            let end = |group: &[NodeId], who: &Who| match who {
-                Who::Named(_) => names(group),
+            let end = |group: &[NodeId], who: &Targets| match who {
+                Targets::Named(_) => names(group),
                 _ if group.len() > 3 => who.to_string(),
                 _ => format!("{} ({who})", names(group)),
             };

@@ -8,7 +8,7 @@
 
 use crate::actor::Protocol;
 use crate::engine::digest::Digest;
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::queue::EventId;
 use crate::engine::random::{Domain, Fate};
 use crate::engine::trace::RecordId;
@@ -52,7 +52,7 @@ impl<P: Protocol> Timers<P> {
         self.armed += 1;
         match range.is_fixed() {
             true => range.min,
-            false => Law::Uniform(range).draw(Fate::of(self.key, self.armed).bits(0)),
+            false => Distribution::Uniform(range).draw(Fate::of(self.key, self.armed).bits(0)),
         }
     }
 
@@ -238,13 +238,13 @@ mod tests {
 
     #[test]
     fn many_timers_are_found_as_few_are_and_keep_their_order() {
-        let mut chance = Stream::new(3, Domain::Client, 0);
+        let mut rng = Stream::new(3, Domain::Client, 0);
         let mut timers = Timers::<Silent>::new(1, NodeId(0));
         let mut plain = Plain::default();
         for round in 0..20_000_u64 {
             // The number of timers rises to hundreds and falls to none, again and again.
-            let (timer, rises) = (chance.below(400), round / 2_000 % 2 == 0);
-            if chance.below(4) < if rises { 3 } else { 1 } {
+            let (timer, rises) = (rng.below(400), round / 2_000 % 2 == 0);
+            if rng.below(4) < if rises { 3 } else { 1 } {
                 match timers.find(timer) {
                     Some(armed) => armed.serial = round,
                     None => timers.add(Armed { timer, event: None, cause: RecordId(0), serial: round }),

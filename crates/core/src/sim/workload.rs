@@ -6,7 +6,7 @@
 
 use super::pace::Haste;
 use crate::actor::Protocol;
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::ordered::Sorting;
 use crate::engine::queue::EventId;
 use crate::engine::random::{Domain, Fate, Stream};
@@ -18,7 +18,7 @@ use std::fmt;
 /// What clients are asked, and how their answers count.
 pub trait Workload<P: Protocol>: Send {
     /// The operation number `number` (from zero) of client `client` (from zero); `None` when this client has done its part.
-    fn next(&mut self, client: usize, number: u64, chance: &mut Stream) -> Option<P::Op>;
+    fn next(&mut self, client: usize, number: u64, rng: &mut Stream) -> Option<P::Op>;
 
     /// How the operation ended, by its answer.
     fn outcome(&self, ret: &P::Ret) -> Outcome;
@@ -98,7 +98,7 @@ pub(super) struct Driver<P: Protocol> {
     closed: bool,
     /// Whether what is asked, and when, was listed beforehand.
     listed: bool,
-    gap: Law,
+    gap: Distribution,
     haste: Haste,
     from: Time,
     until: Time,
@@ -110,7 +110,7 @@ struct Asked<P: Protocol> {
     node: NodeId,
     /// What was listed for it and is still to be asked.
     list: VecDeque<(Time, P::Op)>,
-    chance: Stream,
+    rng: Stream,
     key: u64,
     number: u64,
     gaps: u64,
@@ -123,14 +123,14 @@ struct Asked<P: Protocol> {
 impl<P: Protocol> Driver<P> {
     pub(super) fn new(load: Load<P>, mut operations: Vec<Asking<P>>, clients: &[NodeId], seed: u64) -> Self {
         let (closed, gap) = match load.pace {
-            Pace::Closed { think } => (true, Law::from(think)),
-            Pace::Constant { rate } => (false, Law::Constant(rate.interval().times(clients.len() as u64))),
-            Pace::Poisson { rate } => (false, Law::exponential(rate.interval().times(clients.len() as u64))),
+            Pace::Closed { think } => (true, Distribution::from(think)),
+            Pace::Constant { rate } => (false, Distribution::Constant(rate.interval().times(clients.len() as u64))),
+            Pace::Poisson { rate } => (false, Distribution::exponential(rate.interval().times(clients.len() as u64))),
         };
         let asked = |node: &NodeId| Asked {
             node: *node,
             list: VecDeque::new(),
-            chance: Stream::new(seed, Domain::Client, u64::from(node.0)),
+            rng: Stream::new(seed, Domain::Client, u64::from(node.0)),
             key: Fate::key(seed, Domain::Client, u64::from(node.0)),
             number: 0,
             gaps: 0,
@@ -174,7 +174,7 @@ impl<P: Protocol> Driver<P> {
         }
         let gap = self.draw_gap(client);
         let offset = match &self.gap {
-            Law::Constant(gap) => gap.as_nanos() / self.clients.len() as u64 * client as u64,
+            Distribution::Constant(gap) => gap.as_nanos() / self.clients.len() as u64 * client as u64,
             _ => gap.as_nanos(),
         };
         self.plan(client, self.from + Span::from_nanos(offset))
@@ -247,7 +247,7 @@ impl<P: Protocol> Driver<P> {
         }
         let number = asked.number;
         asked.number += 1;
-        self.workload.next(client, number, &mut asked.chance)
+        self.workload.next(client, number, &mut asked.rng)
     }
 
     pub(super) fn outcome(&self, ret: &P::Ret) -> Outcome {

@@ -1,8 +1,8 @@
 //! The world: pop an event, let a node handle it, interpret its effects.
 
-use super::calm::Calm;
 use super::cluster::{Limits, Settle, Setup};
 use super::fault::Fault;
+use super::fault_free::FaultFree;
 use super::host::Host;
 use super::stats::Stats;
 use super::workload::Driver;
@@ -12,10 +12,9 @@ use crate::engine::digest::Digest;
 use crate::engine::network::Network;
 use crate::engine::queue::Queue;
 use crate::engine::survival::OnCrash;
-use crate::engine::trace::{Record, RecordId, Sink, What};
+use crate::engine::trace::{Record, RecordId, RecordKind, Sink};
 use crate::engine::{LocalTime, NodeId, Time};
 
-mod ailments;
 mod clocks;
 mod disk;
 mod drive;
@@ -24,6 +23,7 @@ mod handle;
 mod links;
 mod look;
 mod moments;
+mod node_faults;
 mod ops;
 mod settle;
 mod surge;
@@ -31,7 +31,7 @@ mod surge;
 #[cfg(test)]
 mod tests;
 
-pub use drive::Inflicted;
+pub use drive::Injected;
 pub use faults::Strike;
 
 /// What is going to happen.
@@ -115,7 +115,7 @@ pub struct World<P: Protocol> {
     struck_groups: Vec<Vec<Vec<NodeId>>>,
     settle: Option<Settle>,
     settled: Option<Settled>,
-    calm: Calm,
+    fault_free: FaultFree,
     driven: drive::Driven<P>,
     /// For each fault the number that its chance follows from.
     fault_keys: Vec<u64>,
@@ -181,7 +181,7 @@ impl<P: Protocol> World<P> {
             struck_groups: vec![Vec::new(); faults.len()],
             settle,
             settled: None,
-            calm: Calm::default(),
+            fault_free: FaultFree::default(),
             driven: drive::Driven::default(),
             fault_keys: Fault::keys(&faults),
             moments: moments::Moments::default(),
@@ -297,7 +297,7 @@ impl<P: Protocol> World<P> {
     fn dispatch(&mut self, event: Event<P>) {
         match event {
             Event::Arrive { to, from, cause, message } => self.arrive(to, from, cause, message),
-            Event::Timer(node, timer) => self.ring(node, timer),
+            Event::Timer(node, timer) => self.fire(node, timer),
             Event::Wake(node) => self.wake(node),
             Event::Synced(node) => self.finish_sync(node),
             Event::Ask(client) => self.ask(client),
@@ -310,7 +310,7 @@ impl<P: Protocol> World<P> {
 
     /// Counts a record, and writes it if there is a recorder.
     #[inline(always)]
-    fn trace(&mut self, cause: Option<RecordId>, node: Option<NodeId>, what: impl FnOnce() -> What) -> RecordId {
+    fn trace(&mut self, cause: Option<RecordId>, node: Option<NodeId>, what: impl FnOnce() -> RecordKind) -> RecordId {
         let id = self.number_record();
         if self.sink.is_some() {
             self.record(cause, node, what());
@@ -326,7 +326,7 @@ impl<P: Protocol> World<P> {
     }
 
     #[cold]
-    fn record(&mut self, cause: Option<RecordId>, node: Option<NodeId>, what: What) {
+    fn record(&mut self, cause: Option<RecordId>, node: Option<NodeId>, what: RecordKind) {
         if let Some(sink) = &mut self.sink {
             sink.record(Record { id: self.last_record, time: self.now, cause, node, what });
         }

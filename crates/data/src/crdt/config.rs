@@ -131,19 +131,19 @@ impl Config {
     }
 
     /// Draws other settings. A profile stands for a product, so its settings stay.
-    pub(super) fn vary(&mut self, class: Class, chance: &mut Stream) {
+    pub(super) fn vary(&mut self, class: Class, rng: &mut Stream) {
         if self.profile.is_some() || class < Class::Swarm {
             return;
         }
-        self.nodes = chance.one_of(&[2, 3, 3, 4]);
-        self.data = chance.one_of(&[Data::Counter, Data::Set, Data::Map, Data::Text]);
-        self.replication = chance.one_of(&[Replication::State, Replication::Deltas, Replication::Operations]);
-        self.push = chance.below(4) > 0;
-        self.anti_entropy = Span::from_millis(chance.one_of(&[200, 500]));
-        self.buffer = chance.one_of(&[2, 10, 100]);
-        self.durable = chance.below(4) > 0;
-        self.copies = chance.one_of(&[1, 1, 2, self.nodes]);
-        self.give_up = Span::from_millis(chance.one_of(&[300, 1_000]));
+        self.nodes = rng.one_of(&[2, 3, 3, 4]);
+        self.data = rng.one_of(&[Data::Counter, Data::Set, Data::Map, Data::Text]);
+        self.replication = rng.one_of(&[Replication::State, Replication::Deltas, Replication::Operations]);
+        self.push = rng.below(4) > 0;
+        self.anti_entropy = Span::from_millis(rng.one_of(&[200, 500]));
+        self.buffer = rng.one_of(&[2, 10, 100]);
+        self.durable = rng.below(4) > 0;
+        self.copies = rng.one_of(&[1, 1, 2, self.nodes]);
+        self.give_up = Span::from_millis(rng.one_of(&[300, 1_000]));
     }
 
     pub(super) fn has(&self, bug: Bug) -> bool {

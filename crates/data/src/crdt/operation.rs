@@ -101,9 +101,9 @@ impl TryFrom<Answer> for keyspace::Answer {
 pub(super) struct Operations(pub(super) Data, pub(super) keyspace::Operations);
 
 impl Workload<Msg> for Operations {
-    fn next(&mut self, _: usize, _: u64, chance: &mut Stream) -> Option<Op> {
+    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Op> {
         use keyspace::Op::{Delete, Get, Put};
-        Some(match (self.0, self.1.draw(chance)) {
+        Some(match (self.0, self.1.draw(rng)) {
             (Data::Map, op) => Op::Map(op),
             (Data::Counter, Get(_)) => Op::Count,
             (Data::Counter, Put(..)) => Op::Increment(1),

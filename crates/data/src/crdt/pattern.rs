@@ -40,7 +40,7 @@ fn can_serve(world: &World<Msg>) -> Option<u64> {
     let config = &world.actor::<Replica>(NodeId(0))?.config;
     let rounds = if config.copies > 1 && !config.push { 4 } else { 0 };
     let in_time = config.anti_entropy.times(rounds) + world.slowest().times(STEPS) < config.give_up;
-    (in_time && config.replicas().all(|node| world.is_up(node))).then_some(world.calm_since()?.as_nanos())
+    (in_time && config.replicas().all(|node| world.is_up(node))).then_some(world.fault_free_since()?.as_nanos())
 }
 
 fn service(config: &Config) -> Service<Msg> {
@@ -106,13 +106,13 @@ impl Pattern for Crdt {
         if op.data() == config.data { Ok(()) } else { Err(format!("it needs data = \"{needed}\" in [config]")) }
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        config.vary(class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        config.vary(class, rng);
     }
 
     /// Conflicts need removals, and few keys.
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
         (load.mix.delete, load.mix.insert, load.keys) = (2, 0, load.keys.min(8));
     }
 

@@ -3,7 +3,7 @@
 use super::properties::behind;
 use super::{Config, Crdt, Data, Op};
 use crate::keyspace::Load;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -37,7 +37,8 @@ fn trial(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let (nodes, anti_entropy) = (values.count("nodes"), values.length("period"));
     let config = Config { nodes, anti_entropy, data: Data::Counter, ..Config::default() };
     let mut setup = Setup::new(Crdt::cluster(&config, &Load::default()), seed, anti_entropy.times(5));
-    (setup.network.latency, setup.sync) = (Law::Constant(Span::from_micros(1)), Law::Constant(Span::ZERO));
+    (setup.network.latency, setup.sync) =
+        (Distribution::Constant(Span::from_micros(1)), Distribution::Constant(Span::ZERO));
     let mut world = World::new(setup);
     let replicas: Vec<NodeId> = config.replicas().collect();
     world.partition(&[&replicas[..1], &replicas[1..]]);

@@ -127,11 +127,11 @@ impl Config {
     }
 
     /// Draws other settings for a sweep. A profile stays as it is.
-    pub(super) fn vary(&mut self, class: Class, chance: &mut Stream) {
+    pub(super) fn vary(&mut self, class: Class, rng: &mut Stream) {
         if class < Class::Swarm || self.profile.is_some() {
             return;
         }
-        (self.servers, self.wait, self.fencing) = chance.one_of(&[
+        (self.servers, self.wait, self.fencing) = rng.one_of(&[
             (2, 1, true),
             (3, 1, true),
             (3, 1, true),
@@ -140,10 +140,10 @@ impl Config {
             (3, 0, false),
             (2, 0, false),
         ]);
-        self.monitors = chance.one_of(&[1, 3, 3]);
-        self.promotable = chance.one_of(&[None, None, None, Some(2)]);
-        self.min_replicas = chance.one_of(&[0, 0, 1, self.servers - 1]);
-        self.down_after = Span::from_millis(chance.one_of(&[120, 200, 300]));
+        self.monitors = rng.one_of(&[1, 3, 3]);
+        self.promotable = rng.one_of(&[None, None, None, Some(2)]);
+        self.min_replicas = rng.one_of(&[0, 0, 1, self.servers - 1]);
+        self.down_after = Span::from_millis(rng.one_of(&[120, 200, 300]));
         self.max_lag = self.down_after;
     }
 

@@ -2,7 +2,7 @@
 
 use super::ledger::{Anomaly, Ledger};
 use super::{Answer, Key, Load, Op, Value};
-use faultlab_check::{Calls, Claim, Findings, Interest, Linearizable, Monitor, Remark, Words};
+use faultlab_check::{Calls, Findings, Interest, Linearizable, Monitor, Property, Remark, Words};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -12,17 +12,17 @@ use faultlab_history::models::key_value::KeyValue;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-const WRITTEN: Claim = Claim::always(
+const WRITTEN: Property = Property::always(
     "values-were-written",
     "Every value that the store returns or keeps comes from a write of that key that was not refused",
     "A client that is refused assumes that nothing has changed.",
 );
-const DURABLE: Claim = Claim::at_end(
+const DURABLE: Property = Property::at_end(
     "no-write-is-lost",
     "In the end the store holds every acknowledged write, or a value that is not older",
     "A client does not repeat a write that was acknowledged.",
 );
-const FRESH: Claim = Claim::always(
+const FRESH: Property = Property::always(
     "no-read-is-stale",
     "No read returns a value that an acknowledged write had replaced before the read began",
     "A client that reads an old value acts on it, and may write it back.",
@@ -48,7 +48,7 @@ const OTHER: Words = Words { function: "other", key: None, input: Datum::Nil };
 type Held<P> = Box<dyn Fn(&World<P>, Key) -> Vec<Option<Value>> + Send>;
 
 /// A property, and whether it applies to a run so far.
-type Conditional<P> = (Claim, fn(&World<P>) -> bool);
+type Conditional<P> = (Property, fn(&World<P>) -> bool);
 
 /// Watches the clients of a key-value store. Stale reads and lost writes are always counted for the summary. They are violations if the
 /// store promises that there are none, or if the workload relies on it.
@@ -88,7 +88,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
 
     /// While the condition holds, stale reads and lost writes break this property, unless they break a guarantee.
     #[must_use]
-    pub fn consistent_while(mut self, claim: Claim, condition: fn(&World<P>) -> bool) -> Self {
+    pub fn consistent_while(mut self, claim: Property, condition: fn(&World<P>) -> bool) -> Self {
         self.conditional = Some((claim, condition));
         self
     }
@@ -98,7 +98,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
     }
 
     /// The property that an anomaly breaks, if it is judged.
-    fn violation(&self, anomaly: Anomaly, world: &World<P>) -> Option<(Claim, String)> {
+    fn violation(&self, anomaly: Anomaly, world: &World<P>) -> Option<(Property, String)> {
         match anomaly {
             Anomaly::Phantom(text) => Some((WRITTEN, text)),
             Anomaly::Stale(text) if self.judges(Guarantee::NoReadIsStale) => Some((FRESH, text)),
@@ -111,7 +111,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
 }
 
 impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let mut claims = vec![WRITTEN];
         claims.extend(self.conditional.iter().map(|(claim, _)| claim.clone()));
         claims.extend(self.judges(Guarantee::NoWriteIsLost).then_some(DURABLE));

@@ -84,11 +84,11 @@ pub struct Operations {
 
 impl Operations {
     /// The next operation.
-    pub fn draw(&mut self, chance: &mut Stream) -> Op {
-        let key = Key(chance.below(self.keys.into()) as u32);
+    pub fn draw(&mut self, rng: &mut Stream) -> Op {
+        let key = Key(rng.below(self.keys.into()) as u32);
         let [read, write, delete] = [self.mix.read, self.mix.write, self.mix.delete].map(u64::from);
-        match chance.below(self.mix.total()) {
-            kind if kind < read => Op::Get(self.inserted_key(chance).unwrap_or(key)),
+        match rng.below(self.mix.total()) {
+            kind if kind < read => Op::Get(self.inserted_key(rng).unwrap_or(key)),
             kind if kind < read + write => Op::Put(key, self.fresh()),
             kind if kind < read + write + delete => Op::Delete(key),
             _ => {
@@ -99,10 +99,10 @@ impl Operations {
     }
 
     /// Inserted keys get the same share of the reads as of the writes.
-    fn inserted_key(&self, chance: &mut Stream) -> Option<Key> {
+    fn inserted_key(&self, rng: &mut Stream) -> Option<Key> {
         let writes = self.mix.total() - u64::from(self.mix.read);
-        let chosen = self.inserted > 0 && chance.below(writes) < self.mix.insert.into();
-        chosen.then(|| Key(self.keys + chance.below(self.inserted.into()) as u32))
+        let chosen = self.inserted > 0 && rng.below(writes) < self.mix.insert.into();
+        chosen.then(|| Key(self.keys + rng.below(self.inserted.into()) as u32))
     }
 
     fn fresh(&mut self) -> Value {
@@ -112,8 +112,8 @@ impl Operations {
 }
 
 impl<P: Protocol<Op = Op, Ret = Answer>> Workload<P> for Operations {
-    fn next(&mut self, _: usize, _: u64, chance: &mut Stream) -> Option<Op> {
-        Some(self.draw(chance))
+    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Op> {
+        Some(self.draw(rng))
     }
 
     fn outcome(&self, answer: &Answer) -> Outcome {

@@ -154,21 +154,21 @@ impl Config {
     }
 
     /// Draws other settings for a sweep, and slots to move. A profile stays as it is.
-    pub(super) fn vary(&mut self, class: Class, chance: &mut Stream) {
+    pub(super) fn vary(&mut self, class: Class, rng: &mut Stream) {
         if class >= Class::Swarm && self.profile.is_none() {
             (self.shards, self.replicas, self.controllers) =
-                chance.one_of(&[(3, 1, 0), (3, 1, 0), (3, 1, 0), (3, 2, 0), (4, 0, 0), (2, 1, 3), (2, 2, 1)]);
-            self.wait = chance.one_of(&[0, self.replicas]);
-            self.min_replicas = chance.one_of(&[0, 0, 0, self.replicas]);
-            self.node_timeout = Span::from_millis(chance.one_of(&[200, 400]));
-            self.full_coverage = chance.below(2) == 0;
+                rng.one_of(&[(3, 1, 0), (3, 1, 0), (3, 1, 0), (3, 2, 0), (4, 0, 0), (2, 1, 3), (2, 2, 1)]);
+            self.wait = rng.one_of(&[0, self.replicas]);
+            self.min_replicas = rng.one_of(&[0, 0, 0, self.replicas]);
+            self.node_timeout = Span::from_millis(rng.one_of(&[200, 400]));
+            self.full_coverage = rng.below(2) == 0;
         }
-        self.batch = chance.one_of(&[1, 1, 3]);
+        self.batch = rng.one_of(&[1, 1, 3]);
         let step = |number: u64| {
-            let at = Span::from_millis(2_000 * number + chance.below(2_000));
+            let at = Span::from_millis(2_000 * number + rng.below(2_000));
             // The ends are few, so that ranges often touch or overlap by one slot.
-            let [first, length] = [(); 2].map(|()| chance.below(4) as u16 * (SLOTS / 8) + chance.below(2) as u16);
-            Reshard { at, first, last: SLOTS - 1 - length, to: 1 + chance.below(self.shards.into()) as u32 }
+            let [first, length] = [(); 2].map(|()| rng.below(4) as u16 * (SLOTS / 8) + rng.below(2) as u16);
+            Reshard { at, first, last: SLOTS - 1 - length, to: 1 + rng.below(self.shards.into()) as u32 }
         };
         self.reshard = (0..4).map(step).collect();
     }

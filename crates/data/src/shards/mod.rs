@@ -94,12 +94,12 @@ impl Pattern for Shards {
         text.parse()
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        config.vary(class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        config.vary(class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

@@ -5,10 +5,10 @@ use super::message::Msg;
 use super::{Config, Profile, Shards};
 use crate::keyspace::{Answer, Key, Load, Op, Value};
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::workload::{self, Asking};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -86,14 +86,14 @@ fn config(values: &Values) -> Config {
 fn setup(config: &Config, seed: u64) -> (Setup<Msg>, Time) {
     let load = Load { clients: 1, ..Load::default() };
     let mut setup = Setup::new(Shards::cluster(config, &load), seed, config.node_timeout.times(20));
-    setup.network.latency = Law::Constant(Span::from_micros(100));
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(Span::from_micros(100));
+    setup.sync = Distribution::Constant(Span::ZERO);
     let settled = SpanRange::new(config.node_timeout, config.node_timeout + config.renew_every());
     (setup, Time::ZERO + Stream::new(seed, Domain::Fault, u64::MAX).span(settled))
 }
 
-fn named(names: &[&str]) -> Who {
-    Who::Named(names.iter().map(|name| (*name).to_owned()).collect())
+fn named(names: &[&str]) -> Targets {
+    Targets::Named(names.iter().map(|name| (*name).to_owned()).collect())
 }
 
 fn failover_time(config: &Config, seed: u64) -> Option<Span> {
@@ -118,7 +118,9 @@ fn lost_writes(values: &Values, case: usize, seed: u64) -> Option<Span> {
     let gap = Span::from_nanos((1e9 / values.float("rate")) as u64);
     let (action, at, end) = match case {
         0 => (Action::Crash(named(&["n1"])), begin + values.length("lag"), begin + values.length("lag") + gap),
-        _ => (Action::Partition(vec![named(&["n1", "c1"]), Who::Rest]), begin, begin + config.node_timeout.times(2)),
+        _ => {
+            (Action::Partition(vec![named(&["n1", "c1"]), Targets::Rest]), begin, begin + config.node_timeout.times(2))
+        }
     };
     let first = begin + Stream::new(seed, Domain::Client, u64::MAX).span(SpanRange::new(Span::ZERO, gap));
     let (workload, pace) = Load::default().build();

@@ -35,15 +35,15 @@ impl Churn {
 }
 
 impl Workload<Msg> for Churn {
-    fn next(&mut self, _: usize, number: u64, chance: &mut Stream) -> Option<Command> {
+    fn next(&mut self, _: usize, number: u64, rng: &mut Stream) -> Option<Command> {
         if number >= self.commands.into() {
             return None;
         }
-        let member = NodeId(chance.below(self.inside.len() as u64) as u32);
+        let member = NodeId(rng.below(self.inside.len() as u64) as u32);
         let change = match self.inside[member.index()] {
             false => Change::Join,
-            true if member.0 >= self.seeds && chance.below(2) == 0 => chance.one_of(&[Change::Leave, Change::Kill]),
-            true => Change::Tag(1 + chance.below(99) as u16),
+            true if member.0 >= self.seeds && rng.below(2) == 0 => rng.one_of(&[Change::Leave, Change::Kill]),
+            true => Change::Tag(1 + rng.below(99) as u16),
         };
         self.inside[member.index()] = !matches!(change, Change::Leave | Change::Kill);
         Some(Command { member, change })

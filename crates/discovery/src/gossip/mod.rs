@@ -121,12 +121,12 @@ impl Pattern for Gossip {
         }
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::config(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::config(config, class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

@@ -1,7 +1,7 @@
 //! The operator: a client that tells members to join, to leave, to stop, or to change their tags.
 
 use super::message::{Answer, Command, Disk, Msg, Timer};
-use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
 
@@ -49,7 +49,7 @@ impl Actor<Msg> for Operator {
         "client"
     }
 
-    fn tell(&self, _: &Disk, sheet: &mut Sheet) {
-        sheet.number("commands without an answer", self.open.len() as u64);
+    fn describe(&self, _: &Disk, lines: &mut StateLines) {
+        lines.number("commands without an answer", self.open.len() as u64);
     }
 }

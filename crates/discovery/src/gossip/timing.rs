@@ -1,7 +1,7 @@
 //! How times and counts grow with the cluster: the formulas of memberlist and Consul, in integers.
 
 use super::config::Config;
-use faultlab_core::engine::law::log2;
+use faultlab_core::engine::distribution::log2;
 use faultlab_core::engine::{Span, SpanRange};
 
 /// `span` times the logarithm of `number` to this base.

@@ -226,7 +226,7 @@ impl Model for AnyModel {
         with_state!(self, state, model, state => model.weight(state))
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        with!(self, model => model.draw(chance))
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        with!(self, model => model.draw(rng))
     }
 }

@@ -95,10 +95,10 @@ impl Model for CasRegister {
         }
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(3) {
-            0 => ("cas", Datum::list([small(chance), small(chance)])),
-            _ => Register.draw(chance),
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(3) {
+            0 => ("cas", Datum::list([small(rng), small(rng)])),
+            _ => Register.draw(rng),
         }
     }
 }

@@ -70,10 +70,10 @@ impl Model for Counter {
         format!("stands at {state}")
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(2) {
             0 => ("read", Datum::Nil),
-            _ => ("add", Datum::Int(chance.below(5) as i64 - 1)),
+            _ => ("add", Datum::Int(rng.below(5) as i64 - 1)),
         }
     }
 }

@@ -159,14 +159,14 @@ impl Model for KeyValue {
         if let Datum::Text(text) = state { text.len() + 16 } else { 0 }
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        let letter = |chance: &mut Stream| Datum::text(["", "a", "b", "c"][chance.below(4) as usize]);
-        match chance.below(8) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        let letter = |rng: &mut Stream| Datum::text(["", "a", "b", "c"][rng.below(4) as usize]);
+        match rng.below(8) {
             0..3 => ("get", Datum::Nil),
-            3 => ("put", letter(chance)),
-            4..6 => ("append", letter(chance)),
+            3 => ("put", letter(rng)),
+            4..6 => ("append", letter(rng)),
             6 => ("delete", Datum::Nil),
-            _ => ("cas", Datum::list([letter(chance), letter(chance)])),
+            _ => ("cas", Datum::list([letter(rng), letter(rng)])),
         }
     }
 }

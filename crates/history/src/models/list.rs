@@ -74,10 +74,10 @@ impl Model for List {
         state.len() * 24
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(2) {
             0 => ("read", Datum::Nil),
-            _ => ("append", small(chance)),
+            _ => ("append", small(rng)),
         }
     }
 }

@@ -118,9 +118,9 @@ impl Model for Lock {
         if *used > 0 { format!("{lock}, and its resource has seen token {used}") } else { lock }
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        let token = Datum::Int(1 + chance.below(4) as i64);
-        match chance.below(4) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        let token = Datum::Int(1 + rng.below(4) as i64);
+        match rng.below(4) {
             0 | 1 => ("acquire", Datum::Nil),
             2 => ("release", token),
             _ => ("use", token),

@@ -157,7 +157,7 @@ pub trait Model {
     }
 
     /// An operation at random, as function and argument: from these the tests make histories.
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum);
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum);
 }
 
 /// A recorded operation as a model reads it.
@@ -231,6 +231,6 @@ fn is_bool(answer: &Datum) -> bool {
 }
 
 /// A small number at random: few values make many conflicts.
-fn small(chance: &mut Stream) -> Datum {
-    Datum::Int(chance.below(4) as i64)
+fn small(rng: &mut Stream) -> Datum {
+    Datum::Int(rng.below(4) as i64)
 }

@@ -140,15 +140,15 @@ impl Model for MultiRegister {
         state.written.len() * 64
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        let step = |chance: &mut Stream| {
-            let key = Datum::Word(["x", "y"][chance.below(2) as usize].into());
-            match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        let step = |rng: &mut Stream| {
+            let key = Datum::Word(["x", "y"][rng.below(2) as usize].into());
+            match rng.below(2) {
                 0 => Datum::list([Datum::Word("read".into()), key, Datum::Nil]),
-                _ => Datum::list([Datum::Word("write".into()), key, small(chance)]),
+                _ => Datum::list([Datum::Word("write".into()), key, small(rng)]),
             }
         };
-        let count = 1 + chance.below(2);
-        ("txn", Datum::list((0..count).map(|_| step(chance)).collect::<Vec<_>>()))
+        let count = 1 + rng.below(2);
+        ("txn", Datum::list((0..count).map(|_| step(rng)).collect::<Vec<_>>()))
     }
 }

@@ -42,8 +42,8 @@ fn read(model: &str, asked: &Asked<'_>) -> Result<Op, String> {
     }
 }
 
-fn draw(chance: &mut Stream) -> (&'static str, Datum) {
-    (["acquire", "release"][chance.below(2) as usize], Datum::Nil)
+fn draw(rng: &mut Stream) -> (&'static str, Datum) {
+    (["acquire", "release"][rng.below(2) as usize], Datum::Nil)
 }
 
 /// A mutex that does not know who holds it.
@@ -84,8 +84,8 @@ impl Model for Mutex {
         if *held { "is held".to_owned() } else { "is free".to_owned() }
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        draw(chance)
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        draw(rng)
     }
 }
 
@@ -166,7 +166,7 @@ impl<const MOST: u32> Model for Owned<MOST> {
         if state.is_some() { 16 } else { 0 }
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        draw(chance)
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        draw(rng)
     }
 }

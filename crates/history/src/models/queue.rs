@@ -86,10 +86,10 @@ impl Model for Queue {
         state.len() * 24
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(2) {
             0 => ("dequeue", Datum::Nil),
-            _ => ("enqueue", small(chance)),
+            _ => ("enqueue", small(rng)),
         }
     }
 }

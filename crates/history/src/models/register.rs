@@ -72,10 +72,10 @@ impl Model for Register {
         (*op == Op::Read).then(|| seen.clone())
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(2) {
             0 => ("read", Datum::Nil),
-            _ => ("write", small(chance)),
+            _ => ("write", small(rng)),
         }
     }
 }

@@ -27,12 +27,12 @@ pub struct Sample {
 
 /// The argument of the operation with this number, if every value is to be put in only once. What asks for a value asks for
 /// a recent one.
-fn distinct<M: Model>(function: &str, number: u32, chance: &mut Stream) -> Option<Datum> {
+fn distinct<M: Model>(function: &str, number: u32, rng: &mut Stream) -> Option<Datum> {
     match function {
         "write" | "enqueue" | "append" | "add" if function == "write" || M::COLLECTION.is_some() => {
             Some(Datum::Int(number.into()))
         }
-        "remove" | "contains" => Some(Datum::Int(i64::from(number) - chance.below(20) as i64)),
+        "remove" | "contains" => Some(Datum::Int(i64::from(number) - rng.below(20) as i64)),
         _ => None,
     }
 }
@@ -57,27 +57,27 @@ enum Client {
 impl Sample {
     /// A legal history.
     pub fn legal<M: Model>(&self, model: &M, seed: u64) -> History {
-        let mut chance = Stream::new(seed, Domain::Client, 0);
+        let mut rng = Stream::new(seed, Domain::Client, 0);
         let mut states = vec![model.initial(); self.keys.max(1) as usize];
         let mut clients: Vec<Client> = (0..self.clients).map(|_| Client::Idle).collect();
         let names: Vec<String> = (1..=self.clients).map(|number| format!("c{number}")).collect();
         let mut recorder = Recorder::default();
         let (mut begun, mut ended) = (0, 0);
         while ended < self.operations {
-            let place = chance.below(clients.len() as u64) as usize;
+            let place = rng.below(clients.len() as u64) as usize;
             let (kind, key, function, value) = match &clients[place] {
                 Client::Idle if begun == self.operations => continue,
                 Client::Idle => {
-                    let (function, mut input) = model.draw(&mut chance);
+                    let (function, mut input) = model.draw(&mut rng);
                     begun += 1;
                     if self.distinct {
-                        input = distinct::<M>(function, begun, &mut chance).unwrap_or(input);
+                        input = distinct::<M>(function, begun, &mut rng).unwrap_or(input);
                     }
-                    let key = chance.below(states.len() as u64) as usize;
+                    let key = rng.below(states.len() as u64) as usize;
                     clients[place] = Client::Asking { key, function, input: input.clone() };
                     (EventKind::Invoke, Some(key), Some(function), input)
                 }
-                Client::Asking { .. } if chance.below(200) < self.unknown.into() => {
+                Client::Asking { .. } if rng.below(200) < self.unknown.into() => {
                     clients[place] = Client::Idle;
                     (EventKind::Complete(Outcome::Unknown), None, None, Datum::Nil)
                 }
@@ -99,7 +99,7 @@ impl Sample {
                     (EventKind::Complete(Outcome::Failed), None, None, Datum::Nil)
                 }
                 Client::Done { answer } => {
-                    let lost = chance.below(200) < self.unknown.into();
+                    let lost = rng.below(200) < self.unknown.into();
                     let outcome = if lost { Outcome::Unknown } else { Outcome::Ok };
                     let value = if lost { Datum::Nil } else { answer.clone() };
                     clients[place] = Client::Idle;
@@ -118,17 +118,17 @@ impl Sample {
     /// A legal history with one answer or one question changed.
     pub fn mutated<M: Model>(&self, model: &M, seed: u64) -> History {
         let mut history = self.legal(model, seed);
-        let mut chance = Stream::new(seed, Domain::Client, 1);
+        let mut rng = Stream::new(seed, Domain::Client, 1);
         let other = self.legal(model, seed ^ 0x5bd1_e995);
-        let place = chance.below(history.operations.len() as u64) as usize;
+        let place = rng.below(history.operations.len() as u64) as usize;
         let function = history.function(&history.operations[place]).to_owned();
         let alike = |history: &History| {
             let same = history.operations.iter().filter(|operation| history.function(operation) == function);
             same.cloned().collect::<Vec<_>>()
         };
         // Taken from an operation of the same kind, so that it can still be read.
-        let donors = if chance.below(2) == 0 { alike(&history) } else { alike(&other) };
-        let Some(donor) = donors.get(chance.below(donors.len().max(1) as u64) as usize) else { return history };
+        let donors = if rng.below(2) == 0 { alike(&history) } else { alike(&other) };
+        let Some(donor) = donors.get(rng.below(donors.len().max(1) as u64) as usize) else { return history };
         let target = &mut history.operations[place];
         match (&mut target.completion, &donor.completion) {
             (Some(end), Some(given)) if end.outcome == Outcome::Ok && given.outcome == Outcome::Ok => {

@@ -115,12 +115,12 @@ impl Model for Set {
         state.len() * 40
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(5) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(5) {
             0 => ("read", Datum::Nil),
-            1 => ("contains", small(chance)),
-            2 => ("remove", small(chance)),
-            _ => ("add", small(chance)),
+            1 => ("contains", small(rng)),
+            2 => ("remove", small(rng)),
+            _ => ("add", small(rng)),
         }
     }
 }

@@ -117,7 +117,7 @@ impl<M: Model> Model for Starting<M> {
         self.model.weight(state)
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        self.model.draw(chance)
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        self.model.draw(rng)
     }
 }

@@ -84,10 +84,10 @@ impl Model for UnorderedQueue {
         state.len() * 48
     }
 
-    fn draw(&self, chance: &mut Stream) -> (&'static str, Datum) {
-        match chance.below(2) {
+    fn draw(&self, rng: &mut Stream) -> (&'static str, Datum) {
+        match rng.below(2) {
             0 => ("dequeue", Datum::Nil),
-            _ => ("enqueue", small(chance)),
+            _ => ("enqueue", small(rng)),
         }
     }
 }

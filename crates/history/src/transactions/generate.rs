@@ -102,7 +102,7 @@ struct Client {
 
 struct Database {
     settings: Settings,
-    chance: Stream,
+    rng: Stream,
     builder: Builder,
     /// The versions of each key, oldest first.
     versions: Vec<Vec<Version>>,
@@ -119,7 +119,7 @@ struct Database {
 pub fn history(settings: &Settings) -> History {
     let mut database = Database {
         settings: *settings,
-        chance: Stream::new(settings.seed, Domain::Client, 0),
+        rng: Stream::new(settings.seed, Domain::Client, 0),
         builder: Builder::new(Some(settings.workload)),
         versions: Vec::new(),
         active: Vec::new(),
@@ -135,7 +135,7 @@ pub fn history(settings: &Settings) -> History {
     let mut clients: Vec<Client> = (0..clients).map(|process| Client { process, stage: Stage::Idle }).collect();
     let mut left = settings.transactions.max(1);
     while left > 0 || clients.iter().any(|client| !matches!(client.stage, Stage::Idle)) {
-        let turn = database.chance.below(clients.len() as u64) as usize;
+        let turn = database.rng.below(clients.len() as u64) as usize;
         if matches!(clients[turn].stage, Stage::Idle) {
             if left == 0 {
                 continue;
@@ -156,7 +156,7 @@ impl Database {
     }
 
     fn percent(&mut self, share: u32) -> bool {
-        self.chance.below(100) < u64::from(share)
+        self.rng.below(100) < u64::from(share)
     }
 
     /// Moves a client one stage on.
@@ -206,12 +206,12 @@ impl Database {
     fn draw(&mut self) -> Vec<Op> {
         let Settings { shortest, longest, workload, writes_per_key, .. } = self.settings;
         let range = u64::from(longest.saturating_sub(shortest)) + 1;
-        let length = u64::from(shortest) + self.chance.below(range);
+        let length = u64::from(shortest) + self.rng.below(range);
         let mut ops = Vec::with_capacity(length as usize);
         for _ in 0..length {
-            let place = self.chance.below(self.active.len() as u64) as usize;
+            let place = self.rng.below(self.active.len() as u64) as usize;
             let key = self.active[place].0;
-            let action = if self.chance.below(2) == 0 {
+            let action = if self.rng.below(2) == 0 {
                 Action::Unread
             } else {
                 self.active[place].1 += 1;
@@ -233,7 +233,7 @@ impl Database {
     /// The moment whose state a transaction sees.
     fn begin(&mut self) -> u64 {
         match self.settings.engine {
-            Engine::StaleReads => self.clock.saturating_sub(20 + self.chance.below(100)),
+            Engine::StaleReads => self.clock.saturating_sub(20 + self.rng.below(100)),
             _ => self.clock,
         }
     }

@@ -83,10 +83,9 @@ mod tests {
     #[test]
     fn the_sums_are_those_of_all_parts() {
         for seed in 0..300 {
-            let mut chance = Stream::new(seed, Domain::Client, 0);
+            let mut rng = Stream::new(seed, Domain::Client, 0);
             let spread = [3, 11, 40][seed as usize % 3];
-            let numbers: Vec<i64> =
-                (0..chance.below(9)).map(|_| chance.below(spread) as i64 - spread as i64 / 3).collect();
+            let numbers: Vec<i64> = (0..rng.below(9)).map(|_| rng.below(spread) as i64 - spread as i64 / 3).collect();
             let sums = Sums::of(7, numbers.iter().copied()).expect("few numbers");
             let all: Vec<i64> = (0..1_u32 << numbers.len())
                 .map(|part| 7 + (0..numbers.len()).filter(|at| part >> at & 1 == 1).map(|at| numbers[at]).sum::<i64>())

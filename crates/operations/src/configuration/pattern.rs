@@ -40,7 +40,7 @@ faultlab_kit::settings! {
 struct Changes(Load);
 
 impl workload::Workload<Msg> for Changes {
-    fn next(&mut self, _: usize, _: u64, chance: &mut Stream) -> Option<Change> {
+    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Change> {
         let Load { harmful, malformed, rollbacks, restores, .. } = self.0;
         let changes = [
             (restores, Change::Restore),
@@ -48,7 +48,7 @@ impl workload::Workload<Msg> for Changes {
             (harmful, Change::Publish(Quality::Harmful)),
             (malformed, Change::Publish(Quality::Malformed)),
         ];
-        let drawn = changes.into_iter().find(|(share, _)| chance.happens(*share));
+        let drawn = changes.into_iter().find(|(share, _)| rng.happens(*share));
         Some(drawn.map_or(Change::Publish(Quality::Good), |(_, change)| change))
     }
 
@@ -128,12 +128,12 @@ impl Pattern for Configuration {
         read_debug(text)
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(_: &Config, load: &mut Load, _: Class, chance: &mut Stream) {
-        vary::load(load, chance);
+    fn vary_load(_: &Config, load: &mut Load, _: Class, rng: &mut Stream) {
+        vary::load(load, rng);
     }
 
     /// A tenth more or less on every length of time covers clocks that differ by 5 %.

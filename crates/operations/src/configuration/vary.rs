@@ -14,9 +14,9 @@ const fn percent(percent: u32) -> Share {
 }
 
 /// Draws other settings.
-pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
+pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     let millis = Span::from_millis;
-    let mut length = |choices: &[u64]| millis(chance.one_of(choices));
+    let mut length = |choices: &[u64]| millis(rng.one_of(choices));
     config.copy_every = length(&[20, 100, 300]);
     config.poll_every = length(&[100, 300]);
     config.wait = length(&[200, 500]);
@@ -30,30 +30,30 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     config.request_timeout = if class >= Class::Swarm { length(&[100, 300]) } else { millis(60) };
     config.reconnect = SpanRange::new(Span::ZERO, length(&[10, 100]));
     config.startup = SpanRange::new(millis(10), millis(100));
-    config.file = chance.below(2) == 0;
-    config.servers = chance.one_of(&[1, 2, 3, 3]);
-    config.chained = chance.below(5) == 0;
-    config.instances = chance.one_of(&[1, 3, 6]);
-    config.retention = chance.one_of(&[2, 3, 100]);
-    config.follow = chance.one_of(&[Follow::Poll, Follow::LongPoll, Follow::Blocking, Follow::Watch, Follow::Watch]);
-    config.stages = match chance.below(3) {
+    config.file = rng.below(2) == 0;
+    config.servers = rng.one_of(&[1, 2, 3, 3]);
+    config.chained = rng.below(5) == 0;
+    config.instances = rng.one_of(&[1, 3, 6]);
+    config.retention = rng.one_of(&[2, 3, 100]);
+    config.follow = rng.one_of(&[Follow::Poll, Follow::LongPoll, Follow::Blocking, Follow::Watch, Follow::Watch]);
+    config.stages = match rng.below(3) {
         0 => Vec::new(),
         1 => vec![percent(50)],
         _ => vec![percent(20), percent(60), Share::ALWAYS],
     };
-    config.groups = chance.one_of(&[None, None, Some(config.instances.min(2))]);
-    config.validate = chance.below(2) == 0;
-    config.keep_last_good = chance.below(4) != 0;
-    config.check = chance.below(8) != 0;
-    config.pull_every = (chance.below(8) == 0).then(|| millis(300));
+    config.groups = rng.one_of(&[None, None, Some(config.instances.min(2))]);
+    config.validate = rng.below(2) == 0;
+    config.keep_last_good = rng.below(4) != 0;
+    config.check = rng.below(8) != 0;
+    config.pull_every = (rng.below(8) == 0).then(|| millis(300));
 }
 
 /// Draws another load.
-pub(super) fn load(load: &mut Load, chance: &mut Stream) {
-    load.clients = chance.one_of(&[1, 1, 2]);
-    load.pace = Pace::closed(Span::ZERO..=Span::from_millis(chance.one_of(&[100, 500, 1_500, 4_000])));
-    load.harmful = percent(chance.one_of(&[0, 10, 30]));
-    load.malformed = percent(chance.one_of(&[0, 10]));
-    load.rollbacks = percent(chance.one_of(&[0, 10, 30]));
-    load.restores = percent(chance.one_of(&[0, 0, 20]));
+pub(super) fn load(load: &mut Load, rng: &mut Stream) {
+    load.clients = rng.one_of(&[1, 1, 2]);
+    load.pace = Pace::closed(Span::ZERO..=Span::from_millis(rng.one_of(&[100, 500, 1_500, 4_000])));
+    load.harmful = percent(rng.one_of(&[0, 10, 30]));
+    load.malformed = percent(rng.one_of(&[0, 10]));
+    load.rollbacks = percent(rng.one_of(&[0, 10, 30]));
+    load.restores = percent(rng.one_of(&[0, 0, 20]));
 }

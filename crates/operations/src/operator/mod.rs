@@ -278,23 +278,23 @@ impl Pattern for ControlPlane {
         }
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        config.vary(class, chance);
-        if class >= Class::Swarm && chance.below(3) > 0 {
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        config.vary(class, rng);
+        if class >= Class::Swarm && rng.below(3) > 0 {
             config.hurry();
-            config.resync = Span::from_millis(chance.one_of(&[0, 0, 0, 500]));
-            config.give_up = Span::from_secs(chance.one_of(&[2, 30]));
+            config.resync = Span::from_millis(rng.one_of(&[0, 0, 0, 500]));
+            config.give_up = Span::from_secs(rng.one_of(&[2, 30]));
         }
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        load.vary(class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        load.vary(class, rng);
         if config.lease < Span::from_secs(1) {
-            load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(chance.one_of(&[300, 300, 1_500])));
+            load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(rng.one_of(&[300, 300, 1_500])));
             // One small cluster that grows and shrinks all the time reuses its names soon, so that late writes meet newer objects.
-            if chance.below(2) == 0 {
+            if rng.below(2) == 0 {
                 (load.users, load.clusters, load.members, load.changes) = (1, 1, 2, 60);
-                load.resize_only = chance.below(4) > 0;
+                load.resize_only = rng.below(4) > 0;
                 load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(200));
             }
         }

@@ -3,10 +3,10 @@
 use super::message::{Msg, Op, STORE};
 use super::properties::unfinished;
 use super::{Config, ControlPlane, FAILURES, Load, RECONCILES, Trigger, WRITES};
-use faultlab_core::engine::law::Law;
-use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::engine::network::window::{Change, MessageFault, Selection, Which};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Links, Who};
+use faultlab_core::sim::fault::{Action, Fault, Links, Targets};
 use faultlab_core::sim::workload::{Asking, Load as Asked};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -52,7 +52,7 @@ const CONVERGES: Model =
 /// A run over a quiet network, with the lease of a leader that stays.
 fn setup(config: &Config, load: &Load, seed: u64, duration: Span) -> Setup<Msg> {
     let mut setup = Setup::new(ControlPlane::cluster(config, load), seed, duration);
-    setup.network.latency = Law::Constant(Span::from_millis(1));
+    setup.network.latency = Distribution::Constant(Span::from_millis(1));
     let (workload, pace) = <ControlPlane as Pattern>::load(config, load);
     setup.load = Some(Asked { workload, pace, from: Time::ZERO, until: Time::MAX });
     setup
@@ -141,8 +141,8 @@ fn count_tries(values: &Values, _: usize, seed: u64) -> Vec<Span> {
     let leads = Span::from_secs(5);
     let asked = [(10, Op::Scale { cluster: CLUSTER, members: 1 })];
     let mut setup = told(&config, &asked, seed, leads + begin + outage + Span::from_secs(2));
-    let links = Links { from: Who::Named(vec!["operator1".into()]), to: Who::All, both_ways: false };
-    let lost = Change::Select(Selection { kind: Some("write".into()), which: Which::All }, Treatment::Drop);
+    let links = Links { from: Targets::Named(vec!["operator1".into()]), to: Targets::All, both_ways: false };
+    let lost = Change::Select(Selection { kind: Some("write".into()), which: Which::All }, MessageFault::Drop);
     setup.faults = vec![Fault { at: Time::ZERO + leads, lasts: None, action: Action::Window(links, lost) }];
     let mut world = World::new(setup);
     // The first try leaves as soon as the operator sees the wish.
@@ -159,12 +159,12 @@ fn count_tries(values: &Values, _: usize, seed: u64) -> Vec<Span> {
 }
 
 /// Whether the operator acts upon events or upon the state, what happens to some events, and how that is said.
-const DISTURBED: [(Trigger, Option<Treatment>, &str); 5] = [
+const DISTURBED: [(Trigger, Option<MessageFault>, &str); 5] = [
     (Trigger::Level, None, "upon the state: all events arrive"),
-    (Trigger::Level, Some(Treatment::Drop), "upon the state: some events are lost"),
-    (Trigger::Level, Some(Treatment::Duplicate), "upon the state: some events come twice"),
-    (Trigger::Level, Some(Treatment::Delay(LATE)), "upon the state: some events are late"),
-    (Trigger::Edge, Some(Treatment::Drop), "upon events: some are lost"),
+    (Trigger::Level, Some(MessageFault::Drop), "upon the state: some events are lost"),
+    (Trigger::Level, Some(MessageFault::Duplicate), "upon the state: some events come twice"),
+    (Trigger::Level, Some(MessageFault::Delay(LATE)), "upon the state: some events are late"),
+    (Trigger::Edge, Some(MessageFault::Drop), "upon events: some are lost"),
 ];
 const LATE: SpanRange = SpanRange::new(Span::ZERO, Span::from_secs(5));
 
@@ -180,7 +180,7 @@ fn converged(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let (trigger, treatment, _) = DISTURBED[case];
     let config = Config { trigger, ..Config::default() };
     let mut setup = setup(&config, &Load::default(), seed, Span::from_secs(180));
-    let links = Links { from: Who::All, to: Who::All, both_ways: false };
+    let links = Links { from: Targets::All, to: Targets::All, both_ways: false };
     let disturb = |treatment| Fault {
         at: Time::ZERO,
         lasts: Some(Span::from_secs(60)),

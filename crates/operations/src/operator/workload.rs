@@ -26,8 +26,8 @@ impl Changes {
 }
 
 impl Workload<Msg> for Changes {
-    fn next(&mut self, _: usize, number: u64, chance: &mut Stream) -> Option<Op> {
-        let mut up_to = |most: u32| chance.below(most.into()) as u32;
+    fn next(&mut self, _: usize, number: u64, rng: &mut Stream) -> Option<Op> {
+        let mut up_to = |most: u32| rng.below(most.into()) as u32;
         let cluster = 1 + up_to(self.clusters);
         let kind = up_to(if self.resize_only { 5 } else { 10 });
         let op = match kind {

@@ -10,8 +10,8 @@ use faultlab_core::engine::Share;
 /// Envoy allows 20 % and at least 3. Without this budget it allows 3 at a time for a whole cluster of servers.
 ///
 /// ```
-/// use faultlab::policy::calling::RetriesAtOnce;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::RetriesAtOnce;
+/// use faultlab_policy::*;
 ///
 /// let mut retries = RetriesAtOnce::new(Share::from_ppm(200_000), 3);
 /// assert_eq!((0..9).filter(|_| retries.begin(5)).count(), 3); // with 5 requests open

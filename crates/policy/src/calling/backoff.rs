@@ -15,8 +15,8 @@ use faultlab_core::engine::{Share, Span};
 /// Waits that grow with each retry.
 ///
 /// ```
-/// use faultlab::policy::calling::{Backoff, Jitter};
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::{Backoff, Jitter};
+/// use faultlab_policy::*;
 ///
 /// let backoff = Backoff::exponential(Span::from_millis(100), Span::from_secs(1));
 /// let waits: Vec<Span> = (1..=5).map(|retry| backoff.after(retry, &mut FirstChoice)).collect();
@@ -71,7 +71,7 @@ impl Backoff {
     }
 
     /// How long to wait before retry number `retry`. The first retry is number 1.
-    pub fn after(&self, retry: u32, chance: &mut dyn Choices) -> Span {
+    pub fn after(&self, retry: u32, rng: &mut dyn Choices) -> Span {
         let whole = self.without_jitter(retry);
         let (least, most) = match self.jitter {
             Jitter::None => return whole,
@@ -82,13 +82,13 @@ impl Backoff {
             Jitter::Half => (Span::from_nanos(whole.as_nanos() / 2), whole),
             Jitter::Full => (Span::ZERO, whole),
         };
-        between(least, most, chance)
+        between(least, most, rng)
     }
 
     /// How long to wait after a retry that had waited for `last`: anything from the first wait to three times the last
     /// one. Jitter and factor do not matter here. This is the "decorrelated jitter" of AWS; begin with `Span::ZERO`.
-    pub fn decorrelated(&self, last: Span, chance: &mut dyn Choices) -> Span {
-        between(self.first, last.times(3).max(self.first), chance).min(self.most)
+    pub fn decorrelated(&self, last: Span, rng: &mut dyn Choices) -> Span {
+        between(self.first, last.times(3).max(self.first), rng).min(self.most)
     }
 
     fn without_jitter(&self, retry: u32) -> Span {
@@ -112,8 +112,8 @@ fn part(span: Span, share: Share) -> Span {
     Span::from_nanos((u128::from(span.as_nanos()) * u128::from(share.as_ppm()) / 1_000_000) as u64)
 }
 
-fn between(least: Span, most: Span, chance: &mut dyn Choices) -> Span {
-    least + Span::from_nanos(chance.choose((most - least).as_nanos().saturating_add(1)))
+fn between(least: Span, most: Span, rng: &mut dyn Choices) -> Span {
+    least + Span::from_nanos(rng.choose((most - least).as_nanos().saturating_add(1)))
 }
 
 #[cfg(test)]
@@ -136,12 +136,12 @@ mod tests {
 
     #[test]
     fn jitter_keeps_its_bounds_and_its_mean() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let backoff = Backoff::constant(Span::from_nanos(1_000_000));
         let around = Jitter::Around(Share::from_ppm(200_000));
         for (jitter, least, most) in [(around, 800, 1_200), (Jitter::Half, 500, 1_000), (Jitter::Full, 0, 1_000)] {
             let backoff = backoff.with_jitter(jitter);
-            let waits: Vec<u64> = (0..10_000).map(|_| backoff.after(1, &mut chance).as_nanos()).collect();
+            let waits: Vec<u64> = (0..10_000).map(|_| backoff.after(1, &mut rng).as_nanos()).collect();
             assert!(waits.iter().all(|wait| (least * 1_000..=most * 1_000).contains(wait)));
             let mean = waits.iter().sum::<u64>() / 10_000_000;
             assert!(mean.abs_diff((least + most) / 2) < 10, "{jitter:?}: {mean}");
@@ -150,12 +150,12 @@ mod tests {
 
     #[test]
     fn decorrelated_waits_stay_between_the_first_and_the_longest() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let (first, most) = (Span::from_millis(10), Span::from_millis(500));
         let backoff = Backoff::exponential(first, most);
         let mut last = Span::ZERO;
         for _ in 0..1_000 {
-            let wait = backoff.decorrelated(last, &mut chance);
+            let wait = backoff.decorrelated(last, &mut rng);
             assert!(first <= wait && wait <= most && wait <= last.times(3).max(first));
             last = wait;
         }
@@ -163,14 +163,14 @@ mod tests {
 
     #[test]
     fn extremes_neither_panic_nor_overflow() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         for first in [0, 1, u64::MAX].map(Span::from_nanos) {
             let backoff =
                 Backoff::exponential(first, Span::MAX).with_factor(101).with_jitter(Jitter::Around(Share::ALWAYS));
-            backoff.after(u32::MAX, &mut chance);
-            backoff.after(0, &mut chance);
-            backoff.with_factor(u32::MAX).after(u32::MAX, &mut chance);
-            backoff.decorrelated(Span::MAX, &mut chance);
+            backoff.after(u32::MAX, &mut rng);
+            backoff.after(0, &mut rng);
+            backoff.with_factor(u32::MAX).after(u32::MAX, &mut rng);
+            backoff.decorrelated(Span::MAX, &mut rng);
         }
     }
 }

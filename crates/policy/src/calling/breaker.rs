@@ -27,33 +27,33 @@ use faultlab_core::engine::{LocalTime, Share, Span};
 
 /// Stops requests to a server that fails, and lets a few try again after a rest.
 ///
-/// Each request that [`admits`](Self::admits) lets pass must be reported once: by [`heard`](Self::heard) when it was
+/// Each request that [`admits`](Self::admits) lets pass must be reported once: by [`record`](Self::record) when it was
 /// answered or has timed out, by [`forget`](Self::forget) when its caller has given up for another reason.
 ///
 /// ```
-/// use faultlab::policy::calling::{Breaker, State};
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::{Breaker, State};
+/// use faultlab_policy::*;
 ///
 /// let at = |secs: u64| LocalTime::from_nanos(secs * 1_000_000_000);
 /// let mut breaker = Breaker::new(3, Span::from_secs(5));
 /// for _ in 0..3 {
 ///     assert!(breaker.admits(at(0)));
-///     breaker.heard(at(0), false);
+///     breaker.record(at(0), false);
 /// }
 /// assert_eq!(breaker.state(), State::Open);
 /// assert!(!breaker.admits(at(4)));
 /// assert!(breaker.admits(at(5)), "one request tries");
 /// assert!(!breaker.admits(at(5)), "the others wait for its answer");
-/// breaker.heard(at(5), true);
+/// breaker.record(at(5), true);
 /// assert_eq!(breaker.state(), State::Closed);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Breaker {
     rule: Rule,
     /// How long it rests first, now, and at most.
-    rest: Span,
-    resting: Span,
-    longest: Span,
+    open_for: Span,
+    next_open_for: Span,
+    max_open_for: Span,
     probes: u32,
     phase: Phase,
 }
@@ -90,17 +90,17 @@ enum Phase {
 }
 
 impl Breaker {
-    /// Opens after so many `failures` in a row, for a `rest`. Zero failures count as one.
-    pub fn new(failures: u32, rest: Span) -> Self {
-        Self::with_rule(Rule::InARow { limit: failures.max(1), failures: 0 }, rest)
+    /// Opens after so many `failures` in a row, for a `open_for`. Zero failures count as one.
+    pub fn new(failures: u32, open_for: Span) -> Self {
+        Self::with_rule(Rule::InARow { limit: failures.max(1), failures: 0 }, open_for)
     }
 
     /// Opens when at least this `share` of the requests of a `window` has failed, if these were at least `least`
     /// requests.
     ///
     /// The window has ten slots, so it forgets in steps of a tenth.
-    pub fn by_rate(share: Share, least: u32, window: Span, rest: Span) -> Self {
-        Self::with_rule(Rule::ByRate { share, least, window: Window::new(window, 10) }, rest)
+    pub fn by_rate(share: Share, least: u32, window: Span, open_for: Span) -> Self {
+        Self::with_rule(Rule::ByRate { share, least, window: Window::new(window, 10) }, open_for)
     }
 
     /// Half-open, lets so many requests try at a time, and closes when as many have succeeded. One, unless this is
@@ -109,13 +109,13 @@ impl Breaker {
         Self { probes: probes.max(1), ..self }
     }
 
-    /// Doubles the rest each time a probe fails, up to `longest`. A server that stays down is so asked less and less.
-    pub fn with_longest_rest(self, longest: Span) -> Self {
-        Self { longest: longest.max(self.rest), ..self }
+    /// Doubles the rest each time a probe fails, up to `max_open_for`. A server that stays down is so asked less and less.
+    pub fn with_max_open_for(self, max_open_for: Span) -> Self {
+        Self { max_open_for: max_open_for.max(self.open_for), ..self }
     }
 
-    fn with_rule(rule: Rule, rest: Span) -> Self {
-        Self { rule, rest, resting: rest, longest: rest, probes: 1, phase: Phase::Closed }
+    fn with_rule(rule: Rule, open_for: Span) -> Self {
+        Self { rule, open_for, next_open_for: open_for, max_open_for: open_for, probes: 1, phase: Phase::Closed }
     }
 
     /// Whether a request may be made now.
@@ -125,7 +125,7 @@ impl Breaker {
             Phase::Open { since } => {
                 // If the clock was set back, the rest begins anew.
                 *since = now.min(*since);
-                let rested = now.since(*since) >= self.resting;
+                let rested = now.since(*since) >= self.next_open_for;
                 if rested {
                     self.phase = Phase::HalfOpen { asking: 1, answered: 0 };
                 }
@@ -141,7 +141,7 @@ impl Breaker {
 
     /// A request that was admitted has ended, well or not. News of requests from before the breaker opened changes
     /// nothing while it is open.
-    pub fn heard(&mut self, now: LocalTime, ok: bool) {
+    pub fn record(&mut self, now: LocalTime, ok: bool) {
         match &mut self.phase {
             Phase::Open { .. } => {}
             Phase::Closed => {
@@ -150,7 +150,7 @@ impl Breaker {
                 }
             }
             Phase::HalfOpen { .. } if !ok => {
-                self.resting = self.resting.times(2).min(self.longest);
+                self.next_open_for = self.next_open_for.times(2).min(self.max_open_for);
                 self.phase = Phase::Open { since: now };
             }
             Phase::HalfOpen { asking, answered } => {
@@ -158,7 +158,7 @@ impl Breaker {
                 *answered += 1;
                 if *answered >= self.probes {
                     self.phase = Phase::Closed;
-                    self.resting = self.rest;
+                    self.next_open_for = self.open_for;
                     self.rule.begin();
                 }
             }
@@ -223,11 +223,11 @@ mod tests {
     }
 
     /// Requests until a breaker for `failures` in a row opens, if a share fails by chance.
-    fn requests_to_open(failures: u32, share: Share, chance: &mut Stream) -> u64 {
+    fn requests_to_open(failures: u32, share: Share, rng: &mut Stream) -> u64 {
         let mut breaker = Breaker::new(failures, Span::from_secs(1));
         (1..)
             .find(|_| {
-                breaker.heard(at(0), !chance.happens(share));
+                breaker.record(at(0), !rng.happens(share));
                 breaker.state() == State::Open
             })
             .unwrap()
@@ -236,9 +236,9 @@ mod tests {
     #[test]
     fn chance_alone_opens_it_after_as_many_requests_as_theory_says() {
         // (1 - p^k) / ((1 - p) p^k) requests on average: 126 for k = 6 and p = 0.5, 8.82 for p = 0.9.
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let mut hundredths =
-            |share, runs| 100 * (0..runs).map(|_| requests_to_open(6, share, &mut chance)).sum::<u64>() / runs;
+            |share, runs| 100 * (0..runs).map(|_| requests_to_open(6, share, &mut rng)).sum::<u64>() / runs;
         let half = hundredths(Share::from_ppm(500_000), 1_000);
         assert!(half.abs_diff(12_600) < 800, "{half}");
         let most = hundredths(Share::from_ppm(900_000), 4_000);
@@ -249,64 +249,64 @@ mod tests {
     fn a_share_of_failures_opens_it_only_if_there_were_enough_requests() {
         let mut breaker = Breaker::by_rate(Share::from_ppm(500_000), 20, Span::from_secs(10), Span::from_secs(5));
         for n in 0..19 {
-            breaker.heard(at(n), n % 2 == 0);
+            breaker.record(at(n), n % 2 == 0);
         }
         assert_eq!(breaker.state(), State::Closed, "nine of nineteen, and too few");
-        breaker.heard(at(19), false);
+        breaker.record(at(19), false);
         assert_eq!(breaker.state(), State::Open, "ten of twenty");
     }
 
     #[test]
     fn failures_leave_the_window() {
         let mut breaker = Breaker::by_rate(Share::from_ppm(500_000), 10, Span::from_secs(10), Span::from_secs(5));
-        (0..9).for_each(|n| breaker.heard(at(n), false));
-        (0..9).for_each(|n| breaker.heard(at(11_000 + n), true));
-        breaker.heard(at(11_010), false);
+        (0..9).for_each(|n| breaker.record(at(n), false));
+        (0..9).for_each(|n| breaker.record(at(11_000 + n), true));
+        breaker.record(at(11_010), false);
         assert_eq!(breaker.state(), State::Closed);
     }
 
     #[test]
     fn half_open_it_lets_so_many_try_at_a_time() {
         let mut breaker = Breaker::new(1, Span::from_secs(1)).with_probes(3);
-        breaker.heard(at(0), false);
+        breaker.record(at(0), false);
         let admitted = |breaker: &mut Breaker, now| (0..10).filter(|_| breaker.admits(now)).count();
         assert_eq!(admitted(&mut breaker, at(999)), 0);
         assert_eq!(admitted(&mut breaker, at(1_000)), 3);
         breaker.forget();
         assert_eq!(admitted(&mut breaker, at(1_000)), 1);
-        (0..2).for_each(|_| breaker.heard(at(1_001), true));
+        (0..2).for_each(|_| breaker.record(at(1_001), true));
         assert_eq!(breaker.state(), State::HalfOpen);
-        breaker.heard(at(1_002), false);
+        breaker.record(at(1_002), false);
         assert_eq!(admitted(&mut breaker, at(2_001)), 0, "one failure is enough for another rest");
         assert_eq!(admitted(&mut breaker, at(2_002)), 3);
-        (0..3).for_each(|_| breaker.heard(at(2_003), true));
+        (0..3).for_each(|_| breaker.record(at(2_003), true));
         assert_eq!(admitted(&mut breaker, at(2_003)), 10);
     }
 
     #[test]
     fn a_server_that_stays_down_is_asked_less_and_less() {
-        let mut breaker = Breaker::new(1, Span::from_secs(1)).with_longest_rest(Span::from_secs(60));
+        let mut breaker = Breaker::new(1, Span::from_secs(1)).with_max_open_for(Span::from_secs(60));
         let mut now = 0;
-        let mut rest = |ok| {
-            breaker.heard(at(now), false);
+        let mut open_for = |ok| {
+            breaker.record(at(now), false);
             let since = now;
             while !breaker.admits(at(now)) {
                 now += 500;
             }
             if ok {
-                breaker.heard(at(now), true);
+                breaker.record(at(now), true);
             }
             (now - since) / 1_000
         };
-        assert_eq!([0; 8].map(|_| rest(false)), [1, 2, 4, 8, 16, 32, 60, 60]);
-        rest(true);
-        assert_eq!(rest(false), 1, "it had recovered");
+        assert_eq!([0; 8].map(|_| open_for(false)), [1, 2, 4, 8, 16, 32, 60, 60]);
+        open_for(true);
+        assert_eq!(open_for(false), 1, "it had recovered");
     }
 
     #[test]
     fn a_clock_that_is_set_back_costs_at_most_another_rest() {
         let mut breaker = Breaker::new(1, Span::from_secs(1));
-        breaker.heard(at(1_000_000), false);
+        breaker.record(at(1_000_000), false);
         assert!(!breaker.admits(at(0)));
         assert!(!breaker.admits(at(999)));
         assert!(breaker.admits(at(1_000)));

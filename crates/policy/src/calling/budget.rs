@@ -17,8 +17,8 @@ use faultlab_core::engine::{LocalTime, Rate, Share, Span};
 /// Bounds the retries of a client by its requests.
 ///
 /// ```
-/// use faultlab::policy::calling::Budget;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Budget;
+/// use faultlab_policy::*;
 ///
 /// let now = LocalTime::default();
 /// let mut budget = Budget::new(Share::from_ppm(100_000), 3);
@@ -119,18 +119,18 @@ mod tests {
 
     #[test]
     fn retries_never_exceed_the_bound_in_any_interval() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let mut budget = Budget::new(Share::from_ppm(150_000), 7).with_floor(Rate::per_second(3));
         // Requests so far and retries so far, by time.
         let (mut now, mut requests, mut retries) = (0, 0_u64, 0_u64);
         let mut seen = vec![(0, 0, 0)];
         for _ in 0..500 {
-            now += chance.below(200);
-            for _ in 0..chance.below(8) {
+            now += rng.below(200);
+            for _ in 0..rng.below(8) {
                 budget.deposit(at(now));
                 requests += 1;
             }
-            retries += (0..chance.below(20)).filter(|_| budget.withdraw(at(now))).count() as u64;
+            retries += (0..rng.below(20)).filter(|_| budget.withdraw(at(now))).count() as u64;
             seen.push((now, requests, retries));
         }
         for (place, (from, requests, retries)) in seen.iter().enumerate() {

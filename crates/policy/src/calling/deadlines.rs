@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 /// Deadlines of requests, or of anything else that waits.
 ///
 /// ```
-/// use faultlab::policy::calling::Deadlines;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Deadlines;
+/// use faultlab_policy::*;
 ///
 /// let at = |millis: u64| LocalTime::from_nanos(millis * 1_000_000);
 /// let tenth = Span::from_millis(100);
@@ -112,11 +112,11 @@ mod tests {
 
     #[test]
     fn each_request_that_is_not_answered_ends_exactly_at_its_deadline() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let mut deadlines = Deadlines::default();
         let begins: Vec<u64> = (0..500)
             .scan(0, |now, _| {
-                *now += chance.below(9);
+                *now += rng.below(9);
                 Some(*now)
             })
             .collect();

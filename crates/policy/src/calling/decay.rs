@@ -17,8 +17,8 @@ const LN_2: u128 = 0xb172_17f7_d1cf_79ab;
 /// If `tau` is zero, everything fades at once.
 ///
 /// ```
-/// use faultlab::policy::calling::decay::{WHOLE, decay};
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::decay::{WHOLE, decay};
+/// use faultlab_policy::*;
 ///
 /// let left = decay(Span::from_secs(10), Span::from_secs(10));
 /// assert_eq!(1_000_000 * left / WHOLE, 367_879); // 1/e = 0.367879...

@@ -14,8 +14,8 @@ const FRACTION: u32 = 16;
 /// Values may be up to 2^48, which is three days in nanoseconds; larger ones count as that.
 ///
 /// ```
-/// use faultlab::policy::calling::Ewma;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Ewma;
+/// use faultlab_policy::*;
 ///
 /// let at = |secs: u64| LocalTime::from_nanos(secs * 1_000_000_000);
 /// let mut latency = Ewma::new(Span::from_secs(10), 0);

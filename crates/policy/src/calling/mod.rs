@@ -15,22 +15,22 @@
 //! A client that uses several of them asks them in this order:
 //!
 //! ```
-//! use faultlab::policy::calling::{Balancer, Breaker, Choose, Ejection, Outliers};
-//! use faultlab::prelude::*;
+//! use faultlab_policy::calling::{Balancer, Breaker, Choose, Ejection, Outliers};
+//! use faultlab_policy::*;
 //!
 //! struct Client { breaker: Breaker, outliers: Outliers, balancer: Balancer }
 //!
 //! impl Client {
 //!     /// Which instance gets the next request; none while the breaker is open.
-//!     fn ask(&mut self, now: LocalTime, chance: &mut dyn Choices) -> Option<usize> {
-//!         self.breaker.admits(now).then(|| self.balancer.pick(now, self.outliers.usable(now), chance))
+//!     fn ask(&mut self, now: LocalTime, rng: &mut dyn Choices) -> Option<usize> {
+//!         self.breaker.admits(now).then(|| self.balancer.pick(now, self.outliers.usable(now), rng))
 //!     }
 //!
 //!     /// A request has been answered or has timed out.
-//!     fn heard(&mut self, now: LocalTime, instance: usize, took: Span, ok: bool) {
+//!     fn record(&mut self, now: LocalTime, instance: usize, took: Span, ok: bool) {
 //!         self.balancer.ended(now, instance, took, ok);
-//!         self.outliers.heard(now, instance, ok);
-//!         self.breaker.heard(now, ok);
+//!         self.outliers.record(now, instance, ok);
+//!         self.breaker.record(now, ok);
 //!     }
 //! }
 //!
@@ -41,7 +41,7 @@
 //! };
 //! let now = LocalTime::default();
 //! let instance = client.ask(now, &mut FirstChoice).unwrap();
-//! client.heard(now, instance, Span::from_millis(3), true);
+//! client.record(now, instance, Span::from_millis(3), true);
 //! ```
 //!
 //! All of them see time as an argument, and that time may jump. A clock that is set back never makes a policy panic,

@@ -65,12 +65,12 @@ impl Default for Ejection {
 /// takes.
 ///
 /// ```
-/// use faultlab::policy::calling::{Ejection, Outliers};
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::{Ejection, Outliers};
+/// use faultlab_policy::*;
 ///
 /// let at = |secs: u64| LocalTime::from_nanos(secs * 1_000_000_000);
 /// let mut outliers = Outliers::new(4, Ejection::default());
-/// (0..5).for_each(|_| outliers.heard(at(1), 2, false));
+/// (0..5).for_each(|_| outliers.record(at(1), 2, false));
 /// assert_eq!(outliers.usable(at(1)), [0, 1, 3]);
 /// assert_eq!(outliers.usable(at(40)), [0, 1, 2, 3]); // it returns after 30 s, at the next look
 /// ```
@@ -135,7 +135,7 @@ impl Outliers {
     ///
     /// # Panics
     /// If the instance does not exist.
-    pub fn heard(&mut self, now: LocalTime, instance: usize, ok: bool) {
+    pub fn record(&mut self, now: LocalTime, instance: usize, ok: bool) {
         self.look(now);
         let seen = &mut self.instances[instance];
         seen.requests = seen.requests.saturating_add(1);
@@ -259,7 +259,7 @@ mod tests {
         let rules = Ejection { in_a_row: 0, instances: 2, share: Share::ALWAYS, ..Ejection::default() };
         let mut outliers = Outliers::new(instances, rules);
         for _ in 0..100 {
-            (0..instances).for_each(|instance| outliers.heard(at(1), instance, instance >= bad));
+            (0..instances).for_each(|instance| outliers.record(at(1), instance, instance >= bad));
         }
         outliers.usable(at(10));
         assert!((bad..instances).all(|instance| !outliers.is_out(instance)));
@@ -280,7 +280,7 @@ mod tests {
         let mut outliers = Outliers::new(3, Ejection::default());
         let mut now = 0;
         let mut absent = || {
-            (0..5).for_each(|_| outliers.heard(at(now), 1, false));
+            (0..5).for_each(|_| outliers.record(at(now), 1, false));
             let since = now;
             while outliers.usable(at(now)).len() < 3 {
                 now += 1;
@@ -295,7 +295,7 @@ mod tests {
     fn only_a_share_is_left_out_and_never_too_many() {
         let fail_all = |rules: Ejection, instances: usize| {
             let mut outliers = Outliers::new(instances, rules);
-            (0..instances).for_each(|instance| (0..5).for_each(|_| outliers.heard(at(1), instance, false)));
+            (0..instances).for_each(|instance| (0..5).for_each(|_| outliers.record(at(1), instance, false)));
             outliers.usable(at(1)).len()
         };
         assert_eq!(fail_all(Ejection::default(), 5), 4, "one always may");
@@ -313,7 +313,7 @@ mod tests {
         let usable = |present: &[u32], failing: &[usize]| {
             let mut outliers = Outliers::new(20, half);
             outliers.exist(present);
-            failing.iter().for_each(|instance| (0..5).for_each(|_| outliers.heard(at(1), *instance, false)));
+            failing.iter().for_each(|instance| (0..5).for_each(|_| outliers.record(at(1), *instance, false)));
             outliers.usable(at(1)).to_vec()
         };
         assert_eq!(usable(&[2, 4, 5, 9], &[2, 4, 5, 9]), [5, 9], "half of four");
@@ -321,7 +321,7 @@ mod tests {
         assert_eq!(usable(&[2, 4], &[7, 8, 9]), [2, 4], "an answer of one that has stopped");
 
         let mut outliers = Outliers::new(3, Ejection::default());
-        (0..5).for_each(|_| outliers.heard(at(1), 1, false));
+        (0..5).for_each(|_| outliers.record(at(1), 1, false));
         outliers.exist(&[0, 2]);
         outliers.exist(&[0, 1, 2]);
         assert_eq!(outliers.usable(at(1)), [0, 1, 2], "it has been replaced");
@@ -330,7 +330,7 @@ mod tests {
     #[test]
     fn a_clock_that_is_set_back_leaves_nothing_out_for_ever() {
         let mut outliers = Outliers::new(3, Ejection::default());
-        (0..5).for_each(|_| outliers.heard(at(1_000_000), 1, false));
+        (0..5).for_each(|_| outliers.record(at(1_000_000), 1, false));
         assert_eq!(outliers.usable(at(5)), [0, 2]);
         assert_eq!(outliers.usable(at(35)), [0, 1, 2]);
         assert_eq!(outliers.usable(LocalTime::from_nanos(u64::MAX)), [0, 1, 2]);

@@ -20,7 +20,7 @@ use faultlab_core::engine::random::Fate;
 /// each time.
 ///
 /// ```
-/// use faultlab::policy::calling::subset;
+/// use faultlab_policy::calling::subset;
 ///
 /// let mut clients = [0; 12];
 /// for client in 0..30 {
@@ -43,7 +43,7 @@ pub fn even(servers: u32, client: u32, size: u32) -> Vec<u32> {
 /// hashing](Rendezvous).
 ///
 /// ```
-/// use faultlab::policy::calling::subset;
+/// use faultlab_policy::calling::subset;
 ///
 /// let before = subset::steady(0..100, 7, 20);
 /// let after = subset::steady(0..101, 7, 20);

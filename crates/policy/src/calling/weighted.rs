@@ -7,7 +7,7 @@
 /// Takes turns by weight. Instances of weight 5, 1 and 1 are asked in the order a a b a c a a.
 ///
 /// ```
-/// use faultlab::policy::calling::WeightedRoundRobin;
+/// use faultlab_policy::calling::WeightedRoundRobin;
 ///
 /// let mut turns = WeightedRoundRobin::new(&[5, 1, 1]);
 /// let order: String = (0..7).map(|_| ['a', 'b', 'c'][turns.pick(&[0, 1, 2])]).collect();

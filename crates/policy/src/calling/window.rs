@@ -8,8 +8,8 @@ use faultlab_core::engine::{LocalTime, Span};
 /// Counts of the last while, in equal slots of time. `T` is what a slot counts, and starts as its default.
 ///
 /// ```
-/// use faultlab::policy::calling::Window;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Window;
+/// use faultlab_policy::*;
 ///
 /// let at = |secs: u64| LocalTime::from_nanos(secs * 1_000_000_000);
 /// let mut requests: Window<u64> = Window::new(Span::from_secs(10), 10);

@@ -13,8 +13,8 @@ use faultlab_core::actor::Choices;
 /// overloaded although all are healthy; a balancer that looks at all zones is better then.
 ///
 /// ```
-/// use faultlab::policy::calling::Zones;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Zones;
+/// use faultlab_policy::*;
 ///
 /// let mut zones = Zones::new(0, &[0, 0, 1, 1, 2]); // the caller's zone, and that of each instance
 /// zones.healthy(&[0, 1, 2, 3, 4]);
@@ -59,13 +59,13 @@ impl Zones {
     }
 
     /// The instances among which the next request has the choice. There are none if none is healthy.
-    pub fn choose(&self, chance: &mut dyn Choices) -> &[u32] {
+    pub fn choose(&self, rng: &mut dyn Choices) -> &[u32] {
         if self.local.is_empty() || self.remote.is_empty() {
             return if self.local.is_empty() { &self.remote } else { &self.local };
         }
         let all = 100 * self.locals;
         let bearable = self.local.len() as u64 * u64::from(self.percent);
-        let stays = bearable >= all || chance.choose(all) < bearable;
+        let stays = bearable >= all || rng.choose(all) < bearable;
         if stays { &self.local } else { &self.remote }
     }
 }
@@ -77,17 +77,17 @@ mod tests {
 
     #[test]
     fn requests_leave_when_too_few_instances_are_healthy() {
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let places: Vec<u32> = (0..20).map(|instance| instance / 10).collect();
         let mut zones = Zones::new(1, &places);
         for (healthy, stay) in [(10, 10_000), (8, 10_000), (7, 9_800), (5, 7_000), (1, 1_400), (0, 0)] {
             let instances: Vec<u32> = (0..10 + healthy).collect();
             zones.healthy(&instances);
-            let stayed = (0..10_000).filter(|_| zones.choose(&mut chance)[0] >= 10).count();
+            let stayed = (0..10_000).filter(|_| zones.choose(&mut rng)[0] >= 10).count();
             assert!(stayed.abs_diff(stay) <= 150, "{stayed} of 10,000 with {healthy} of 10");
             assert!(![0, 10_000].contains(&stay) || stayed == stay);
         }
         zones.healthy(&[]);
-        assert!(zones.choose(&mut chance).is_empty());
+        assert!(zones.choose(&mut rng).is_empty());
     }
 }

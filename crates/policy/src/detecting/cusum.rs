@@ -9,7 +9,7 @@ use super::{Normal, Side};
 /// shift finds that shift soonest.
 ///
 /// ```
-/// use faultlab::policy::detecting::{Cusum, Normal, Side};
+/// use faultlab_policy::detecting::{Cusum, Normal, Side};
 ///
 /// let mut errors = Cusum::new(Normal::new(20, 4)).with_side(Side::Above);
 /// // Each sample adds 4, less the slack of 2. The limit is 5 deviations, which are 20.

@@ -13,7 +13,7 @@ const FRACTION: u32 = 16;
 /// they do, by the factor √(λ / (2 - λ)), and so its limits are narrower. This finds shifts that no single sample shows.
 ///
 /// ```
-/// use faultlab::policy::detecting::{EwmaChart, Normal};
+/// use faultlab_policy::detecting::{EwmaChart, Normal};
 ///
 /// let mut chart = EwmaChart::new(Normal::new(100, 9));
 /// // With λ = 0.2 a third of three deviations is enough: the average must exceed 109.

@@ -19,7 +19,7 @@
 //! `faultlab reproduce run-lengths` computes and measures such a table for other settings.
 //!
 //! ```
-//! use faultlab::policy::detecting::{Cusum, Learning};
+//! use faultlab_policy::detecting::{Cusum, Learning};
 //!
 //! let mut learning = Learning::default();
 //! [98, 102, 101, 99, 97, 103].into_iter().for_each(|latency| learning.observe(latency));

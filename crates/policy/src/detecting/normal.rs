@@ -59,7 +59,7 @@ impl Side {
 /// Learns what is [`Normal`] from samples of a time in which all was well.
 ///
 /// ```
-/// use faultlab::policy::detecting::{Learning, Normal};
+/// use faultlab_policy::detecting::{Learning, Normal};
 ///
 /// let mut learning = Learning::default();
 /// [2, 4, 4, 4, 5, 5, 7, 9].into_iter().for_each(|sample| learning.observe(sample));

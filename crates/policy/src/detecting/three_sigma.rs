@@ -7,7 +7,7 @@ use super::{Normal, Side};
 /// It remembers nothing. So it finds a large jump with the next sample, and a shift of one deviation after 44 samples on average.
 ///
 /// ```
-/// use faultlab::policy::detecting::{Normal, ThreeSigma};
+/// use faultlab_policy::detecting::{Normal, ThreeSigma};
 ///
 /// let chart = ThreeSigma::new(Normal::new(100, 5));
 /// assert!(!chart.observe(115));

@@ -13,8 +13,8 @@
 //! So a check waits until there are enough answers.
 //!
 //! ```
-//! use faultlab::engine::Share;
-//! use faultlab::policy::scaling::{Canary, Verdict};
+//! use faultlab_policy::Share;
+//! use faultlab_policy::scaling::{Canary, Verdict};
 //!
 //! let percent = |percent: u32| Share::from_ppm(percent * 10_000);
 //! let mut canary = Canary::new(percent(1), 1_000).with_checks(2);
@@ -123,11 +123,11 @@ mod tests {
     /// With 100 requests, 9 % of the good versions and 60 % of the bad ones are turned back.
     #[test]
     fn few_requests_tell_little() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         for (failures, expected) in [(5_000, 180), (20_000, 1_194)] {
             let mut turned_back = 0;
             for _ in 0..2_000 {
-                let failed = (0..100).filter(|_| chance.happens(Share::from_ppm(failures))).count() as u64;
+                let failed = (0..100).filter(|_| rng.happens(Share::from_ppm(failures))).count() as u64;
                 turned_back += u64::from(Canary::new(ONE_PERCENT, 100).check(100, failed) == Verdict::RollBack);
             }
             assert!(turned_back.abs_diff(expected) < 60, "{turned_back}, and {expected} are expected");

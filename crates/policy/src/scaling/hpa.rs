@@ -5,8 +5,8 @@
 //! been enough.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Share, Span};
-//! use faultlab::policy::scaling::Hpa;
+//! use faultlab_policy::{LocalTime, Share, Span};
+//! use faultlab_policy::scaling::Hpa;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let percent = |percent: u32| Share::from_ppm(percent * 10_000);

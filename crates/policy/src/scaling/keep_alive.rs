@@ -3,8 +3,8 @@
 //! A request takes the instance that was used last. Without one it waits until a new instance has started: a cold start.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::scaling::KeepAlive;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::scaling::KeepAlive;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut instances = KeepAlive::new(Span::from_secs(600));

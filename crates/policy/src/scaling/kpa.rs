@@ -5,8 +5,8 @@
 //! until a minute after the surge.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::scaling::Kpa;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::scaling::Kpa;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! // Each instance can take ten requests at once, and should have seven.

@@ -5,7 +5,7 @@
 //! instances have caught up.
 //!
 //! ```
-//! use faultlab::policy::scaling::{Instance, Rollout, Step};
+//! use faultlab_policy::scaling::{Instance, Rollout, Step};
 //!
 //! let (old, new) = (Instance::Ready { new: false }, Instance::Ready { new: true });
 //! let starting = Instance::Starting { new: true };
@@ -142,12 +142,12 @@ mod tests {
             assert_eq!((Rollout::new(wanted).fewest(), Rollout::new(wanted).most()), (fewest, most));
         }
         for wanted in 0..40 {
-            let mut chance = Stream::new(wanted as u64, Domain::Plan, 0);
+            let mut rng = Stream::new(wanted as u64, Domain::Plan, 0);
             let rollout = Rollout::new(wanted);
             let mut instances = vec![OLD; wanted];
             while reconcile(rollout, &mut instances) != Step::Done {
                 let starting: Vec<usize> = (0..instances.len()).filter(|place| instances[*place] == STARTING).collect();
-                instances[chance.one_of(&starting)] = NEW;
+                instances[rng.one_of(&starting)] = NEW;
             }
             instances.retain(|instance| *instance != Instance::Gone);
             assert_eq!(instances, vec![NEW; wanted]);

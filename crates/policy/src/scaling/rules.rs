@@ -14,8 +14,8 @@ pub enum Change {
 /// What bounds changes in one direction.
 ///
 /// ```
-/// use faultlab::engine::{Share, Span};
-/// use faultlab::policy::scaling::{Change, Hpa, Rules};
+/// use faultlab_policy::{Share, Span};
+/// use faultlab_policy::scaling::{Change, Hpa, Rules};
 ///
 /// // Down by one instance a minute, and only if fewer have been enough for ten minutes.
 /// let down = Rules::new(Span::from_secs(600)).allowing(Change::Instances(1), Span::from_secs(60));

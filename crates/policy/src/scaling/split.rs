@@ -4,8 +4,8 @@
 //! new version once the share exceeds it. So a user whom a growing share has reached stays there.
 //!
 //! ```
-//! use faultlab::engine::Share;
-//! use faultlab::policy::scaling::user_gets_new;
+//! use faultlab_policy::Share;
+//! use faultlab_policy::scaling::user_gets_new;
 //!
 //! let percent = |percent: u32| Share::from_ppm(percent * 10_000);
 //! let reached = |share| (0..1_000_u32).filter(|user| user_gets_new(user, share)).collect::<Vec<_>>();

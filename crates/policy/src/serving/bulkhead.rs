@@ -4,7 +4,7 @@
 //! be fixed, or follow a rule that measures what the server can take, such as [`Gradient2`](super::Gradient2).
 //!
 //! ```
-//! use faultlab::policy::serving::Bulkhead;
+//! use faultlab_policy::serving::Bulkhead;
 //!
 //! let mut payments = Bulkhead::new(2);
 //! assert_eq!([(); 3].map(|()| payments.enter()), [true, true, false]);

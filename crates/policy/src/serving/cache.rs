@@ -13,9 +13,9 @@
 //! The cache fetches nothing itself. It says when to do so, and keeps the requests that wait for the answer.
 //!
 //! ```
-//! use faultlab::actor::FirstChoice;
-//! use faultlab::engine::{LocalTime, Share, Span};
-//! use faultlab::policy::serving::{Cache, Found};
+//! use faultlab_policy::FirstChoice;
+//! use faultlab_policy::{LocalTime, Share, Span};
+//! use faultlab_policy::serving::{Cache, Found};
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut cache = Cache::new(1_000, Span::from_secs(60)).with_jitter(Share::NEVER).with_stale(Span::from_secs(10));
@@ -133,10 +133,10 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
     }
 
     /// A fetch has ended with a value, or with the news that there is none. Returns the requests that wait for it.
-    pub fn fetched(&mut self, now: LocalTime, key: K, value: Option<V>, chance: &mut dyn Choices) -> Vec<W> {
+    pub fn fetched(&mut self, now: LocalTime, key: K, value: Option<V>, rng: &mut dyn Choices) -> Vec<W> {
         let waiting = self.failed(&key);
         let (lifetime, stale) = if value.is_some() { (self.lifetime, self.stale) } else { (self.absent, Span::ZERO) };
-        let fresh_until = now + self.vary(lifetime, chance);
+        let fresh_until = now + self.vary(lifetime, rng);
         let ends = fresh_until + stale;
         if let Some(old) = self.entries.insert(key.clone(), Entry { value, fresh_until, ends }) {
             self.ends.remove(&(old.ends, key.clone()));
@@ -178,12 +178,12 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
     }
 
     /// A length of time that differs from `span` by the jitter at most.
-    fn vary(&self, span: Span, chance: &mut dyn Choices) -> Span {
+    fn vary(&self, span: Span, rng: &mut dyn Choices) -> Span {
         let most = (u128::from(span.as_nanos()) * u128::from(self.jitter.as_ppm()) / 1_000_000) as u64;
         if most == 0 {
             return span;
         }
-        span - Span::from_nanos(most) + Span::from_nanos(chance.choose(most.saturating_mul(2).saturating_add(1)))
+        span - Span::from_nanos(most) + Span::from_nanos(rng.choose(most.saturating_mul(2).saturating_add(1)))
     }
 }
 
@@ -200,10 +200,10 @@ mod tests {
     /// 10,000 entries that were stored together expire over a tenth of their lifetime, at about 100 a second.
     #[test]
     fn entries_that_were_stored_together_expire_one_by_one() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let mut cache: Cache<u32, (), ()> = Cache::new(10_000, Span::from_secs(1_000));
         for key in 0..10_000 {
-            cache.fetched(at(0), key, Some(()), &mut chance);
+            cache.fetched(at(0), key, Some(()), &mut rng);
         }
         let mut expired = [0; 1_100];
         for entry in cache.entries.values() {

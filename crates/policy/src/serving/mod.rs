@@ -39,7 +39,7 @@ mod tests {
     /// Clocks jump to both ends of time and back, and no policy panics.
     #[test]
     fn no_clock_breaks_a_policy() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let (span, rate) = (Span::from_nanos(700), Rate::per_second(3));
         let mut queue = Queue::new(3).dropping_late(span);
         let mut usage = Usage::default();
@@ -51,9 +51,9 @@ mod tests {
         let mut window: Window<u32> = Window::new(span, 700);
         let mut cache: Cache<u64, (), ()> = Cache::new(9, span).with_stale(Span::MAX);
         for _ in 0..5_000 {
-            let shift = chance.below(64);
-            let now = LocalTime::from_nanos([0, u64::MAX, chance.bits() >> shift][chance.below(3) as usize]);
-            let (left, key) = (Span::from_nanos(chance.bits() >> shift), chance.below(20));
+            let shift = rng.below(64);
+            let now = LocalTime::from_nanos([0, u64::MAX, rng.bits() >> shift][rng.below(3) as usize]);
+            let (left, key) = (Span::from_nanos(rng.bits() >> shift), rng.below(20));
             let _ = queue.push(now, left, ());
             queue.pop(now);
             usage.set(now, shift as usize);
@@ -66,7 +66,7 @@ mod tests {
             *window.bucket(now) += 1;
             assert!(window.iter(now).sum::<u32>() > 0);
             if matches!(cache.get(now, &key, ()), Found::Fetch | Found::Refresh(_)) {
-                cache.fetched(now, key, (shift > 9).then_some(()), &mut chance);
+                cache.fetched(now, key, (shift > 9).then_some(()), &mut rng);
             }
         }
     }

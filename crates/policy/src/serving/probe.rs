@@ -12,11 +12,11 @@
 //! The price is time: a server that hangs under Kubernetes is noticed after 21 to 31 seconds.
 //!
 //! ```
-//! use faultlab::policy::serving::Probe;
+//! use faultlab_policy::serving::Probe;
 //!
 //! let mut probe = Probe::new(1, 3);
-//! assert_eq!([false, false, true, false, false, false].map(|ok| probe.heard(ok)), [true, true, true, true, true, false]);
-//! assert!(probe.heard(true), "one good answer is enough to rise");
+//! assert_eq!([false, false, true, false, false, false].map(|ok| probe.record(ok)), [true, true, true, true, true, false]);
+//! assert!(probe.record(true), "one good answer is enough to rise");
 //! ```
 
 /// Whether a server counts as up, by the answers to its health checks. By default with the thresholds of Kubernetes.
@@ -48,7 +48,7 @@ impl Probe {
     }
 
     /// A check has succeeded, or failed, or was not answered in time. Tells whether the server now counts as up.
-    pub fn heard(&mut self, ok: bool) -> bool {
+    pub fn record(&mut self, ok: bool) -> bool {
         if ok == self.up {
             self.against = 0;
             return self.up;
@@ -76,7 +76,7 @@ mod tests {
     fn a_server_that_hangs_under_kubernetes_is_noticed_after_26_seconds_on_average() {
         let noticed = |hangs_at: u64| {
             let mut probe = Probe::default();
-            let failure = (1..).map(|check| check * 10_000).find(|asked| !probe.heard(*asked < hangs_at)).unwrap();
+            let failure = (1..).map(|check| check * 10_000).find(|asked| !probe.record(*asked < hangs_at)).unwrap();
             failure + 1_000 - hangs_at
         };
         let delays: Vec<u64> = (50_001..=60_000).map(noticed).collect();
@@ -87,12 +87,12 @@ mod tests {
     /// If each check fails by chance with a share of q, a healthy server is taken out q³(1 - q) times a check.
     #[test]
     fn false_alarms_are_as_rare_as_three_failures_in_a_row() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let mut probe = Probe::default();
         let mut alarms = 0;
         for _ in 0..100_000 {
             let was_up = probe.is_up();
-            let is_up = probe.heard(chance.below(2) == 0);
+            let is_up = probe.record(rng.below(2) == 0);
             alarms += u32::from(was_up && !is_up);
         }
         assert!((6_050..6_450).contains(&alarms), "{alarms}, and 6,250 are expected");
@@ -101,6 +101,6 @@ mod tests {
     #[test]
     fn a_server_that_starts_has_to_rise() {
         let mut probe = Probe::new(2, 1).starting();
-        assert_eq!([true, false, true, true, false].map(|ok| probe.heard(ok)), [false, false, false, true, false]);
+        assert_eq!([true, false, true, true, false].map(|ok| probe.record(ok)), [false, false, false, true, false]);
     }
 }

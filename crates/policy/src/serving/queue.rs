@@ -8,8 +8,8 @@
 //! - [`dropping_late`](Queue::dropping_late): skip requests whose callers will have given up before the answer arrives.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::{Next, Queue};
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::{Next, Queue};
 //!
 //! let at = |millis| LocalTime::default() + Span::from_millis(millis);
 //! // Work and the way back take 20 ms.

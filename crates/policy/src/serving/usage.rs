@@ -4,8 +4,8 @@
 //! instead, so its answer is exact however rarely one asks.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Share, Span};
-//! use faultlab::policy::serving::Usage;
+//! use faultlab_policy::{LocalTime, Share, Span};
+//! use faultlab_policy::serving::Usage;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut usage = Usage::default();

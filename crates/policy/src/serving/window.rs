@@ -4,8 +4,8 @@
 //! bucket by bucket. The bucket is any type with a default: a number, or a struct with all that a policy counts.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::Window;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::Window;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut failures: Window<u64> = Window::new(Span::from_secs(10), 5);
@@ -99,13 +99,13 @@ mod tests {
 
     #[test]
     fn it_counts_what_a_list_of_all_events_counts() {
-        let mut chance = Stream::new(5, Domain::Plan, 0);
+        let mut rng = Stream::new(5, Domain::Plan, 0);
         let mut window: Window<u64> = Window::new(Span::from_nanos(70), 7);
         let mut events: Vec<u64> = Vec::new();
         let mut now = 0;
         for _ in 0..1_000 {
-            let pause = if chance.below(50) == 0 { 200 } else { 12 };
-            now += chance.below(pause);
+            let pause = if rng.below(50) == 0 { 200 } else { 12 };
+            now += rng.below(pause);
             let clock = LocalTime::from_nanos(now);
             let expected = |newest: u64| {
                 events.iter().filter(|event| **event / 10 + 7 > now / 10 && **event / 10 <= newest).count() as u64

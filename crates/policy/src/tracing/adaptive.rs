@@ -12,8 +12,8 @@ use faultlab_core::engine::{Rate, Share, Span};
 /// - If too few were kept, it grows by half at most, so that a burst cannot flood the backend. If none was kept, it doubles.
 ///
 /// ```
-/// use faultlab::policy::tracing::Adaptive;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::tracing::Adaptive;
+/// use faultlab_policy::*;
 ///
 /// let mut sampler = Adaptive::new(Rate::per_second(1));
 /// assert_eq!(sampler.share(), Share::from_ppm(1_000));

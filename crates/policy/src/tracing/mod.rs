@@ -12,8 +12,8 @@
 //! decide by the same rule from the identifier of the trace, as [`Ratio`] does.
 //!
 //! ```
-//! use faultlab::policy::tracing::{Ratio, TraceContext};
-//! use faultlab::prelude::*;
+//! use faultlab_policy::tracing::{Ratio, TraceContext};
+//! use faultlab_policy::*;
 //!
 //! let header = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 //! let context = TraceContext::from_traceparent(header).unwrap();

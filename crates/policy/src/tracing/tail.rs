@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 /// before it was decided about.
 ///
 /// ```
-/// use faultlab::policy::tracing::Tail;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::tracing::Tail;
+/// use faultlab_policy::*;
 ///
 /// let at = |secs| LocalTime::default() + Span::from_secs(secs);
 /// let mut sampler = Tail::new(Span::from_secs(30), 1_000);

@@ -6,7 +6,6 @@
 //! ```
 //!
 //! Reading order: `message`, `node/` (programs and their tape), `workload/` (clients), `services`, `properties/`, `scenario/`.
-#![cfg_attr(allow(dead_code, unused_imports, reason = "only the command stores tapes and shrinks"))]
 
 mod message;
 mod node;

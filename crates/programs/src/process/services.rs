@@ -2,7 +2,7 @@
 
 use super::SERVER_MESSAGES;
 use super::message::{HasFolder, Msg, code};
-use faultlab_core::actor::{Actor, Context, Protocol, Sheet};
+use faultlab_core::actor::{Actor, Context, Protocol, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_history::history::Datum;
@@ -162,7 +162,7 @@ impl Actor<Msg> for Service {
         "service"
     }
 
-    fn tell(&self, _: &HasFolder, sheet: &mut Sheet) {
-        sheet.number(if self.kind == Kind::Timestamps { "timestamps" } else { "writes" }, self.version);
+    fn describe(&self, _: &HasFolder, lines: &mut StateLines) {
+        lines.number(if self.kind == Kind::Timestamps { "timestamps" } else { "writes" }, self.version);
     }
 }

@@ -3,7 +3,7 @@
 use super::picture::{Anchor, Picture, Shape};
 use super::*;
 use crate::fixture::Fabric;
-use faultlab_core::engine::trace::{DropReason, Outcome, Passage, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, RecordKind};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_history::history::Moment;
 use faultlab_history::judgement::{Consistency, Options, TABLE};
@@ -36,14 +36,14 @@ fn realistic() -> Trace {
     }
     run.fault(0, 4_000_000, 9_000_000, "partition n2 n3 c1 | n1 n4 n5 c2 c3", &[&[1, 2, 5], &[0, 3, 4, 6, 7]]);
     run.fault(1, 10_000_000, 12_000_000, "crash n2", &[]);
-    run.add(10_000_000, 1, What::Crash { lost_writes: 2 });
-    run.add(12_000_000, 1, What::Start { incarnation: 1 });
+    run.add(10_000_000, 1, RecordKind::Crash { lost_writes: 2 });
+    run.add(12_000_000, 1, RecordKind::Start { incarnation: 1 });
     run.role(12_000_000, 1, "follower");
     run.fault(2, 14_000_000, 16_000_000, "pause n5", &[]);
-    run.add(14_000_000, 4, What::Pause);
-    run.add(16_000_000, 4, What::Resume);
+    run.add(14_000_000, 4, RecordKind::Pause);
+    run.add(16_000_000, 4, RecordKind::Resume);
     run.fault(3, 17_000_000, 18_500_000, "lose 20% of messages", &[]);
-    run.add(16_200_000, 0, What::Violation { property: "one leader a term".into(), text: "n1 and n5".into() });
+    run.add(16_200_000, 0, RecordKind::Violation { property: "one leader a term".into(), text: "n1 and n5".into() });
     let mut op = 0;
     for client in 5..8u32 {
         let mut now = 300_000 + u64::from(client) * 7_000;
@@ -65,19 +65,19 @@ fn realistic() -> Trace {
         for to in 0..4u32 {
             let micros = 230_000 + tick * 13_000 + u64::from(to);
             let passage = match (tick * 5 + u64::from(to)) % 97 {
-                3 => Passage::Lost,
-                _ if to == 1 && (308..670).contains(&tick) => Passage::Cut,
-                5 => Passage::Duplicated { at: Time::ZERO, again: Time::ZERO },
-                _ => Passage::Arrives { at: Time::ZERO },
+                3 => Delivery::Lost,
+                _ if to == 1 && (308..670).contains(&tick) => Delivery::Cut,
+                5 => Delivery::Duplicated { at: Time::ZERO, again: Time::ZERO },
+                _ => Delivery::Arrives { at: Time::ZERO },
             };
             let kind = if tick % 9 == 0 { "AppendEntries" } else { "AppendReply" };
             run.message(micros, if to == 2 { 4 } else { 2 }, to, kind, passage);
         }
     }
     for number in 0..40 {
-        run.message(4_300_000 + number * 300, 0, (number % 4) as u32 + 1, "RequestVote", Passage::Lost);
+        run.message(4_300_000 + number * 300, 0, (number % 4) as u32 + 1, "RequestVote", Delivery::Lost);
         let reason = if number % 3 == 0 { DropReason::InboxFull } else { DropReason::Down };
-        run.add(10_500_000 + number, 1, What::Drop { from: Some(NodeId(2)), kind: "AppendEntries", reason });
+        run.add(10_500_000 + number, 1, RecordKind::Drop { from: Some(NodeId(2)), kind: "AppendEntries", reason });
     }
     for node in 0..5 {
         run.gauge("term", node, &[(0, 0), (212_000, 1), (4_420_000, 2), (4_510_000, 3), (14_300_000, 4)]);
@@ -98,11 +98,11 @@ fn ugly() -> Trace {
         let (micros, node) = (step * 90_000, (step / 5 * 31 % 80) as u32);
         run.role(micros, node, ROLES[(step * 7 % 5) as usize]);
         match step % 11 {
-            0 => run.add(micros, (step / 33 * 17 % 80) as u32, What::Crash { lost_writes: 0 }),
-            1 => run.add(micros + 20_000_000, (step / 33 * 17 % 80) as u32, What::Start { incarnation: 1 }),
-            2 => run.add(micros, (step / 55 * 13 % 100) as u32, What::Pause),
-            3 => run.add(micros + 9_000_000, (step / 55 * 13 % 100) as u32, What::Resume),
-            4 => run.message(micros, node, 1, KINDS[(step % 3) as usize], Passage::Capped),
+            0 => run.add(micros, (step / 33 * 17 % 80) as u32, RecordKind::Crash { lost_writes: 0 }),
+            1 => run.add(micros + 20_000_000, (step / 33 * 17 % 80) as u32, RecordKind::Start { incarnation: 1 }),
+            2 => run.add(micros, (step / 55 * 13 % 100) as u32, RecordKind::Pause),
+            3 => run.add(micros + 9_000_000, (step / 55 * 13 % 100) as u32, RecordKind::Resume),
+            4 => run.message(micros, node, 1, KINDS[(step % 3) as usize], Delivery::Capped),
             5 => run.operation(step, 80 + node % 20, micros, micros + step * 100_000 % 40_000_000, Outcome::Ok),
             _ => {}
         }
@@ -110,7 +110,7 @@ fn ugly() -> Trace {
             run.add(
                 micros,
                 node,
-                What::Violation { property: "nothing ever goes wrong".into(), text: "it did".into() },
+                RecordKind::Violation { property: "nothing ever goes wrong".into(), text: "it did".into() },
             );
         }
     }
@@ -141,8 +141,8 @@ fn edges() -> Vec<Trace> {
     let mut strange = Fabric::new("Records that fit nothing", 1, 1, Span::from_secs(1));
     strange.operation(0, 77, 5, 9, Outcome::Failed);
     strange.role(3, 66, "leader");
-    strange.add(2_000_000, None, What::FaultEnd { fault: 9 });
-    strange.add(3_000_000, None, What::Violation { property: "p".repeat(500), text: String::new() });
+    strange.add(2_000_000, None, RecordKind::FaultEnd { fault: 9 });
+    strange.add(3_000_000, None, RecordKind::Violation { property: "p".repeat(500), text: String::new() });
     let mut silent = Fabric::new("Only servers, and no operation", 3, 0, Span::from_secs(3_600));
     (0..3).for_each(|node| silent.role(0, node, "follower"));
     silent.gauge("never set", 0, &[]);
@@ -151,7 +151,7 @@ fn edges() -> Vec<Trace> {
     silent.fault(0, 1_000_000, 3_599_000_000, "slow disk on n1", &[]);
     let mut panicked = Fabric::new("A handler panics", 1, 0, Span::from_secs(2));
     panicked.role(0, 0, "follower");
-    panicked.add(700_000, 0, What::Panic { text: "overflow".into() });
+    panicked.add(700_000, 0, RecordKind::Panic { text: "overflow".into() });
     vec![
         panicked.done(),
         empty,
@@ -297,8 +297,8 @@ fn no_text_of_a_violation_overlaps_another_or_leaves_the_sheet() {
 fn gauges_go_in_steps_while_their_node_is_up() {
     let mut run = Fabric::new("A term that climbs", 2, 0, Span::from_secs(10));
     (0..2).for_each(|node| run.role(0, node, "follower"));
-    run.add(4_000_000, 1, What::Crash { lost_writes: 0 });
-    run.add(6_000_000, 1, What::Start { incarnation: 1 });
+    run.add(4_000_000, 1, RecordKind::Crash { lost_writes: 0 });
+    run.add(6_000_000, 1, RecordKind::Start { incarnation: 1 });
     run.gauge("term", 0, &[(0, 0), (5_000_000, 8)]);
     run.gauge("term", 1, &[(0, 4), (6_000_000, 8)]);
     picture::register_fonts().unwrap();

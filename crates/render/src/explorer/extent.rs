@@ -1,6 +1,6 @@
 //! How much of a run goes into its page.
 
-use faultlab_core::engine::trace::{Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{Span, Time};
 use faultlab_report::timeline::Interval;
 
@@ -64,7 +64,7 @@ impl Extent {
 
 /// Where most is to be seen: the first violation, or the end. What shapes the picture is in the page anyway.
 fn focus(records: &[Record]) -> usize {
-    let broken = |record: &Record| matches!(record.what, What::Violation { .. } | What::Panic { .. });
+    let broken = |record: &Record| matches!(record.what, RecordKind::Violation { .. } | RecordKind::Panic { .. });
     records.iter().position(broken).unwrap_or(records.len())
 }
 
@@ -83,33 +83,33 @@ fn before(records: &[Record], place: usize, count: usize) -> Interval {
 fn shapes(record: &Record) -> bool {
     !matches!(
         record.what,
-        What::Send { .. }
-            | What::Deliver { .. }
-            | What::Drop { .. }
-            | What::Timer { .. }
-            | What::Write { .. }
-            | What::Sync { .. }
-            | What::Note { .. }
-            | What::Invoke { .. }
-            | What::Return { .. }
+        RecordKind::Send { .. }
+            | RecordKind::Deliver { .. }
+            | RecordKind::Drop { .. }
+            | RecordKind::Timer { .. }
+            | RecordKind::Write { .. }
+            | RecordKind::Sync { .. }
+            | RecordKind::Note { .. }
+            | RecordKind::Invoke { .. }
+            | RecordKind::Return { .. }
     )
 }
 
 fn is_operation(record: &Record) -> bool {
-    matches!(record.what, What::Invoke { .. } | What::Return { .. })
+    matches!(record.what, RecordKind::Invoke { .. } | RecordKind::Return { .. })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::fixture::Fabric;
-    use faultlab_core::engine::trace::Passage;
+    use faultlab_core::engine::trace::Delivery;
 
     /// A thousand messages, one a millisecond.
     fn thousand() -> Fabric {
         let mut fabric = Fabric::new("long", 3, 1, Span::from_secs(1));
         for number in 0..1_000 {
-            fabric.message(number * 1_000, 0, 1, "beat", Passage::Lost);
+            fabric.message(number * 1_000, 0, 1, "beat", Delivery::Lost);
         }
         fabric
     }
@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn what_led_to_a_violation_is_shown_first_of_all() {
         let mut fabric = thousand();
-        fabric.add(300_000, None, What::Violation { property: "p".into(), text: "broke".into() });
+        fabric.add(300_000, None, RecordKind::Violation { property: "p".into(), text: "broke".into() });
         let trace = fabric.done();
         let extent = Extent::within(&trace, None, 400, 100);
         assert!(extent.states.from < millis(300, 300).from && extent.states.to > millis(300, 300).from);

@@ -3,7 +3,7 @@
 use super::extent::Extent;
 use crate::html::Column;
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, Record, RecordId, RecordKind, Trace};
 use faultlab_report::texts::Texts;
 
 /// What a record is about, apart from its number, time, cause and node. The kind decides what the rest means.
@@ -71,25 +71,25 @@ impl<'t> Row<'t> {
     fn of(record: &'t Record) -> Self {
         let row = |kind| Row { kind, ..Row::default() };
         match &record.what {
-            What::Start { incarnation } => Row { n: u64::from(*incarnation), ..row(Kind::Start) },
-            What::Send { to, kind, text, passage } => {
+            RecordKind::Start { incarnation } => Row { n: u64::from(*incarnation), ..row(Kind::Start) },
+            RecordKind::Send { to, kind, text, passage } => {
                 let (n, m) = fate(*passage, record);
                 Row { peer: Some(*to), name: Some(kind), text: Some(text), n, m, ..row(Kind::Send) }
             }
-            What::Deliver { from, kind, text, waited } => {
+            RecordKind::Deliver { from, kind, text, waited } => {
                 let n = waited.as_nanos();
                 Row { peer: Some(*from), name: Some(kind), text: Some(text), n, ..row(Kind::Deliver) }
             }
-            What::Drop { from, kind, reason } => {
+            RecordKind::Drop { from, kind, reason } => {
                 let n = match reason {
                     DropReason::Down => 0,
                     DropReason::InboxFull => 1,
                 };
                 Row { peer: *from, name: Some(kind), n, ..row(Kind::Drop) }
             }
-            What::Timer { name, waited } => Row { name: Some(name), n: waited.as_nanos(), ..row(Kind::Timer) },
-            What::Invoke { op, text } => Row { text: Some(text), n: *op, ..row(Kind::Invoke) },
-            What::Return { op, text, outcome } => {
+            RecordKind::Timer { name, waited } => Row { name: Some(name), n: waited.as_nanos(), ..row(Kind::Timer) },
+            RecordKind::Invoke { op, text } => Row { text: Some(text), n: *op, ..row(Kind::Invoke) },
+            RecordKind::Return { op, text, outcome } => {
                 let m = match outcome {
                     Outcome::Ok => 0,
                     Outcome::Failed => 1,
@@ -97,28 +97,28 @@ impl<'t> Row<'t> {
                 };
                 Row { text: Some(text), n: *op, m, ..row(Kind::Return) }
             }
-            What::Write { text } => Row { text: Some(text), ..row(Kind::Write) },
-            What::Sync { writes } => Row { n: *writes, ..row(Kind::Sync) },
-            What::Role { role } => Row { name: Some(role), ..row(Kind::Role) },
-            What::Note { name, amount } => Row { name: Some(name), n: *amount, ..row(Kind::Note) },
-            What::FaultBegin { fault, text, .. } => {
+            RecordKind::Write { text } => Row { text: Some(text), ..row(Kind::Write) },
+            RecordKind::Sync { writes } => Row { n: *writes, ..row(Kind::Sync) },
+            RecordKind::Role { role } => Row { name: Some(role), ..row(Kind::Role) },
+            RecordKind::Note { name, amount } => Row { name: Some(name), n: *amount, ..row(Kind::Note) },
+            RecordKind::FaultBegin { fault, text, .. } => {
                 Row { text: Some(text), n: u64::from(*fault), ..row(Kind::FaultBegin) }
             }
-            What::FaultEnd { fault } => Row { n: u64::from(*fault), ..row(Kind::FaultEnd) },
-            What::Settle { text, .. } => Row { text: Some(text), ..row(Kind::Settle) },
-            What::Crash { lost_writes } => Row { n: *lost_writes, ..row(Kind::Crash) },
-            What::Pause => row(Kind::Pause),
-            What::Resume => row(Kind::Resume),
-            What::Impaired { by } => Row { name: Some(by.word()), ..row(Kind::Impaired) },
-            What::Mended { of } => Row { name: Some(of.word()), ..row(Kind::Mended) },
-            What::TornWrite => row(Kind::TornWrite),
-            What::DiskFailed { by } => Row { name: Some(by.word()), ..row(Kind::DiskFailed) },
-            What::ClockStep { by } => {
+            RecordKind::FaultEnd { fault } => Row { n: u64::from(*fault), ..row(Kind::FaultEnd) },
+            RecordKind::Settle { text, .. } => Row { text: Some(text), ..row(Kind::Settle) },
+            RecordKind::Crash { lost_writes } => Row { n: *lost_writes, ..row(Kind::Crash) },
+            RecordKind::Pause => row(Kind::Pause),
+            RecordKind::Resume => row(Kind::Resume),
+            RecordKind::Impaired { by } => Row { name: Some(by.word()), ..row(Kind::Impaired) },
+            RecordKind::Mended { of } => Row { name: Some(of.word()), ..row(Kind::Mended) },
+            RecordKind::TornWrite => row(Kind::TornWrite),
+            RecordKind::DiskFailed { by } => Row { name: Some(by.word()), ..row(Kind::DiskFailed) },
+            RecordKind::ClockStep { by } => {
                 let (n, m) = (by.as_nanos().unsigned_abs(), u64::from(by.as_nanos() < 0));
                 Row { n, m, ..row(Kind::ClockStep) }
             }
-            What::Panic { text } => Row { text: Some(text), ..row(Kind::Panic) },
-            What::Violation { property, text } => {
+            RecordKind::Panic { text } => Row { text: Some(text), ..row(Kind::Panic) },
+            RecordKind::Violation { property, text } => {
                 let n = u64::from(record.cause.is_none());
                 Row { name: Some(property), text: Some(text), n, ..row(Kind::Violation) }
             }
@@ -127,19 +127,19 @@ impl<'t> Row<'t> {
 }
 
 /// The number of a passage, and how long it takes.
-fn fate(passage: Passage, record: &Record) -> (u64, u64) {
+fn fate(passage: Delivery, record: &Record) -> (u64, u64) {
     let takes = |at: faultlab_core::engine::Time| at.since(record.time).as_nanos();
     match passage {
-        Passage::Arrives { at } => (0, takes(at)),
-        Passage::Duplicated { at, .. } => (1, takes(at)),
-        Passage::Lost => (2, 0),
-        Passage::Cut => (3, 0),
-        Passage::Capped => (4, 0),
-        Passage::Dropped => (5, 0),
-        Passage::Corrupted => (6, 0),
-        Passage::Overflowed => (7, 0),
-        Passage::Clogged { by, .. } => (8, u64::from(by)),
-        Passage::Altered { at, .. } => (9, takes(at)),
+        Delivery::Arrives { at } => (0, takes(at)),
+        Delivery::Duplicated { at, .. } => (1, takes(at)),
+        Delivery::Lost => (2, 0),
+        Delivery::Cut => (3, 0),
+        Delivery::Capped => (4, 0),
+        Delivery::Dropped => (5, 0),
+        Delivery::Corrupted => (6, 0),
+        Delivery::Overflowed => (7, 0),
+        Delivery::Clogged { by, .. } => (8, u64::from(by)),
+        Delivery::Altered { at, .. } => (9, takes(at)),
     }
 }
 
@@ -234,14 +234,14 @@ impl Rows {
     fn put_rest(&mut self, record: &Record, place: usize) {
         let plain = |nodes: &[NodeId]| nodes.iter().map(|node| node.0).collect();
         match &record.what {
-            What::Send { passage: Passage::Duplicated { at, again }, .. } => {
+            RecordKind::Send { passage: Delivery::Duplicated { at, again }, .. } => {
                 self.again.push((place, again.since(*at).as_nanos()));
             }
-            What::FaultBegin { text, groups, ends, .. } => {
+            RecordKind::FaultBegin { text, groups, ends, .. } => {
                 let groups = groups.iter().map(|group| plain(group)).collect();
                 self.parts.push(Parts { text: text.clone(), groups, ends: plain(ends) });
             }
-            What::Settle { text, core, .. } => {
+            RecordKind::Settle { text, core, .. } => {
                 self.parts.push(Parts { text: text.clone(), groups: vec![plain(core)], ends: Vec::new() });
             }
             _ => {}

@@ -3,7 +3,7 @@
 use super::{Extent, Shown, compare, page};
 use crate::fixture::Fabric;
 use crate::html::unpack::{blocks, sections};
-use faultlab_core::engine::trace::{Passage, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Delivery, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_report::states::{Change, Moment, Slot, States};
 use faultlab_report::timeline::Interval;
@@ -13,10 +13,10 @@ const HOSTILE: &str = "</title></script><script>alert(1)</script> & \"quotes\"";
 fn trace(title: &str) -> Trace {
     let mut fabric = Fabric::new(title, 3, 1, Span::from_secs(1));
     fabric.role(0, 0, "leader");
-    fabric.message(100, 0, 1, "append", Passage::Lost);
+    fabric.message(100, 0, 1, "append", Delivery::Lost);
     fabric.operation(1, 3, 200, 900, faultlab_core::engine::trace::Outcome::Ok);
     fabric.fault(0, 300, 500, HOSTILE, &[&[0], &[1, 2]]);
-    fabric.add(600, None, What::Violation { property: "p".into(), text: HOSTILE.into() });
+    fabric.add(600, None, RecordKind::Violation { property: "p".into(), text: HOSTILE.into() });
     let mut trace = fabric.done();
     for (place, record) in trace.records.iter_mut().enumerate() {
         record.id = RecordId(2 * place as u64);
@@ -83,7 +83,7 @@ fn a_block_holds_what_the_format_says() {
 fn a_violation_beyond_the_limit_of_a_trace_has_its_states_and_no_past() {
     let mut fabric = Fabric::new("short", 1, 0, Span::from_secs(1));
     fabric.role(100, 0, "leader");
-    fabric.add(900, None, What::Violation { property: "p".into(), text: "broke".into() });
+    fabric.add(900, None, RecordKind::Violation { property: "p".into(), text: "broke".into() });
     fabric.trace.left_out = 4;
     let mut trace = fabric.done();
     trace.records[1].id = RecordId(9);

@@ -11,7 +11,7 @@
 
 use super::{Part, name, told};
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::trace::{DropReason, Outcome, Passage, Record, Trace, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, Record, RecordKind, Trace};
 use std::borrow::Cow;
 
 /// The first line.
@@ -77,23 +77,23 @@ impl<'t> Cells<'t> {
         let is = |event| Self { event, ..Self::default() };
         let counts = |event, number: u64| Self { number: Some(number.into()), ..is(event) };
         match &record.what {
-            What::Start { incarnation } => counts("start", (*incarnation).into()),
-            What::Send { to, kind, text, passage } => {
+            RecordKind::Start { incarnation } => counts("start", (*incarnation).into()),
+            RecordKind::Send { to, kind, text, passage } => {
                 Self { peer: Some(*to), name: kind, text, outcome: fate(*passage), ..is("send") }
             }
-            What::Deliver { from, kind, text, waited } => {
+            RecordKind::Deliver { from, kind, text, waited } => {
                 Self { peer: Some(*from), name: kind, text, ..counts("deliver", waited.as_nanos()) }
             }
-            What::Drop { from, kind, reason } => {
+            RecordKind::Drop { from, kind, reason } => {
                 let outcome = match reason {
                     DropReason::Down => "down",
                     DropReason::InboxFull => "inbox_full",
                 };
                 Self { peer: *from, name: kind, outcome, ..is("drop") }
             }
-            What::Timer { name, waited } => Self { name, ..counts("timer", waited.as_nanos()) },
-            What::Invoke { op, text } => Self { text, ..counts("invoke", *op) },
-            What::Return { op, text, outcome } => {
+            RecordKind::Timer { name, waited } => Self { name, ..counts("timer", waited.as_nanos()) },
+            RecordKind::Invoke { op, text } => Self { text, ..counts("invoke", *op) },
+            RecordKind::Return { op, text, outcome } => {
                 let outcome = match outcome {
                     Outcome::Ok => "ok",
                     Outcome::Failed => "failed",
@@ -101,39 +101,39 @@ impl<'t> Cells<'t> {
                 };
                 Self { text, outcome, ..counts("return", *op) }
             }
-            What::Write { text } => Self { text, ..is("write") },
-            What::Sync { writes } => counts("sync", *writes),
-            What::Role { role } => Self { name: role, ..is("role") },
-            What::Note { name, amount } => Self { name, ..counts("note", *amount) },
-            What::FaultBegin { fault, text, .. } => Self { text, ..counts("fault_begin", (*fault).into()) },
-            What::FaultEnd { fault } => counts("fault_end", (*fault).into()),
-            What::Settle { text, .. } => Self { text, ..is("settle") },
-            What::Crash { lost_writes } => counts("crash", *lost_writes),
-            What::Pause => is("pause"),
-            What::Resume => is("resume"),
-            What::Impaired { by } => Self { name: by.word(), ..is("impaired") },
-            What::Mended { of } => Self { name: of.word(), ..is("mended") },
-            What::TornWrite => is("torn_write"),
-            What::DiskFailed { by } => Self { name: by.word(), ..is("disk_failed") },
-            What::ClockStep { by } => Self { number: Some(by.as_nanos().into()), ..is("clock_step") },
-            What::Panic { text } => Self { text, ..is("panic") },
-            What::Violation { property, text } => Self { name: property, text, ..is("violation") },
+            RecordKind::Write { text } => Self { text, ..is("write") },
+            RecordKind::Sync { writes } => counts("sync", *writes),
+            RecordKind::Role { role } => Self { name: role, ..is("role") },
+            RecordKind::Note { name, amount } => Self { name, ..counts("note", *amount) },
+            RecordKind::FaultBegin { fault, text, .. } => Self { text, ..counts("fault_begin", (*fault).into()) },
+            RecordKind::FaultEnd { fault } => counts("fault_end", (*fault).into()),
+            RecordKind::Settle { text, .. } => Self { text, ..is("settle") },
+            RecordKind::Crash { lost_writes } => counts("crash", *lost_writes),
+            RecordKind::Pause => is("pause"),
+            RecordKind::Resume => is("resume"),
+            RecordKind::Impaired { by } => Self { name: by.word(), ..is("impaired") },
+            RecordKind::Mended { of } => Self { name: of.word(), ..is("mended") },
+            RecordKind::TornWrite => is("torn_write"),
+            RecordKind::DiskFailed { by } => Self { name: by.word(), ..is("disk_failed") },
+            RecordKind::ClockStep { by } => Self { number: Some(by.as_nanos().into()), ..is("clock_step") },
+            RecordKind::Panic { text } => Self { text, ..is("panic") },
+            RecordKind::Violation { property, text } => Self { name: property, text, ..is("violation") },
         }
     }
 }
 
-fn fate(passage: Passage) -> &'static str {
+fn fate(passage: Delivery) -> &'static str {
     match passage {
-        Passage::Arrives { .. } => "arrives",
-        Passage::Duplicated { .. } => "duplicated",
-        Passage::Lost => "lost",
-        Passage::Cut => "cut",
-        Passage::Capped => "capped",
-        Passage::Dropped => "dropped",
-        Passage::Corrupted => "corrupted",
-        Passage::Overflowed => "overflowed",
-        Passage::Clogged { .. } => "clogged",
-        Passage::Altered { .. } => "altered",
+        Delivery::Arrives { .. } => "arrives",
+        Delivery::Duplicated { .. } => "duplicated",
+        Delivery::Lost => "lost",
+        Delivery::Cut => "cut",
+        Delivery::Capped => "capped",
+        Delivery::Dropped => "dropped",
+        Delivery::Corrupted => "corrupted",
+        Delivery::Overflowed => "overflowed",
+        Delivery::Clogged { .. } => "clogged",
+        Delivery::Altered { .. } => "altered",
     }
 }
 

@@ -5,7 +5,7 @@
 
 use super::Part;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use faultlab_core::engine::trace::{Passage, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Delivery, Record, RecordId, RecordKind, Trace};
 use faultlab_report::timeline::Interval;
 
 /// Gathers an excerpt from records that come in order.
@@ -28,13 +28,13 @@ impl Excerpt {
 
     /// Takes the next record, if it matters.
     pub fn take(&mut self, record: Record) {
-        if let What::Send { kind, .. } = record.what {
+        if let RecordKind::Send { kind, .. } = record.what {
             self.kinds.insert(kind);
         }
         let part = Part { window: self.window, ..Part::default() };
         let (inside, after) = (part.at(record.time), self.window.is_some_and(|window| window.to < record.time));
         match &record.what {
-            What::Send { passage, .. } => {
+            RecordKind::Send { passage, .. } => {
                 let copies = copies(*passage);
                 if copies > 0 && !after {
                     self.in_flight.insert(record.id, (copies, (!inside).then(|| record.clone())));
@@ -43,13 +43,13 @@ impl Excerpt {
                     self.records.push(record);
                 }
             }
-            What::Deliver { .. } | What::Drop { .. } => {
+            RecordKind::Deliver { .. } | RecordKind::Drop { .. } => {
                 let awaited = record.cause.and_then(|send| self.arrived(send, inside));
                 if inside || awaited == Some(true) && after {
                     self.records.push(record);
                 }
             }
-            What::Invoke { op, .. } => {
+            RecordKind::Invoke { op, .. } => {
                 if !after {
                     self.open.insert(*op, (!inside).then(|| record.clone()));
                 }
@@ -57,14 +57,15 @@ impl Excerpt {
                     self.records.push(record);
                 }
             }
-            What::Return { op, .. } => {
+            RecordKind::Return { op, .. } => {
                 let begun = self.open.remove(op);
                 if inside || begun.is_some() && after {
                     self.records.extend(begun.flatten());
                     self.records.push(record);
                 }
             }
-            What::Timer { .. } | What::Write { .. } | What::Sync { .. } | What::Note { .. } if !inside => {}
+            RecordKind::Timer { .. } | RecordKind::Write { .. } | RecordKind::Sync { .. } | RecordKind::Note { .. }
+                if !inside => {}
             _ => self.records.push(record),
         }
     }
@@ -100,10 +101,10 @@ impl Excerpt {
 }
 
 /// How many copies of a message are to arrive.
-fn copies(passage: Passage) -> u8 {
+fn copies(passage: Delivery) -> u8 {
     match passage {
-        Passage::Arrives { .. } | Passage::Altered { .. } | Passage::Clogged { .. } => 1,
-        Passage::Duplicated { .. } => 2,
+        Delivery::Arrives { .. } | Delivery::Altered { .. } | Delivery::Clogged { .. } => 1,
+        Delivery::Duplicated { .. } => 2,
         _ => 0,
     }
 }

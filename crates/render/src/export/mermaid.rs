@@ -7,7 +7,7 @@
 use super::messages::{Fate, Message, messages};
 use super::{Part, cause, name, tell, told};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::trace::{Record, Trace, What};
+use faultlab_core::engine::trace::{Record, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 
 /// How many letters a viewer draws unless it is told to take more.
@@ -68,10 +68,12 @@ impl Sequence<'_> {
     fn note(&mut self, record: &Record) {
         let tells = match record.what {
             // That all begin at the beginning goes without saying.
-            What::Start { .. } | What::Role { .. } => record.time > Time::ZERO,
-            What::Write { .. } | What::Sync { .. } | What::Note { .. } | What::Timer { .. } => false,
+            RecordKind::Start { .. } | RecordKind::Role { .. } => record.time > Time::ZERO,
+            RecordKind::Write { .. } | RecordKind::Sync { .. } | RecordKind::Note { .. } | RecordKind::Timer { .. } => {
+                false
+            }
             // Messages are arrows, and those that are not here end elsewhere.
-            What::Send { .. } | What::Deliver { .. } | What::Drop { .. } => false,
+            RecordKind::Send { .. } | RecordKind::Deliver { .. } | RecordKind::Drop { .. } => false,
             _ => true,
         };
         if !tells {

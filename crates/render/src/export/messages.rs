@@ -1,7 +1,7 @@
 //! Messages from their sending to their end: two records made one.
 
 use super::Part;
-use faultlab_core::engine::trace::{DropReason, Passage, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 
 /// One copy of a message.
@@ -31,8 +31,10 @@ impl Message<'_> {
     /// Why its receiver dropped it; `None` if it did not.
     pub(super) fn refused(&self) -> Option<&'static str> {
         match self.fate {
-            Fate::Ended(_, Record { what: What::Drop { reason: DropReason::Down, .. }, .. }) => Some("down"),
-            Fate::Ended(_, Record { what: What::Drop { reason: DropReason::InboxFull, .. }, .. }) => Some("inbox full"),
+            Fate::Ended(_, Record { what: RecordKind::Drop { reason: DropReason::Down, .. }, .. }) => Some("down"),
+            Fate::Ended(_, Record { what: RecordKind::Drop { reason: DropReason::InboxFull, .. }, .. }) => {
+                Some("inbox full")
+            }
             _ => None,
         }
     }
@@ -44,16 +46,16 @@ pub(super) fn messages<'t>(trace: &'t Trace, part: &Part) -> Vec<Message<'t>> {
     let mut found: Vec<Message<'t>> = Vec::new();
     for record in trace.records.iter().filter(|record| anytime.holds(record)) {
         match &record.what {
-            What::Send { to, kind, text, passage } => {
+            RecordKind::Send { to, kind, text, passage } => {
                 let Some(from) = record.node else { continue };
                 let copy = |fate| Message { send: record, from, to: *to, kind, text, fate };
                 found.extend(fates(*passage).into_iter().flatten().map(copy));
             }
-            What::Deliver { waited, .. } => {
+            RecordKind::Deliver { waited, .. } => {
                 let arrived = Time::from_nanos(record.time.as_nanos().saturating_sub(waited.as_nanos()));
                 end(&mut found, record.cause, Fate::Ended(arrived, record));
             }
-            What::Drop { from: Some(_), .. } => end(&mut found, record.cause, Fate::Ended(record.time, record)),
+            RecordKind::Drop { from: Some(_), .. } => end(&mut found, record.cause, Fate::Ended(record.time, record)),
             _ => {}
         }
     }
@@ -64,23 +66,23 @@ pub(super) fn messages<'t>(trace: &'t Trace, part: &Part) -> Vec<Message<'t>> {
 }
 
 /// What is to become of each copy when it is sent.
-fn fates(passage: Passage) -> [Option<Fate<'static>>; 2] {
+fn fates(passage: Delivery) -> [Option<Fate<'static>>; 2] {
     let one = |fate| [Some(fate), None];
     match passage {
-        Passage::Arrives { at } | Passage::Altered { at, .. } => one(Fate::Open(Some(at))),
-        Passage::Duplicated { at, again } => [Some(Fate::Open(Some(at))), Some(Fate::Open(Some(again)))],
-        Passage::Clogged { .. } => one(Fate::Open(None)),
-        Passage::Lost => one(Fate::Stopped("lost")),
-        Passage::Cut => one(Fate::Stopped("cut")),
-        Passage::Capped => one(Fate::Stopped("too many in flight")),
-        Passage::Dropped => one(Fate::Stopped("dropped")),
-        Passage::Corrupted => one(Fate::Stopped("corrupted")),
-        Passage::Overflowed => one(Fate::Stopped("queue full")),
+        Delivery::Arrives { at } | Delivery::Altered { at, .. } => one(Fate::Open(Some(at))),
+        Delivery::Duplicated { at, again } => [Some(Fate::Open(Some(at))), Some(Fate::Open(Some(again)))],
+        Delivery::Clogged { .. } => one(Fate::Open(None)),
+        Delivery::Lost => one(Fate::Stopped("lost")),
+        Delivery::Cut => one(Fate::Stopped("cut")),
+        Delivery::Capped => one(Fate::Stopped("too many in flight")),
+        Delivery::Dropped => one(Fate::Stopped("dropped")),
+        Delivery::Corrupted => one(Fate::Stopped("corrupted")),
+        Delivery::Overflowed => one(Fate::Stopped("queue full")),
     }
 }
 
 /// Why the network does not let a message through, if so.
-pub(super) fn stopped(passage: Passage) -> Option<&'static str> {
+pub(super) fn stopped(passage: Delivery) -> Option<&'static str> {
     match fates(passage) {
         [Some(Fate::Stopped(why)), _] => Some(why),
         _ => None,

@@ -34,7 +34,7 @@ pub use spans::{jaeger, otlp, zipkin};
 pub use svg::escaped;
 pub use svg::{Crowded, svg};
 
-use faultlab_core::engine::trace::{Record, Trace, What};
+use faultlab_core::engine::trace::{Record, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::timeline::Interval;
 use faultlab_report::words::{with_names, words};
@@ -57,9 +57,9 @@ impl Part {
     /// Whether a record belongs to it. What concerns the world belongs to every choice of nodes.
     pub fn holds(&self, record: &Record) -> bool {
         let (peer, kind) = match &record.what {
-            What::Send { to, kind, .. } => (Some(*to), Some(*kind)),
-            What::Deliver { from, kind, .. } => (Some(*from), Some(*kind)),
-            What::Drop { from: Some(from), kind, .. } => (Some(*from), Some(*kind)),
+            RecordKind::Send { to, kind, .. } => (Some(*to), Some(*kind)),
+            RecordKind::Deliver { from, kind, .. } => (Some(*from), Some(*kind)),
+            RecordKind::Drop { from: Some(from), kind, .. } => (Some(*from), Some(*kind)),
             _ => (None, None),
         };
         self.at(record.time) && self.on(record.node) && self.on(peer) && kind.is_none_or(|kind| self.of(kind))
@@ -94,10 +94,10 @@ fn told(trace: &Trace, text: &str) -> String {
 
 /// A record in words. The end of a fault names the fault.
 fn tell(trace: &Trace, record: &Record) -> String {
-    if let What::FaultEnd { fault } = record.what {
+    if let RecordKind::FaultEnd { fault } = record.what {
         let before = trace.records[..trace.records.partition_point(|other| other.id < record.id)].iter().rev();
         let text = before.into_iter().find_map(|other| match &other.what {
-            What::FaultBegin { fault: begun, text, .. } if *begun == fault => Some(text),
+            RecordKind::FaultBegin { fault: begun, text, .. } if *begun == fault => Some(text),
             _ => None,
         });
         if let Some(text) = text {

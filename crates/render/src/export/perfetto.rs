@@ -9,7 +9,7 @@
 use super::messages::{Fate, messages};
 use super::{Part, cause, name, rows, tell, told, within};
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
-use faultlab_core::engine::trace::{Outcome, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Outcome, Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::timeline::{FaultSpan, Interval, Timeline};
 use faultlab_report::words::words;
@@ -189,7 +189,7 @@ impl File<'_> {
             coming.insert(record.id, (id, message.kind));
         }
         for record in trace.records.iter().filter(|record| part.holds(record)) {
-            if let What::Violation { .. } | What::Panic { .. } = record.what {
+            if let RecordKind::Violation { .. } | RecordKind::Panic { .. } = record.what {
                 self.violation(record);
                 continue;
             }
@@ -227,17 +227,17 @@ fn args(value: Value) -> Map<String, Value> {
 }
 
 /// The short name of an event.
-fn title(what: &What) -> String {
+fn title(what: &RecordKind) -> String {
     match what {
-        What::Send { kind, .. } => format!("send {kind}"),
-        What::Deliver { kind, .. } => (*kind).into(),
-        What::Drop { kind, .. } => format!("drop {kind}"),
-        What::Timer { name, .. } => format!("timer {name}"),
-        What::Note { name, .. } => (*name).into(),
-        What::Write { .. } => "write".into(),
-        What::Sync { .. } => "sync".into(),
-        What::Invoke { .. } => "asked".into(),
-        What::Return { .. } => "answers".into(),
+        RecordKind::Send { kind, .. } => format!("send {kind}"),
+        RecordKind::Deliver { kind, .. } => (*kind).into(),
+        RecordKind::Drop { kind, .. } => format!("drop {kind}"),
+        RecordKind::Timer { name, .. } => format!("timer {name}"),
+        RecordKind::Note { name, .. } => (*name).into(),
+        RecordKind::Write { .. } => "write".into(),
+        RecordKind::Sync { .. } => "sync".into(),
+        RecordKind::Invoke { .. } => "asked".into(),
+        RecordKind::Return { .. } => "answers".into(),
         other => words(other, |node| node.to_string()),
     }
 }

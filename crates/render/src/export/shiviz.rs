@@ -13,7 +13,7 @@
 
 use super::clocks::{self, Clock};
 use super::{Part, tell};
-use faultlab_core::engine::trace::{NodeInfo, Passage, Record, Trace, What};
+use faultlab_core::engine::trace::{Delivery, NodeInfo, Record, RecordKind, Trace};
 use std::fmt::Write as _;
 
 /// The first line of the file. What it matches is a whole event: newer versions of ShiViz put `^` and `$` around it.
@@ -35,7 +35,10 @@ pub fn shiviz(trace: &Trace, part: &Part) -> String {
 
 /// Disks and counters change nothing between nodes, and timers are to be seen by what they make nodes do.
 fn matters(record: &Record) -> bool {
-    !matches!(record.what, What::Write { .. } | What::Sync { .. } | What::Note { .. } | What::Timer { .. })
+    !matches!(
+        record.what,
+        RecordKind::Write { .. } | RecordKind::Sync { .. } | RecordKind::Note { .. } | RecordKind::Timer { .. }
+    )
 }
 
 /// A name without spaces.
@@ -50,18 +53,18 @@ fn vector(clock: &Clock, hosts: &[String]) -> String {
 }
 
 /// What the network did with a message, if it did not just deliver it.
-fn passage(what: &What) -> &'static str {
-    let What::Send { passage, .. } = what else { return "" };
+fn passage(what: &RecordKind) -> &'static str {
+    let RecordKind::Send { passage, .. } = what else { return "" };
     match passage {
-        Passage::Arrives { .. } => "",
-        Passage::Duplicated { .. } => " (arrives twice)",
-        Passage::Lost => " (lost)",
-        Passage::Cut => " (stopped by a cut)",
-        Passage::Capped => " (dropped: too many in flight)",
-        Passage::Dropped => " (dropped by a fault)",
-        Passage::Corrupted => " (corrupted and dropped)",
-        Passage::Overflowed => " (dropped: the link's queue is full)",
-        Passage::Clogged { .. } => " (held up)",
-        Passage::Altered { .. } => " (changed on the way)",
+        Delivery::Arrives { .. } => "",
+        Delivery::Duplicated { .. } => " (arrives twice)",
+        Delivery::Lost => " (lost)",
+        Delivery::Cut => " (stopped by a cut)",
+        Delivery::Capped => " (dropped: too many in flight)",
+        Delivery::Dropped => " (dropped by a fault)",
+        Delivery::Corrupted => " (corrupted and dropped)",
+        Delivery::Overflowed => " (dropped: the link's queue is full)",
+        Delivery::Clogged { .. } => " (held up)",
+        Delivery::Altered { .. } => " (changed on the way)",
     }
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::fixture::Fabric;
-use faultlab_core::engine::trace::{Passage, RecordId};
+use faultlab_core::engine::trace::{Delivery, RecordId};
 use faultlab_core::engine::{NodeId, Span};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -13,18 +13,22 @@ fn story() -> Trace {
     fabric.role(0, 0, "follower");
     fabric.role(500, 0, "leader");
     fabric.operation(1, 3, 800, 9_000, faultlab_core::engine::trace::Outcome::Ok);
-    let arrives = Passage::Arrives { at: Time::from_nanos(0) };
+    let arrives = Delivery::Arrives { at: Time::from_nanos(0) };
     fabric.message(1_000, 3, 0, "request", arrives);
     fabric.message(2_000, 0, 1, "append", arrives);
-    fabric.message(2_100, 0, 2, "append", Passage::Cut);
+    fabric.message(2_100, 0, 2, "append", Delivery::Cut);
     fabric.message(4_000, 1, 0, "appended", arrives);
     fabric.message(5_000, 0, 3, "response", arrives);
-    let passage = Passage::Arrives { at: Time::from_nanos(30_000_000) };
-    fabric.add(19_900, 0, What::Send { to: NodeId(1), kind: "late", text: "late".into(), passage });
+    let passage = Delivery::Arrives { at: Time::from_nanos(30_000_000) };
+    fabric.add(19_900, 0, RecordKind::Send { to: NodeId(1), kind: "late", text: "late".into(), passage });
     fabric.role(9_500, 1, "candidate");
     fabric.fault(0, 1_500, 6_000, "partition n1 n2 | n3", &[&[0, 1], &[2]]);
-    fabric.add(7_000, 2, What::Crash { lost_writes: 1 });
-    fabric.add(7_500, 0, What::Violation { property: "one, \"leader\"".into(), text: "#0 leads; so does #1".into() });
+    fabric.add(7_000, 2, RecordKind::Crash { lost_writes: 1 });
+    fabric.add(
+        7_500,
+        0,
+        RecordKind::Violation { property: "one, \"leader\"".into(), text: "#0 leads; so does #1".into() },
+    );
     linked(fabric.done())
 }
 
@@ -34,13 +38,13 @@ fn linked(mut trace: Trace) -> Trace {
     for (place, record) in trace.records.iter_mut().enumerate() {
         record.id = RecordId(2 * place as u64);
         match &mut record.what {
-            What::Send { text, passage, .. } => {
-                if let Passage::Arrives { at } = passage {
+            RecordKind::Send { text, passage, .. } => {
+                if let Delivery::Arrives { at } = passage {
                     *at = (*at).max(record.time + Span::from_micros(900));
                 }
                 open.push((text.clone(), record.id));
             }
-            What::Deliver { text, .. } => {
+            RecordKind::Deliver { text, .. } => {
                 record.cause = open.iter().find(|(sent, _)| sent == text).map(|(_, id)| *id);
             }
             _ => {}
@@ -263,7 +267,7 @@ fn a_picture_is_whole_and_takes_no_text_for_an_element() {
 #[test]
 fn a_picture_of_too_much_is_refused() {
     let mut fabric = Fabric::new("busy", 2, 0, Span::from_secs(1));
-    (0..2_000).for_each(|number| fabric.message(number * 100, 0, 1, "beat", Passage::Lost));
+    (0..2_000).for_each(|number| fabric.message(number * 100, 0, 1, "beat", Delivery::Lost));
     let trace = linked(fabric.done());
     assert!(svg(&trace, &Part::default()).unwrap_err().to_string().starts_with("2000 messages are too many"));
     assert!(svg(&trace, &millis(0, 10)).is_ok());

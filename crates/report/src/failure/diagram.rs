@@ -15,7 +15,7 @@
 use super::past::{Moment, Past, find};
 use crate::words::{WIDTH, clip, clock, name, with_names, words};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 
 /// How many lines a diagram takes at most.
@@ -93,17 +93,17 @@ fn rows((moment, alike): &(Moment<'_>, usize), past: &Past<'_>, trace: &Trace) -
     let now = |effect: &&&Record| effect.time == record.time;
     let until = moment.effects.iter().filter(now).map(|effect| effect.id).max().unwrap_or(record.id);
     let (from, text) = match &record.what {
-        What::Deliver { from, text, .. } => (Some(*from), text.clone()),
-        What::Timer { name, .. } => (None, format!("timer {name}")),
-        What::FaultEnd { .. } => (None, ended(record, trace)),
+        RecordKind::Deliver { from, text, .. } => (Some(*from), text.clone()),
+        RecordKind::Timer { name, .. } => (None, format!("timer {name}")),
+        RecordKind::FaultEnd { .. } => (None, ended(record, trace)),
         other => (None, words(other, |id| name(nodes, id))),
     };
-    let role = effects(moment).iter().any(|effect| matches!(effect.what, What::Role { .. }));
+    let role = effects(moment).iter().any(|effect| matches!(effect.what, RecordKind::Role { .. }));
     let mark = match &record.what {
         _ if past.event == Some(record.id) => Some('★'),
         _ if past.against == Some(record.id) => Some('☆'),
-        What::Crash { .. } | What::Panic { .. } | What::DiskFailed { .. } => Some('╳'),
-        What::Invoke { .. } => Some('○'),
+        RecordKind::Crash { .. } | RecordKind::Panic { .. } | RecordKind::DiskFailed { .. } => Some('╳'),
+        RecordKind::Invoke { .. } => Some('○'),
         _ if role => Some('◆'),
         _ => record.node.map(|_| '●'),
     };
@@ -125,7 +125,7 @@ fn rows((moment, alike): &(Moment<'_>, usize), past: &Past<'_>, trace: &Trace) -
 /// Which fault ends.
 fn ended(record: &Record, trace: &Trace) -> String {
     match record.cause.and_then(|begin| find(&trace.records, begin)).map(|begin| &begin.what) {
-        Some(What::FaultBegin { text, .. }) => format!("fault ends: {text}"),
+        Some(RecordKind::FaultBegin { text, .. }) => format!("fault ends: {text}"),
         _ => words(&record.what, |id| name(&trace.header.nodes, id)),
     }
 }
@@ -138,23 +138,23 @@ fn times(alike: usize) -> String {
 /// it.
 fn effects<'a>(moment: &Moment<'a>) -> Vec<&'a Record> {
     let rank = |record: &&Record| match record.what {
-        What::Role { .. } => 0,
-        What::Return { .. } => 1,
+        RecordKind::Role { .. } => 0,
+        RecordKind::Return { .. } => 1,
         _ => 2,
     };
-    let starts = matches!(moment.record.what, What::Start { .. });
+    let starts = matches!(moment.record.what, RecordKind::Start { .. });
     let mut effects = moment.effects.clone();
-    effects.retain(|effect| !(starts && matches!(effect.what, What::Role { .. })));
+    effects.retain(|effect| !(starts && matches!(effect.what, RecordKind::Role { .. })));
     effects.order_by_key(rank);
     effects
 }
 
 /// The same in words. A write that repeats the message shows only its place.
 fn followed(moment: &Moment<'_>, nodes: &[NodeInfo]) -> String {
-    let told = |what: &str| matches!(&moment.record.what, What::Deliver { text, .. } if text.contains(what));
+    let told = |what: &str| matches!(&moment.record.what, RecordKind::Deliver { text, .. } if text.contains(what));
     let tell = |effect: &&Record| match &effect.what {
-        What::Role { role } => format!(" → {role}"),
-        What::Write { text } => {
+        RecordKind::Role { role } => format!(" → {role}"),
+        RecordKind::Write { text } => {
             let known = text.split_once(": ").filter(|(_, what)| told(what));
             format!("; writes {}", known.map_or(text.as_str(), |(place, _)| place))
         }
@@ -166,7 +166,7 @@ fn followed(moment: &Moment<'_>, nodes: &[NodeInfo]) -> String {
 /// The messages of a moment that were not received.
 fn in_vain(moment: &Moment<'_>, first: &Record, until: RecordId, nodes: &[NodeInfo]) -> Row {
     let to = |send: &Record| match send.what {
-        What::Send { to, .. } => Some(to),
+        RecordKind::Send { to, .. } => Some(to),
         _ => None,
     };
     let receivers: Vec<NodeId> = moment.lost.iter().filter_map(|(send, _)| to(send)).collect();
@@ -179,7 +179,7 @@ fn in_vain(moment: &Moment<'_>, first: &Record, until: RecordId, nodes: &[NodeIn
         }
     }
     let text = match &first.what {
-        What::Send { text, .. } => with_names(text, nodes),
+        RecordKind::Send { text, .. } => with_names(text, nodes),
         _ => String::new(),
     };
     Row {
@@ -221,20 +221,20 @@ impl<'a> States<'a> {
             let Some(node) = record.node else { continue };
             let state = self.nodes.entry(node).or_default();
             match record.what {
-                What::Role { role } => {
+                RecordKind::Role { role } => {
                     state.usual.get_or_insert(role);
                     state.role = Some(role);
                     if state.usual != Some(role) {
                         self.letter(role);
                     }
                 }
-                What::Crash { .. } | What::Panic { .. } => state.down = true,
-                What::Start { .. } => {
+                RecordKind::Crash { .. } | RecordKind::Panic { .. } => state.down = true,
+                RecordKind::Start { .. } => {
                     (state.down, state.paused) = (false, false);
                     state.role = state.usual;
                 }
-                What::Pause => state.paused = true,
-                What::Resume => state.paused = false,
+                RecordKind::Pause => state.paused = true,
+                RecordKind::Resume => state.paused = false,
                 _ => {}
             }
         }
@@ -373,7 +373,7 @@ fn legend(past: &Past<'_>, states: &States<'_>) -> Vec<String> {
     if past.told.iter().any(|(moment, _)| !moment.lost.is_empty()) {
         signs.push("✗ never arrives".into());
     }
-    if past.told.iter().any(|(moment, _)| matches!(moment.record.what, What::Crash { .. })) {
+    if past.told.iter().any(|(moment, _)| matches!(moment.record.what, RecordKind::Crash { .. })) {
         signs.push("blank: down".into());
     }
     signs.extend(states.letters.iter().map(|(letter, role)| format!("{letter} {role}")));

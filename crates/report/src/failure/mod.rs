@@ -13,9 +13,9 @@ mod states;
 
 use crate::words::{WIDTH, clip, clock, line, wrap};
 use faultlab_check::violation::{Change, Scene};
-use faultlab_check::{Claim, Violation};
+use faultlab_check::{Property, Violation};
 use faultlab_core::engine::Time;
-use faultlab_core::engine::trace::{Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
 use past::Past;
 use serde::Serialize;
 use std::fmt::{self, Formatter};
@@ -63,7 +63,7 @@ pub struct Failure {
 
 impl Failure {
     /// Tells a violation, seen in `scene`; `against` is how things stood after the event that it contradicts.
-    pub fn of(claim: &Claim, violation: &Violation, scene: Scene, against: Option<&Scene>, trace: &Trace) -> Self {
+    pub fn of(claim: &Property, violation: &Violation, scene: Scene, against: Option<&Scene>, trace: &Trace) -> Self {
         let last = violation.record;
         let past = match violation.event {
             Some(_) => {
@@ -103,8 +103,8 @@ fn faults(trace: &Trace, last: RecordId) -> Vec<String> {
     let mut faults: Vec<(u32, Time, Option<Time>, &str)> = Vec::new();
     for record in trace.records.iter().take_while(|record| record.id <= last) {
         match &record.what {
-            What::FaultBegin { fault, text, .. } => faults.push((*fault, record.time, None, text)),
-            What::FaultEnd { fault } => {
+            RecordKind::FaultBegin { fault, text, .. } => faults.push((*fault, record.time, None, text)),
+            RecordKind::FaultEnd { fault } => {
                 if let Some(open) = faults.iter_mut().rev().find(|(number, _, end, _)| number == fault && end.is_none())
                 {
                     open.2 = Some(record.time);

@@ -1,7 +1,7 @@
 //! What a finding names: the request, the transaction or the entry that it is about.
 
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::trace::{NodeInfo, What};
+use faultlab_core::engine::trace::{NodeInfo, RecordKind};
 
 /// The names in a text that say which of many things is meant, such as `1.139` or `t7`. Names of nodes do not, because most records
 /// have one.
@@ -41,13 +41,13 @@ fn has(text: &str, name: &str) -> bool {
 }
 
 /// Whether a record is about what has this name.
-pub(super) fn is_about(what: &What, name: &str) -> bool {
+pub(super) fn is_about(what: &RecordKind, name: &str) -> bool {
     match what {
-        What::Send { text, .. }
-        | What::Deliver { text, .. }
-        | What::Invoke { text, .. }
-        | What::Return { text, .. }
-        | What::Write { text } => has(text, name),
+        RecordKind::Send { text, .. }
+        | RecordKind::Deliver { text, .. }
+        | RecordKind::Invoke { text, .. }
+        | RecordKind::Return { text, .. }
+        | RecordKind::Write { text } => has(text, name),
         _ => false,
     }
 }

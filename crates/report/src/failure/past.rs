@@ -17,7 +17,7 @@
 use super::named::is_about;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use faultlab_core::engine::trace::{DropReason, Passage, Record, RecordId, What};
+use faultlab_core::engine::trace::{Delivery, DropReason, Record, RecordId, RecordKind};
 
 /// How many rows a telling has at most, and how many of them go to each chain of causes and to the plot.
 const ROWS: usize = 36;
@@ -43,38 +43,43 @@ pub(super) struct Moment<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Weight {
     Plot,
-    Deed,
+    NodeEvent,
     Routine,
 }
 
 impl Moment<'_> {
     fn weight(&self) -> Weight {
         let later = self.record.time.as_nanos() > 0;
-        let role = later && self.effects.iter().any(|effect| matches!(effect.what, What::Role { .. }));
+        let role = later && self.effects.iter().any(|effect| matches!(effect.what, RecordKind::Role { .. }));
         let singled_out = self.lost.iter().any(|(send, _)| is_dropped(&send.what));
         match &self.record.what {
-            What::FaultBegin { .. } if !later => Weight::Routine,
-            What::FaultBegin { .. } | What::FaultEnd { .. } if self.mute => Weight::Routine,
-            What::Start { incarnation: 0 } => Weight::Routine,
-            What::FaultBegin { .. } | What::FaultEnd { .. } | What::Settle { .. } => Weight::Plot,
-            What::Start { .. }
-            | What::Crash { .. }
-            | What::Panic { .. }
-            | What::TornWrite
-            | What::DiskFailed { .. }
-            | What::ClockStep { .. } => Weight::Plot,
-            What::Pause | What::Resume | What::Impaired { .. } | What::Mended { .. } => Weight::Plot,
+            RecordKind::FaultBegin { .. } if !later => Weight::Routine,
+            RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } if self.mute => Weight::Routine,
+            RecordKind::Start { incarnation: 0 } => Weight::Routine,
+            RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } | RecordKind::Settle { .. } => Weight::Plot,
+            RecordKind::Start { .. }
+            | RecordKind::Crash { .. }
+            | RecordKind::Panic { .. }
+            | RecordKind::TornWrite
+            | RecordKind::DiskFailed { .. }
+            | RecordKind::ClockStep { .. } => Weight::Plot,
+            RecordKind::Pause | RecordKind::Resume | RecordKind::Impaired { .. } | RecordKind::Mended { .. } => {
+                Weight::Plot
+            }
             _ if role => Weight::Plot,
-            What::Invoke { .. } => Weight::Deed,
-            _ if singled_out => Weight::Deed,
-            _ if self.effects.iter().any(|effect| is_deed(&effect.what)) => Weight::Deed,
+            RecordKind::Invoke { .. } => Weight::NodeEvent,
+            _ if singled_out => Weight::NodeEvent,
+            _ if self.effects.iter().any(|effect| is_deed(&effect.what)) => Weight::NodeEvent,
             _ => Weight::Routine,
         }
     }
 
     /// Whether it is something that happens to a machine, rather than something that a node handles.
     fn is_done_to_it(&self) -> bool {
-        !matches!(self.record.what, What::Deliver { .. } | What::Timer { .. } | What::Invoke { .. } | What::Sync { .. })
+        !matches!(
+            self.record.what,
+            RecordKind::Deliver { .. } | RecordKind::Timer { .. } | RecordKind::Invoke { .. } | RecordKind::Sync { .. }
+        )
     }
 
     /// Whether the same is done to two machines at the same time, or told to them with the same effect.
@@ -84,7 +89,7 @@ impl Moment<'_> {
             return false;
         }
         match (&one.what, &two.what) {
-            (What::Deliver { from, text, .. }, What::Deliver { from: sender, text: said, .. }) => {
+            (RecordKind::Deliver { from, text, .. }, RecordKind::Deliver { from: sender, text: said, .. }) => {
                 let effects = self.effects.iter().map(|effect| &effect.what);
                 (from, text) == (sender, said) && effects.eq(other.effects.iter().map(|effect| &effect.what))
             }
@@ -100,46 +105,46 @@ impl Moment<'_> {
     /// What makes two deeds alike.
     fn likeness(&self) -> (Option<NodeId>, Option<NodeId>, String) {
         let (from, what) = match &self.record.what {
-            What::Deliver { from, kind, .. } => (Some(*from), (*kind).to_owned()),
-            What::Timer { name, .. } => (None, name.clone()),
-            What::Invoke { .. } => (None, "asked".into()),
+            RecordKind::Deliver { from, kind, .. } => (Some(*from), (*kind).to_owned()),
+            RecordKind::Timer { name, .. } => (None, name.clone()),
+            RecordKind::Invoke { .. } => (None, "asked".into()),
             other => (None, format!("{:?}", std::mem::discriminant(other))),
         };
         (self.record.node, from, what)
     }
 }
 
-fn is_deed(what: &What) -> bool {
-    matches!(what, What::Write { .. } | What::Return { .. })
+fn is_deed(what: &RecordKind) -> bool {
+    matches!(what, RecordKind::Write { .. } | RecordKind::Return { .. })
 }
 
-fn is_dropped(what: &What) -> bool {
-    matches!(what, What::Send { passage: Passage::Dropped, .. })
+fn is_dropped(what: &RecordKind) -> bool {
+    matches!(what, RecordKind::Send { passage: Delivery::Dropped, .. })
 }
 
 /// Whether it is something that a node handles, or that the world does to it.
-fn is_handled(what: &What) -> bool {
+fn is_handled(what: &RecordKind) -> bool {
     !matches!(
         what,
-        What::Send { .. }
-            | What::Write { .. }
-            | What::Role { .. }
-            | What::Note { .. }
-            | What::Return { .. }
-            | What::Drop { .. }
-            | What::Violation { .. }
+        RecordKind::Send { .. }
+            | RecordKind::Write { .. }
+            | RecordKind::Role { .. }
+            | RecordKind::Note { .. }
+            | RecordKind::Return { .. }
+            | RecordKind::Drop { .. }
+            | RecordKind::Violation { .. }
     )
 }
 
 /// Why a message did not arrive; nothing if it did, or may still.
-fn fate(passage: Passage) -> Option<&'static str> {
+fn fate(passage: Delivery) -> Option<&'static str> {
     match passage {
-        Passage::Lost => Some("lost on its way to"),
-        Passage::Cut => Some("cut off from"),
-        Passage::Capped => Some("lost among too many in flight to"),
-        Passage::Dropped => Some("dropped by a fault on its way to"),
-        Passage::Corrupted => Some("corrupted on its way to"),
-        Passage::Overflowed => Some("lost in the full queue of the link to"),
+        Delivery::Lost => Some("lost on its way to"),
+        Delivery::Cut => Some("cut off from"),
+        Delivery::Capped => Some("lost among too many in flight to"),
+        Delivery::Dropped => Some("dropped by a fault on its way to"),
+        Delivery::Corrupted => Some("corrupted on its way to"),
+        Delivery::Overflowed => Some("lost in the full queue of the link to"),
         _ => None,
     }
 }
@@ -194,7 +199,7 @@ impl<'a> Past<'a> {
             choice.keep(*place, 1);
         }
         // How a request was handled says more than that it was made.
-        let is_asked = |place: usize| matches!(moments[place].record.what, What::Invoke { .. });
+        let is_asked = |place: usize| matches!(moments[place].record.what, RecordKind::Invoke { .. });
         let (asked, done): (Vec<_>, Vec<_>) =
             deeds(&moments, &past).into_iter().partition(|(place, _)| is_asked(*place));
         for (place, alike) in done.into_iter().chain(asked) {
@@ -210,9 +215,9 @@ impl<'a> Past<'a> {
         let mut left_out = [0; 3];
         for place in past.iter().filter(|place| !kept.contains_key(place)) {
             match moments[*place].record.what {
-                What::Deliver { .. } => left_out[0] += 1,
-                What::Timer { .. } => left_out[1] += 1,
-                What::Invoke { .. } => left_out[2] += 1,
+                RecordKind::Deliver { .. } => left_out[0] += 1,
+                RecordKind::Timer { .. } => left_out[1] += 1,
+                RecordKind::Invoke { .. } => left_out[2] += 1,
                 _ => {}
             }
         }
@@ -251,13 +256,13 @@ fn moments(records: &[Record]) -> Vec<Moment<'_>> {
     for record in records {
         let cause = record.cause.and_then(|cause| place(&moments, cause));
         match (&record.what, cause) {
-            (What::Send { passage, .. }, Some(cause)) => {
+            (RecordKind::Send { passage, .. }, Some(cause)) => {
                 moments[cause].lost.extend(fate(*passage).map(|fate| (record, fate)));
             }
-            (What::Write { .. } | What::Role { .. } | What::Return { .. }, Some(cause)) => {
+            (RecordKind::Write { .. } | RecordKind::Role { .. } | RecordKind::Return { .. }, Some(cause)) => {
                 moments[cause].effects.push(record);
             }
-            (What::Drop { reason, .. }, _) => {
+            (RecordKind::Drop { reason, .. }, _) => {
                 let send = record.cause.and_then(|send| find(records, send));
                 let fate = match reason {
                     DropReason::Down => "finds no process at",
@@ -274,8 +279,8 @@ fn moments(records: &[Record]) -> Vec<Moment<'_>> {
                 moments[cause].mute = true;
             }
             let mute = match &record.what {
-                What::FaultBegin { groups, ends, .. } => groups.is_empty() && ends.is_empty(),
-                What::FaultEnd { .. } => cause.is_some_and(|begin| moments[begin].mute),
+                RecordKind::FaultBegin { groups, ends, .. } => groups.is_empty() && ends.is_empty(),
+                RecordKind::FaultEnd { .. } => cause.is_some_and(|begin| moments[begin].mute),
                 _ => false,
             };
             moments.push(Moment { record, effects: Vec::new(), lost: Vec::new(), mute });
@@ -344,7 +349,7 @@ fn chain(records: &[Record], moments: &[Moment<'_>], from: usize) -> Vec<usize> 
     let mut place = from;
     let mut last = false;
     while !last {
-        last = matches!(moments[place].record.what, What::Timer { .. });
+        last = matches!(moments[place].record.what, RecordKind::Timer { .. });
         let Some(cause) = moments[place].record.cause else { break };
         let Some(next) = handled(records, moments, cause) else { break };
         if next >= place {
@@ -364,7 +369,7 @@ fn causal(records: &[Record], moments: &[Moment<'_>], anchors: Vec<usize>) -> Or
     for record in records.iter().rev() {
         let moment = place.checked_sub(1).filter(|place| moments[*place].record.id == record.id);
         place = moment.unwrap_or(place);
-        if matches!(record.what, What::Violation { .. }) {
+        if matches!(record.what, RecordKind::Violation { .. }) {
             continue;
         }
         if wanted.remove(&record.id) | record.node.is_some_and(|node| reached.contains(&node)) {
@@ -388,7 +393,7 @@ fn deeds(moments: &[Moment<'_>], past: &[usize]) -> Vec<(usize, usize)> {
         match (moment.weight(), moment.record.node) {
             (Weight::Plot, None) => turns += 1,
             (Weight::Plot, Some(node)) => *turned.entry(node).or_default() += 1,
-            (Weight::Deed, node) => {
+            (Weight::NodeEvent, node) => {
                 let turned = node.and_then(|node| turned.get(&node).copied()).unwrap_or(0);
                 let group = groups.entry((moment.likeness(), [turns, turned])).or_insert(deeds.len());
                 match deeds.get_mut(*group) {

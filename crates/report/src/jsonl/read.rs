@@ -7,7 +7,7 @@ use super::{FORMAT_VERSION, Values};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::signed::SignedSpan;
 use faultlab_core::engine::trace::{
-    DropReason, Header, Impairment, NodeInfo, Outcome, Passage, Record, RecordId, Trace, What,
+    Delivery, DropReason, Header, Impairment, NodeInfo, Outcome, Record, RecordId, RecordKind, Trace,
 };
 use faultlab_core::engine::{NodeId, Span, Time};
 use serde::Deserialize;
@@ -329,15 +329,15 @@ impl Names {
         })
     }
 
-    fn what(&mut self, event: Event) -> Result<What, String> {
+    fn what(&mut self, event: Event) -> Result<RecordKind, String> {
         Ok(match event {
-            Event::Start { incarnation } => What::Start { incarnation },
+            Event::Start { incarnation } => RecordKind::Start { incarnation },
             Event::Send { to, kind, text, passage } => {
-                What::Send { to: self.node(&to)?, kind: self.keep(kind), text, passage: passage.into() }
+                RecordKind::Send { to: self.node(&to)?, kind: self.keep(kind), text, passage: passage.into() }
             }
             Event::Deliver { from, kind, text, waited_ns } => {
                 let waited = Span::from_nanos(waited_ns);
-                What::Deliver { from: self.node(&from)?, kind: self.keep(kind), text, waited }
+                RecordKind::Deliver { from: self.node(&from)?, kind: self.keep(kind), text, waited }
             }
             Event::Drop { from, kind, reason } => {
                 let from = from.map(|name| self.node(&name)).transpose()?;
@@ -345,40 +345,42 @@ impl Names {
                     Reason::Down => DropReason::Down,
                     Reason::InboxFull => DropReason::InboxFull,
                 };
-                What::Drop { from, kind: self.keep(kind), reason }
+                RecordKind::Drop { from, kind: self.keep(kind), reason }
             }
-            Event::Timer { name, waited_ns } => What::Timer { name, waited: Span::from_nanos(waited_ns) },
-            Event::Invoke { op, text } => What::Invoke { op, text },
+            Event::Timer { name, waited_ns } => RecordKind::Timer { name, waited: Span::from_nanos(waited_ns) },
+            Event::Invoke { op, text } => RecordKind::Invoke { op, text },
             Event::Return { op, text, outcome } => {
                 let outcome = match outcome {
                     Ending::Ok => Outcome::Ok,
                     Ending::Failed => Outcome::Failed,
                     Ending::Unknown => Outcome::Unknown,
                 };
-                What::Return { op, text, outcome }
+                RecordKind::Return { op, text, outcome }
             }
-            Event::Write { text } => What::Write { text },
-            Event::Sync { writes } => What::Sync { writes },
-            Event::Role { role } => What::Role { role: self.keep(role) },
-            Event::Note { name, amount } => What::Note { name: self.keep(name), amount },
+            Event::Write { text } => RecordKind::Write { text },
+            Event::Sync { writes } => RecordKind::Sync { writes },
+            Event::Role { role } => RecordKind::Role { role: self.keep(role) },
+            Event::Note { name, amount } => RecordKind::Note { name: self.keep(name), amount },
             Event::FaultBegin { fault, text, groups, ends } => {
-                What::FaultBegin { fault, text, groups: self.groups(&groups)?, ends: self.list(&ends)? }
+                RecordKind::FaultBegin { fault, text, groups: self.groups(&groups)?, ends: self.list(&ends)? }
             }
-            Event::FaultEnd { fault } => What::FaultEnd { fault },
-            Event::Settle { text, groups } => What::Settle { text, core: self.groups(&groups)?.concat() },
-            Event::Crash { lost_writes } => What::Crash { lost_writes },
-            Event::Pause => What::Pause,
-            Event::Resume => What::Resume,
-            Event::Impaired { impairment } => What::Impaired { by: impairment_of(&impairment)? },
-            Event::Mended { impairment } => What::Mended { of: impairment_of(&impairment)? },
-            Event::TornWrite => What::TornWrite,
-            Event::DiskFailed { impairment } => What::DiskFailed { by: impairment_of(&impairment)? },
+            Event::FaultEnd { fault } => RecordKind::FaultEnd { fault },
+            Event::Settle { text, groups } => RecordKind::Settle { text, core: self.groups(&groups)?.concat() },
+            Event::Crash { lost_writes } => RecordKind::Crash { lost_writes },
+            Event::Pause => RecordKind::Pause,
+            Event::Resume => RecordKind::Resume,
+            Event::Impaired { impairment } => RecordKind::Impaired { by: impairment_of(&impairment)? },
+            Event::Mended { impairment } => RecordKind::Mended { of: impairment_of(&impairment)? },
+            Event::TornWrite => RecordKind::TornWrite,
+            Event::DiskFailed { impairment } => RecordKind::DiskFailed { by: impairment_of(&impairment)? },
             Event::ClockStep { by_ns } => {
                 let far = Span::from_nanos(by_ns.unsigned_abs());
-                What::ClockStep { by: if by_ns < 0 { SignedSpan::backwards(far) } else { SignedSpan::forwards(far) } }
+                RecordKind::ClockStep {
+                    by: if by_ns < 0 { SignedSpan::backwards(far) } else { SignedSpan::forwards(far) },
+                }
             }
-            Event::Panic { text } => What::Panic { text },
-            Event::Violation { property, text } => What::Violation { property, text },
+            Event::Panic { text } => RecordKind::Panic { text },
+            Event::Violation { property, text } => RecordKind::Violation { property, text },
         })
     }
 }
@@ -388,7 +390,7 @@ fn impairment_of(word: &str) -> Result<Impairment, String> {
     known.ok_or_else(|| format!("there is no impairment `{word}`"))
 }
 
-impl From<Fate> for Passage {
+impl From<Fate> for Delivery {
     fn from(fate: Fate) -> Self {
         let time = Time::from_nanos;
         match fate {

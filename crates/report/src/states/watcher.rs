@@ -4,7 +4,7 @@ use super::{Change, Moment, Slot, States};
 use crate::texts::Texts;
 use crate::timeline::Interval;
 use faultlab_core::actor::line::State;
-use faultlab_core::actor::sheet::{News, Sheet};
+use faultlab_core::actor::state_lines::{News, StateLines};
 use faultlab_core::actor::{Node, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -46,7 +46,7 @@ struct Seen {
 /// A node's lines.
 #[derive(Default)]
 struct Face {
-    sheet: Sheet,
+    sheet: StateLines,
     /// What they follow from if the program does not say that itself: its memory, and what its disk has been through.
     source: Option<(u128, [u64; 4])>,
 }
@@ -99,7 +99,7 @@ impl<P: Protocol> Watcher<P> {
             *looked += (seen.now.sheet.lines().len() + seen.known[1].len()) as u64;
             book.note_lines(seen);
         }
-        for (timer, at) in world.alarms(id) {
+        for (timer, at) in world.timers(id) {
             let label = *alarms.entry(timer).or_insert_with(|| book.label(Slot::Alarm, &format!("{timer:?}")));
             book.now.push((label, at.unwrap_or(world.now()).as_nanos()));
         }
@@ -127,7 +127,7 @@ impl Face {
     /// Whether any line is new or gone.
     fn look<P: Protocol>(&mut self, node: &Node<P>, disk: &P::Disk, standing: [u64; 4]) -> bool {
         self.sheet.begin();
-        node.actor().tell(disk, &mut self.sheet);
+        node.actor().describe(disk, &mut self.sheet);
         if self.sheet.is_told() {
             return self.sheet.end();
         }
@@ -176,7 +176,7 @@ impl Book {
     }
 
     /// Gathers the lines of a durable state that are not as in the state that the node sees; empty ones for lines that it lacks.
-    fn gather_durable(&mut self, now: &Sheet, durable: &Sheet) {
+    fn gather_durable(&mut self, now: &StateLines, durable: &StateLines) {
         let (now, durable) = (now.lines(), durable.lines());
         for (place, told) in durable.iter().enumerate() {
             if !holds(now, place, |other| other.line == told.line) {

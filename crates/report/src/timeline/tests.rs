@@ -21,7 +21,7 @@ fn role(role: &'static str, from: u64, to: u64) -> RoleSpan {
 fn a_crash_without_a_restart_lasts_to_the_end() {
     let mut run = run();
     run.role(0, 0, "follower");
-    run.add(4 * SECOND, 0, What::Crash { lost_writes: 0 });
+    run.add(4 * SECOND, 0, RecordKind::Crash { lost_writes: 0 });
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     assert_eq!(timeline.lines[0].down, [interval(4, 10)]);
@@ -33,12 +33,12 @@ fn a_restarted_node_has_its_last_role_until_it_takes_another() {
     let mut run = run();
     run.role(0, 0, "follower");
     run.role(2 * SECOND, 0, "leader");
-    run.add(3 * SECOND, 0, What::Pause);
-    run.add(4 * SECOND, 0, What::Crash { lost_writes: 0 });
-    run.add(5 * SECOND, 0, What::Start { incarnation: 1 });
+    run.add(3 * SECOND, 0, RecordKind::Pause);
+    run.add(4 * SECOND, 0, RecordKind::Crash { lost_writes: 0 });
+    run.add(5 * SECOND, 0, RecordKind::Start { incarnation: 1 });
     run.role(5 * SECOND, 0, "follower");
-    run.add(7 * SECOND, 0, What::Crash { lost_writes: 0 });
-    run.add(8 * SECOND, 0, What::Start { incarnation: 2 });
+    run.add(7 * SECOND, 0, RecordKind::Crash { lost_writes: 0 });
+    run.add(8 * SECOND, 0, RecordKind::Start { incarnation: 2 });
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     let line = &timeline.lines[0];
@@ -52,10 +52,10 @@ fn a_restarted_node_has_its_last_role_until_it_takes_another() {
 #[test]
 fn the_first_recorded_role_was_there_from_the_start() {
     let mut run = run();
-    run.add(2 * SECOND, 0, What::Crash { lost_writes: 0 });
-    run.add(3 * SECOND, 0, What::Start { incarnation: 1 });
+    run.add(2 * SECOND, 0, RecordKind::Crash { lost_writes: 0 });
+    run.add(3 * SECOND, 0, RecordKind::Start { incarnation: 1 });
     run.role(6 * SECOND, 0, "follower");
-    run.add(4 * SECOND, 1, What::Start { incarnation: 0 });
+    run.add(4 * SECOND, 1, RecordKind::Start { incarnation: 0 });
     run.role(4 * SECOND, 1, "node");
     let trace = run.done();
     let timeline = Timeline::of(&trace);
@@ -71,9 +71,9 @@ fn a_fault_lasts_from_its_begin_to_its_end() {
     run.add(
         5 * SECOND,
         None,
-        What::FaultBegin { fault: 1, text: "slow disk".into(), groups: Vec::new(), ends: Vec::new() },
+        RecordKind::FaultBegin { fault: 1, text: "slow disk".into(), groups: Vec::new(), ends: Vec::new() },
     );
-    run.add(6 * SECOND, None, What::FaultEnd { fault: 7 });
+    run.add(6 * SECOND, None, RecordKind::FaultEnd { fault: 7 });
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     let seen = timeline.faults.iter().map(|fault| (fault.text, fault.groups.len(), fault.during)).collect::<Vec<_>>();
@@ -84,9 +84,13 @@ fn a_fault_lasts_from_its_begin_to_its_end() {
 fn nothing_is_claimed_behind_the_cut_of_a_trace() {
     let mut run = run();
     run.role(0, 0, "follower");
-    run.add(SECOND, None, What::FaultBegin { fault: 0, text: "crash n2".into(), groups: Vec::new(), ends: Vec::new() });
-    run.add(SECOND, 1, What::Crash { lost_writes: 0 });
-    run.add(2 * SECOND, 2, What::Invoke { op: 1, text: "Get".into() });
+    run.add(
+        SECOND,
+        None,
+        RecordKind::FaultBegin { fault: 0, text: "crash n2".into(), groups: Vec::new(), ends: Vec::new() },
+    );
+    run.add(SECOND, 1, RecordKind::Crash { lost_writes: 0 });
+    run.add(2 * SECOND, 2, RecordKind::Invoke { op: 1, text: "Get".into() });
     run.trace.left_out = 3;
     let trace = run.done();
     let timeline = Timeline::of(&trace);
@@ -112,13 +116,13 @@ fn operations_end_with_an_outcome_and_a_latency() {
 fn every_copy_of_a_message_has_one_fate() {
     let mut run = run();
     let at = Time::ZERO;
-    for passage in [Passage::Lost, Passage::Cut, Passage::Capped, Passage::Arrives { at }] {
+    for passage in [Delivery::Lost, Delivery::Cut, Delivery::Capped, Delivery::Arrives { at }] {
         run.message(0, 0, 1, "Ping", passage);
     }
-    run.message(0, 0, 1, "Ping", Passage::Duplicated { at, again: at });
-    run.add(9, 1, What::Drop { from: Some(NodeId(0)), kind: "Ping", reason: DropReason::Down });
-    run.add(9, 1, What::Drop { from: None, kind: "op", reason: DropReason::InboxFull });
-    run.message(0, 0, 1, "Pong", Passage::Lost);
+    run.message(0, 0, 1, "Ping", Delivery::Duplicated { at, again: at });
+    run.add(9, 1, RecordKind::Drop { from: Some(NodeId(0)), kind: "Ping", reason: DropReason::Down });
+    run.add(9, 1, RecordKind::Drop { from: None, kind: "op", reason: DropReason::InboxFull });
+    run.message(0, 0, 1, "Pong", Delivery::Lost);
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     let ping = timeline.messages[0];
@@ -130,8 +134,8 @@ fn every_copy_of_a_message_has_one_fate() {
 #[test]
 fn violations_and_panics_are_marked() {
     let mut run = run();
-    run.add(SECOND, 1, What::Panic { text: "index out of bounds".into() });
-    run.add(2 * SECOND, None, What::Violation { property: "one leader".into(), text: "two".into() });
+    run.add(SECOND, 1, RecordKind::Panic { text: "index out of bounds".into() });
+    run.add(2 * SECOND, None, RecordKind::Violation { property: "one leader".into(), text: "two".into() });
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     let seen = timeline.violations.iter().map(|mark| (mark.node, mark.property, mark.text)).collect::<Vec<_>>();
@@ -142,7 +146,7 @@ fn violations_and_panics_are_marked() {
 fn a_panic_ends_the_run() {
     let mut run = run();
     run.role(0, 0, "follower");
-    run.add(SECOND, 0, What::Panic { text: "overflow".into() });
+    run.add(SECOND, 0, RecordKind::Panic { text: "overflow".into() });
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     assert_eq!((timeline.end, timeline.cut), (interval(0, 10).to, Some(interval(0, 1).to)));
@@ -153,11 +157,11 @@ fn a_panic_ends_the_run() {
 fn what_is_wrong_with_a_machine_outlasts_a_crash_and_ends_with_its_fault() {
     use faultlab_core::engine::trace::Impairment::{DiskFull, Slow};
     let mut run = run();
-    run.add(SECOND, 0, What::Impaired { by: Slow });
-    run.add(2 * SECOND, 0, What::Impaired { by: DiskFull });
-    run.add(3 * SECOND, 0, What::Crash { lost_writes: 0 });
-    run.add(4 * SECOND, 0, What::Mended { of: DiskFull });
-    run.add(5 * SECOND, 0, What::ClockStep { by: faultlab_core::engine::SignedSpan::ZERO });
+    run.add(SECOND, 0, RecordKind::Impaired { by: Slow });
+    run.add(2 * SECOND, 0, RecordKind::Impaired { by: DiskFull });
+    run.add(3 * SECOND, 0, RecordKind::Crash { lost_writes: 0 });
+    run.add(4 * SECOND, 0, RecordKind::Mended { of: DiskFull });
+    run.add(5 * SECOND, 0, RecordKind::ClockStep { by: faultlab_core::engine::SignedSpan::ZERO });
     let trace = run.done();
     let line = &Timeline::of(&trace).lines[0];
     let impaired: Vec<_> = line.impaired.iter().map(|span| (span.by, span.during)).collect();

@@ -10,30 +10,30 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
 
 /// One of these kinds of messages; `None`, which means any message, if the pattern lists no kinds.
-fn some_kind(messages: &[&'static str], chance: &mut Stream) -> Option<String> {
-    (!messages.is_empty()).then(|| chance.one_of(messages).to_owned())
+fn some_kind(messages: &[&'static str], rng: &mut Stream) -> Option<String> {
+    (!messages.is_empty()).then(|| rng.one_of(messages).to_owned())
 }
 
 /// The number of a message: as often one of the first as a later one.
-fn some_number(chance: &mut Stream) -> u64 {
-    let most = 1 << chance.below(6);
-    1 + chance.below(most)
+fn some_number(rng: &mut Stream) -> u64 {
+    let most = 1 << rng.below(6);
+    1 + rng.below(most)
 }
 
 /// On each link one message of some kind comes late by this much.
-pub(crate) fn late_message(fault: &mut FaultTable, by: Span, messages: &[&'static str], chance: &mut Stream) {
-    let (kind, nth) = (some_kind(messages, chance), some_number(chance));
+pub(crate) fn late_message(fault: &mut FaultTable, by: Span, messages: &[&'static str], rng: &mut Stream) {
+    let (kind, nth) = (some_kind(messages, rng), some_number(rng));
     fault.delay = Some(Box::new(DelayTable::nth_of(kind, nth, SpanRange::exactly(by))));
 }
 
 /// On each link one message of some kind arrives twice, the second time late by this much.
-pub(crate) fn late_copy(fault: &mut FaultTable, by: Span, messages: &[&'static str], chance: &mut Stream) {
-    let (kind, nth) = (some_kind(messages, chance), some_number(chance));
+pub(crate) fn late_copy(fault: &mut FaultTable, by: Span, messages: &[&'static str], rng: &mut Stream) {
+    let (kind, nth) = (some_kind(messages, rng), some_number(rng));
     fault.late_copy = Some(Box::new(DelayTable::nth_of(kind, nth, SpanRange::exactly(by))));
 }
 
 /// The moment when a server receives a message of some kind, or writes.
-pub(crate) fn some_moment(within: Span, messages: &[&'static str], chance: &mut Stream) -> UponTable {
-    let kind = if chance.below(4) == 0 { None } else { some_kind(messages, chance) };
-    UponTable { nth: some_number(chance), within: Some(within), ..UponTable::new(kind) }
+pub(crate) fn some_moment(within: Span, messages: &[&'static str], rng: &mut Stream) -> UponTable {
+    let kind = if rng.below(4) == 0 { None } else { some_kind(messages, rng) };
+    UponTable { nth: some_number(rng), within: Some(within), ..UponTable::new(kind) }
 }

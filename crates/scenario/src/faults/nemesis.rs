@@ -20,7 +20,7 @@ use super::times::{MOST_FAULTS, longest_wait, strikes};
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::some_of::SomeOf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -127,17 +127,17 @@ impl NemesisTable {
         let mut harm = Vec::new();
         let mut at = self.from;
         for ordinal in 0_u64.. {
-            let mut chance = Stream::new(run.seed, Domain::Nemesis, ordinal);
-            at = at + self.spread.draw(self.every, &mut chance);
+            let mut rng = Stream::new(run.seed, Domain::Nemesis, ordinal);
+            at = at + self.spread.draw(self.every, &mut rng);
             if at >= end || faults.len() > MOST_FAULTS {
                 break;
             }
-            let lasts = self.spread.draw(self.lasts, &mut chance).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
+            let lasts = self.spread.draw(self.lasts, &mut rng).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
             let kinds = self.kinds_at(at);
             if kinds.is_empty() || lasts.is_zero() {
                 continue;
             }
-            let kind = kinds[chance.below(kinds.len() as u64) as usize];
+            let kind = kinds[rng.below(kinds.len() as u64) as usize];
             let lasts = lasts.min(self.allowed(kind, at));
             harm.retain(|harm: &Harm| harm.until > at);
             if harm.len() >= self.at_once as usize {
@@ -145,11 +145,11 @@ impl NemesisTable {
             }
             let beside = own.iter().filter(|other| other.from < at + lasts && at < other.until);
             let room = self.room(harm.iter().chain(beside), run);
-            let (who, harmed) = self.target(kind, room, run, &mut chance);
+            let (who, harmed) = self.target(kind, room, run, &mut rng);
             if kind.harms() && harmed > room {
                 continue;
             }
-            let (fault, lasts) = kind.fault(at, lasts, Selector(who), run.messages, &mut chance);
+            let (fault, lasts) = kind.fault(at, lasts, Selector(who), run.messages, &mut rng);
             harm.push(Harm { from: at, until: at + lasts, servers: if kind.harms() { harmed } else { 0 } });
             faults.push(fault);
         }
@@ -208,11 +208,11 @@ impl NemesisTable {
     }
 
     /// Whom a fault strikes, and how many servers these are at most.
-    fn target(&self, kind: Kind, room: u32, run: &Run<'_>, chance: &mut Stream) -> (Who, u32) {
+    fn target(&self, kind: Kind, room: u32, run: &Run<'_>, rng: &mut Stream) -> (Targets, u32) {
         let who = match self.targets.len() {
-            _ if matches!(kind, Kind::Blackout | Kind::Ring) => Who::All,
-            0 => usual_target(kind, room, run, chance),
-            count => self.targets[chance.below(count as u64) as usize].0.clone(),
+            _ if matches!(kind, Kind::Blackout | Kind::Ring) => Targets::All,
+            0 => usual_target(kind, room, run, rng),
+            count => self.targets[rng.below(count as u64) as usize].0.clone(),
         };
         let size = size(&who, run);
         (who, size)
@@ -220,16 +220,16 @@ impl NemesisTable {
 }
 
 /// How many servers a selector means at most.
-fn size(who: &Who, run: &Run<'_>) -> u32 {
+fn size(who: &Targets, run: &Run<'_>) -> u32 {
     let size = match who {
-        Who::Named(names) if names.iter().any(|name| name.contains(['*', '?'])) => run.servers,
-        Who::Named(names) => names.len() as u32,
-        Who::One(text) => SomeOf::read(text).count.unwrap_or(1),
-        Who::Random(count) => *count,
-        Who::Minority => run.servers.saturating_sub(1) / 2,
-        Who::Majority => run.servers / 2 + 1,
+        Targets::Named(names) if names.iter().any(|name| name.contains(['*', '?'])) => run.servers,
+        Targets::Named(names) => names.len() as u32,
+        Targets::One(text) => SomeOf::read(text).count.unwrap_or(1),
+        Targets::Random(count) => *count,
+        Targets::Minority => run.servers.saturating_sub(1) / 2,
+        Targets::Majority => run.servers / 2 + 1,
         who if who.is_there() => 1,
-        Who::Role(_) | Who::Region(_) | Who::All | Who::Rest => run.servers,
+        Targets::Role(_) | Targets::Region(_) | Targets::All | Targets::Rest => run.servers,
     };
     size.min(run.servers)
 }
@@ -242,23 +242,23 @@ struct Harm {
 }
 
 /// A random server, several, or one of a random role.
-fn usual_target(kind: Kind, room: u32, run: &Run<'_>, chance: &mut Stream) -> Who {
+fn usual_target(kind: Kind, room: u32, run: &Run<'_>, rng: &mut Stream) -> Targets {
     let most = if kind.harms() { room.max(1) } else { run.servers.max(1) };
-    match chance.below(3) {
-        0 => Who::Random(1),
-        1 => Who::Random(1 + chance.below(u64::from(most)) as u32),
+    match rng.below(3) {
+        0 => Targets::Random(1),
+        1 => Targets::Random(1 + rng.below(u64::from(most)) as u32),
         _ => match run.roles.len() {
-            0 => Who::Random(1),
-            count => Who::One(run.roles[chance.below(count as u64) as usize].to_owned()),
+            0 => Targets::Random(1),
+            count => Targets::One(run.roles[rng.below(count as u64) as usize].to_owned()),
         },
     }
 }
 
 impl Spread {
-    fn draw(self, range: SpanRange, chance: &mut Stream) -> Span {
+    fn draw(self, range: SpanRange, rng: &mut Stream) -> Span {
         match self {
-            Self::LogUniform => log_uniform(range, chance),
-            Self::Uniform => chance.span(range),
+            Self::LogUniform => log_uniform(range, rng),
+            Self::Uniform => rng.span(range),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Random lengths of time that are short as often as long: the lengths of drawn faults and the gaps between them.
 
-use faultlab_core::engine::law::log2;
+use faultlab_core::engine::distribution::log2;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
 
@@ -22,16 +22,16 @@ impl LogUniform {
         Self { min, max, octaves: log2(max.into()).saturating_sub(log2(min.into())) as u64 }
     }
 
-    pub(crate) fn draw(self, chance: &mut Stream) -> Span {
-        let low = self.min << (chance.below(self.octaves) >> 32);
+    pub(crate) fn draw(self, rng: &mut Stream) -> Span {
+        let low = self.min << (rng.below(self.octaves) >> 32);
         let high = low.saturating_mul(2).min(self.max.max(low + 1));
-        Span::from_nanos((low + chance.below(high - low)).clamp(self.min, self.max))
+        Span::from_nanos((low + rng.below(high - low)).clamp(self.min, self.max))
     }
 }
 
 /// One such length.
-pub(crate) fn log_uniform(range: SpanRange, chance: &mut Stream) -> Span {
-    LogUniform::over(range).draw(chance)
+pub(crate) fn log_uniform(range: SpanRange, rng: &mut Stream) -> Span {
+    LogUniform::over(range).draw(rng)
 }
 
 #[cfg(test)]
@@ -43,10 +43,10 @@ mod tests {
     #[test]
     fn octaves_are_as_likely_as_they_are_long() {
         let range = SpanRange::new(Span::from_millis(1), Span::from_millis(12));
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let mut counts = [0_u32; 4];
         for _ in 0..10_000 {
-            let drawn = log_uniform(range, &mut chance);
+            let drawn = log_uniform(range, &mut rng);
             assert!(drawn >= range.min && drawn <= range.max);
             counts[(drawn.as_nanos() / 1_000_000).ilog2() as usize] += 1;
         }
@@ -54,6 +54,6 @@ mod tests {
             assert!(count.abs_diff(expected) < 150, "{counts:?}");
         }
         let fixed = SpanRange::exactly(Span::from_millis(5));
-        assert_eq!(log_uniform(fixed, &mut chance), fixed.min);
+        assert_eq!(log_uniform(fixed, &mut rng), fixed.min);
     }
 }

@@ -2,8 +2,8 @@
 
 use crate::tables::select::Selector;
 use faultlab_core::engine::Span;
-use faultlab_core::sim::fault::Who;
-use faultlab_core::sim::moment::{Deed, Moment};
+use faultlab_core::sim::fault::Targets;
+use faultlab_core::sim::moment::{Moment, NodeEvent};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +34,7 @@ pub struct UponTable {
 }
 
 fn all_servers() -> Selector {
-    Selector(Who::All)
+    Selector(Targets::All)
 }
 
 fn is_all_servers(on: &Selector) -> bool {
@@ -68,9 +68,9 @@ impl UponTable {
 
     pub(crate) fn moment(&self) -> Moment {
         let deed = match self.message() {
-            Some(("received", _)) => Deed::Receives,
-            Some(_) => Deed::Sends,
-            None => Deed::Writes,
+            Some(("received", _)) => NodeEvent::Receives,
+            Some(_) => NodeEvent::Sends,
+            None => NodeEvent::Writes,
         };
         let mut moment = Moment::new(deed);
         moment.kind = self.message().map(|(_, kind)| kind.to_owned());

@@ -18,7 +18,7 @@ use crate::running::configured::{self, AnyConfigured};
 use crate::running::run::{self, RunOptions, RunReport};
 use crate::schema;
 use faultlab_check::exhaustive::{Options, Progress};
-use faultlab_check::{Claim, claims_of};
+use faultlab_check::{Property, claims_of};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -159,7 +159,7 @@ impl<T: Pattern> AnyPattern for T {
         T::Protocol::kinds()
     }
 
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let monitors = T::monitors(&T::Config::default(), &T::Load::default());
         claims_of(&monitors)
     }

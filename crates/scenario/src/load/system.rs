@@ -9,7 +9,7 @@ use crate::pattern::{Bug, Counter};
 use crate::reading::diagnostic::ScenarioError;
 use crate::running::configured;
 use crate::schema;
-use faultlab_check::{Claim, claims_of};
+use faultlab_check::{Property, claims_of};
 use faultlab_core::actor::Protocol;
 
 impl<S: System> AnyPattern for SystemPattern<S> {
@@ -33,7 +33,7 @@ impl<S: System> AnyPattern for SystemPattern<S> {
         S::Protocol::kinds()
     }
 
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         claims_of(&self.0.monitors())
     }
 

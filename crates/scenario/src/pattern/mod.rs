@@ -79,6 +79,9 @@ pub trait Pattern: Sync + Send + 'static {
     /// [work](Protocol::is_work), or by [`Context::work`](faultlab_core::actor::Context::work).
     const WORKS: bool = false;
 
+    /// Names that properties had in an earlier version, each with the property that covers it now. Files and options may still use them.
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[];
+
     /// How long a message travels if the file does not say it. Default: 1 to 10 ms, as between cities.
     fn latency() -> Latency {
         NetworkTable::default().latency
@@ -142,10 +145,10 @@ pub trait Pattern: Sync + Send + 'static {
 
     /// Draws other settings that should serve as well under the faults of this class: in swarms and storms more or fewer servers,
     /// small batches, tight timeouts. What a scenario file says outlives it.
-    fn vary(_config: &mut Self::Config, _class: Class, _chance: &mut Stream) {}
+    fn vary(_config: &mut Self::Config, _class: Class, _rng: &mut Stream) {}
 
     /// Draws another load for these settings: more or fewer clients, and what an operator does meanwhile.
-    fn vary_load(_config: &Self::Config, _load: &mut Self::Load, _class: Class, _chance: &mut Stream) {}
+    fn vary_load(_config: &Self::Config, _load: &mut Self::Load, _class: Class, _rng: &mut Stream) {}
 
     /// What it tolerates under these settings. Default: timeouts of a tenth of a second, clocks of any speed, and writes that are
     /// lost from the end.

@@ -9,7 +9,7 @@ use crate::faults::table::FaultTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// How long a client is down or paused.
 const AWAY: SpanRange = SpanRange { min: MOMENT, max: Span::from_secs(1) };
@@ -18,18 +18,18 @@ const AWAY: SpanRange = SpanRange { min: MOMENT, max: Span::from_secs(1) };
 ///
 /// A file must not strike a node that is down. So the faults of one client do not overlap, and none are drawn if the `written` faults
 /// name any nodes to crash or pause.
-pub(super) fn draw(clients: &[String], written: &[FaultTable], end: Span, chance: &mut Stream) -> Vec<FaultTable> {
+pub(super) fn draw(clients: &[String], written: &[FaultTable], end: Span, rng: &mut Stream) -> Vec<FaultTable> {
     let mut stopped = written.iter().flat_map(|fault| [&fault.crash, &fault.pause]).flatten();
-    if clients.is_empty() || end <= AWAY.max || stopped.any(|who| matches!(who.0, Who::Named(_))) {
+    if clients.is_empty() || end <= AWAY.max || stopped.any(|who| matches!(who.0, Targets::Named(_))) {
         return Vec::new();
     }
     let (mut faults, mut away) = (Vec::new(), Vec::new());
-    for _ in 0..chance.one_of(&[0, 0, 2, 6]) {
-        let at = chance.span(SpanRange::new(Span::ZERO, end - AWAY.max));
-        let lasts = log_uniform(AWAY, chance);
-        let name = &clients[chance.below(clients.len() as u64) as usize];
-        let client = Some(Selector(Who::Named(vec![name.clone()])));
-        let fault = match chance.below(2) {
+    for _ in 0..rng.one_of(&[0, 0, 2, 6]) {
+        let at = rng.span(SpanRange::new(Span::ZERO, end - AWAY.max));
+        let lasts = log_uniform(AWAY, rng);
+        let name = &clients[rng.below(clients.len() as u64) as usize];
+        let client = Some(Selector(Targets::Named(vec![name.clone()])));
+        let fault = match rng.below(2) {
             0 => FaultTable { crash: client, ..FaultTable::at(at, lasts) },
             _ => FaultTable { pause: client, ..FaultTable::at(at, lasts) },
         };

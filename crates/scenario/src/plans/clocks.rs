@@ -9,19 +9,19 @@
 use crate::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
 use crate::faults::spread::log_uniform;
 use crate::faults::table::FaultTable;
-use crate::faults::targets::Targets;
+use crate::faults::targets::Candidates;
 use crate::tables::machines::ClockTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Drift, Share, SignedSpan, Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// For each server a clock that is fast by up to `bound`, as often as not by all of it.
-pub(super) fn fast(servers: &[String], bound: Share, chance: &mut Stream) -> Vec<ClockTable> {
+pub(super) fn fast(servers: &[String], bound: Share, rng: &mut Stream) -> Vec<ClockTable> {
     let clock = |name: &String| -> Option<ClockTable> {
         let most = u64::from(bound.as_ppm());
-        let by = if chance.below(2) == 0 { most } else { chance.below(most + 1) };
-        let node = Selector(Who::Named(vec![name.clone()]));
+        let by = if rng.below(2) == 0 { most } else { rng.below(most + 1) };
+        let node = Selector(Targets::Named(vec![name.clone()]));
         // A clock that is right is no clock to write down.
         (by > 0).then(|| ClockTable { node, offset: Default::default(), drift: Drift::from_ppm(by as i32) })
     };
@@ -35,7 +35,7 @@ const SLOW: SpanRange = SpanRange { min: Span::from_millis(300), max: Span::from
 pub(super) fn slow(
     bound: Share,
     end: Span,
-    chance: &mut Stream,
+    rng: &mut Stream,
     whom: &dyn Fn(&mut Stream) -> Selector,
 ) -> Vec<FaultTable> {
     let by = Drift::from_ppm(-(bound.as_ppm() as i32));
@@ -43,12 +43,12 @@ pub(super) fn slow(
     if bound == Share::NEVER {
         return faults;
     }
-    let mut at = Span::from_millis(100) + log_uniform(SLOW, chance);
+    let mut at = Span::from_millis(100) + log_uniform(SLOW, rng);
     while at < end {
-        let lasts = log_uniform(SLOW, chance).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
-        let clock_drift = Some(ClockDriftTable { who: whom(chance), by });
+        let lasts = log_uniform(SLOW, rng).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
+        let clock_drift = Some(ClockDriftTable { who: whom(rng), by });
         faults.push(FaultTable { clock_drift, ..FaultTable::at(at, lasts) });
-        at = at + lasts + log_uniform(SLOW, chance);
+        at = at + lasts + log_uniform(SLOW, rng);
     }
     faults
 }
@@ -61,22 +61,22 @@ const WRONG: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::fro
 
 /// Steps of the clocks of some servers or of all clients, one after the other, until `end`. Two plans of three have none, because no time
 /// is calm while a clock is wrong.
-pub(super) fn steps(targets: &Targets, end: Span, chance: &mut Stream) -> Vec<FaultTable> {
+pub(super) fn steps(targets: &Candidates, end: Span, rng: &mut Stream) -> Vec<FaultTable> {
     let mut faults = Vec::new();
-    if chance.below(3) > 0 {
+    if rng.below(3) > 0 {
         return faults;
     }
-    let mut at = log_uniform(WRONG, chance);
+    let mut at = log_uniform(WRONG, rng);
     while at < end {
-        let lasts = log_uniform(WRONG, chance).min(end - at);
-        let by = SignedSpan::forwards(log_uniform(STEP, chance));
-        let by = chance.one_of(&[by, by.back()]);
-        let who = match targets.clients.is_empty() || chance.below(2) == 0 {
-            true => targets.some(chance),
-            false => Selector(Who::Named(targets.clients.clone())),
+        let lasts = log_uniform(WRONG, rng).min(end - at);
+        let by = SignedSpan::forwards(log_uniform(STEP, rng));
+        let by = rng.one_of(&[by, by.back()]);
+        let who = match targets.clients.is_empty() || rng.below(2) == 0 {
+            true => targets.some(rng),
+            false => Selector(Targets::Named(targets.clients.clone())),
         };
         faults.push(FaultTable { clock_step: Some(ClockStepTable { who, by }), ..FaultTable::at(at, lasts) });
-        at = at + lasts + log_uniform(WRONG, chance);
+        at = at + lasts + log_uniform(WRONG, rng);
     }
     faults
 }
@@ -90,10 +90,10 @@ mod tests {
     fn clocks_stay_within_what_the_pattern_puts_up_with() {
         let bound = Share::from_ppm(100_000);
         for seed in 0..200 {
-            let mut chance = Stream::new(seed, Domain::Plan, 0);
-            let fast = fast(&["a".into(), "b".into()], bound, &mut chance);
+            let mut rng = Stream::new(seed, Domain::Plan, 0);
+            let fast = fast(&["a".into(), "b".into()], bound, &mut rng);
             assert!(fast.iter().all(|clock| (0..=100_000).contains(&clock.drift.as_ppm())));
-            let slow = slow(bound, Span::from_secs(8), &mut chance, &|_| Selector(Who::All));
+            let slow = slow(bound, Span::from_secs(8), &mut rng, &|_| Selector(Targets::All));
             for fault in &slow {
                 assert_eq!(fault.clock_drift.as_ref().map(|table| table.by.as_ppm()), Some(-100_000));
             }

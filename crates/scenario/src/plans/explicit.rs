@@ -11,7 +11,7 @@ use crate::running::blueprint::Blueprint;
 use crate::running::configured::AnyConfigured;
 use crate::running::struck::EVERY_FAULT;
 use crate::tables::select::Selector;
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// The scenario with the faults of its run, `struck` telling whom each of them met.
 pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, struck: &[Vec<Vec<String>>]) -> Common {
@@ -48,7 +48,7 @@ fn name(fault: &mut FaultTable, groups: &[Vec<String>]) {
     if groups.is_empty() || groups.iter().any(Vec::is_empty) {
         return;
     }
-    let named = |group: &Vec<String>| Selector(Who::Named(group.clone()));
+    let named = |group: &Vec<String>| Selector(Targets::Named(group.clone()));
     for kind in fault.kinds() {
         match kind.whom {
             Whom::Groups => {

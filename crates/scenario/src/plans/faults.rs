@@ -7,7 +7,7 @@ use crate::faults::kinds::links::DRAW_CLOG;
 use crate::faults::kinds::nodes::{DRAW_CRASH, DRAW_PAUSE, DRAW_RESTART_OF_ALL, DRAW_SLOW_DISK};
 use crate::faults::spread::LogUniform;
 use crate::faults::table::FaultTable;
-use crate::faults::targets::Targets;
+use crate::faults::targets::Candidates;
 use crate::pattern::class::Class;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::random::Stream;
@@ -36,32 +36,32 @@ impl Rhythm {
 }
 
 /// The faults of a plan, which are over at `end`.
-pub(super) fn draw(class: Class, targets: &Targets, end: Span, chance: &mut Stream) -> Vec<FaultTable> {
-    let mut ways = ways(class, chance);
+pub(super) fn draw(class: Class, targets: &Candidates, end: Span, rng: &mut Stream) -> Vec<FaultTable> {
+    let mut ways = ways(class, rng);
     ways.retain(|draw| draw.servers <= targets.servers.len());
     let Rhythm { gap, length, momentary } = Rhythm::of(class);
     // A swarm also draws how thick its faults come, so that some runs have few.
-    let thinning = if class == Class::Swarm { 1 + chance.below(4) } else { 1 };
+    let thinning = if class == Class::Swarm { 1 + rng.below(4) } else { 1 };
     let (gap, length) = (LogUniform::over(gap), LogUniform::over(length));
     let mut faults = Vec::with_capacity(128);
-    let mut at = Span::from_millis(100) + gap.draw(chance);
+    let mut at = Span::from_millis(100) + gap.draw(rng);
     while at < end && !ways.is_empty() {
-        let lasts = match chance.below(100) < momentary {
+        let lasts = match rng.below(100) < momentary {
             true => MOMENT,
-            false => length.draw(chance),
+            false => length.draw(rng),
         };
         let lasts = Span::from_nanos(lasts.as_nanos().min(end.as_nanos() - at.as_nanos()).max(1));
         let mut fault = FaultTable::at(at, lasts);
-        (chance.one_of(&ways).fill)(&mut fault, targets, chance);
+        (rng.one_of(&ways).fill)(&mut fault, targets, rng);
         faults.push(fault);
-        at = at + gap.draw(chance).times(thinning);
+        at = at + gap.draw(rng).times(thinning);
     }
     faults
 }
 
 /// The ways to draw a fault that a plan has: all that the class knows, or in a swarm and a storm those that a coin leaves.
-fn ways(class: Class, chance: &mut Stream) -> Vec<&'static Draw> {
-    let mut coin = |_: &&Draw| chance.below(2) == 0;
+fn ways(class: Class, rng: &mut Stream) -> Vec<&'static Draw> {
+    let mut coin = |_: &&Draw| rng.below(2) == 0;
     match class {
         Class::Written | Class::Calm | Class::Zombies => Vec::new(),
         Class::Faults => vec![&DRAW_PARTITION, &DRAW_PARTITION, &DRAW_ONE_WAY, &DRAW_CRASH, &DRAW_PAUSE],

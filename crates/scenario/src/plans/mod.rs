@@ -17,7 +17,7 @@ mod outages;
 mod zombies;
 
 use super::faults::spread::log_uniform;
-use super::faults::targets::Targets;
+use super::faults::targets::Candidates;
 use super::faults::times::{MOST_FAULTS, strikes};
 use super::file::own::Common;
 use super::pattern::Tolerance;
@@ -29,7 +29,7 @@ use super::tables::network::NetworkTable;
 use super::validate;
 use explicit::allow_misses;
 use faultlab_check::exhaustive::replay::LIVE;
-use faultlab_check::{Claim, Kind, SETTLING};
+use faultlab_check::{Kind, Property, SETTLING};
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Share, Span, SpanRange};
 use order::Orders;
@@ -70,34 +70,34 @@ pub(super) fn draw(
     // These name nodes and events of the file as it stands.
     (plan.check, plan.schedule) = (None, None);
     plan.expect.violates.retain(|name| name != LIVE.name);
-    let chance = |quantity: Quantity| Stream::new(seed, Domain::Plan, quantity as u64);
+    let rng = |quantity: Quantity| Stream::new(seed, Domain::Plan, quantity as u64);
     let says = |section: &str, key: &str| said.get(section).is_some_and(|section| section.get(key).is_some());
-    network(&mut plan.network, class, &mut chance(Quantity::Network), &|key| says("network", key));
-    let settings = vary(&plan, settings, class, &chance, said);
+    network(&mut plan.network, class, &mut rng(Quantity::Network), &|key| says("network", key));
+    let settings = vary(&plan, settings, class, &rng, said);
     let (about, tolerance) = (settings.about(), settings.tolerance());
     if plan.network.order.is_none() {
-        plan.network.order = orders.draw(tolerance.patience, &mut chance(Quantity::Order));
+        plan.network.order = orders.draw(tolerance.patience, &mut rng(Quantity::Order));
     }
     if class >= Class::Swarm {
-        disks(&mut plan, &*settings, tolerance, &mut chance(Quantity::Disk), &says);
+        disks(&mut plan, &*settings, tolerance, &mut rng(Quantity::Disk), &says);
     }
-    let outage = outages::draw(about.stay_down, quiet_from(file), &mut chance(Quantity::Outage));
+    let outage = outages::draw(about.stay_down, quiet_from(file), &mut rng(Quantity::Outage));
     let outage = outage.filter(|_| class >= Class::Swarm);
     let end = outage.as_ref().map_or(quiet_from(file), |outage| outage.from);
-    let targets = Targets::of(&settings.nodes(), about.aims);
-    let moments = &mut chance(Quantity::Moments);
+    let targets = Candidates::of(&settings.nodes(), about.aims);
+    let moments = &mut rng(Quantity::Moments);
     match class {
-        Class::Zombies => zombies::draw(&mut plan, &targets, tolerance, end, &mut chance(Quantity::Faults), moments),
-        _ => troubles(&mut plan, class, &targets, tolerance, end, &chance),
+        Class::Zombies => zombies::draw(&mut plan, &targets, tolerance, end, &mut rng(Quantity::Faults), moments),
+        _ => troubles(&mut plan, class, &targets, tolerance, end, &rng),
     }
     if class >= Class::Swarm {
         plan.fault.extend(moments::draw(&about.kinds, tolerance.patience, end, moments));
     }
     if class >= Class::Swarm && about.clients_fail {
-        plan.fault.extend(clients::draw(&targets.clients, &file.fault, end, &mut chance(Quantity::Clients)));
+        plan.fault.extend(clients::draw(&targets.clients, &file.fault, end, &mut rng(Quantity::Clients)));
     }
     if class >= Class::Swarm && about.clocks_step {
-        plan.fault.extend(clocks::steps(&targets, end, &mut chance(Quantity::Steps)));
+        plan.fault.extend(clocks::steps(&targets, end, &mut rng(Quantity::Steps)));
     }
     if let Some(outage) = outage {
         // A network that loses or holds back messages all the time would excuse every delay.
@@ -120,7 +120,7 @@ pub(super) fn draw(
 
 /// The bounds that a file expects are meant for the file as it stands, and so is every claim that a system recovers in time. Under
 /// harsher conditions only the pattern's other `claims` count, both in a sweep and when one of its plans is run by itself.
-fn expect_less(expect: &mut Expect, claims: &[Claim]) {
+fn expect_less(expect: &mut Expect, claims: &[Property]) {
     expect.bounds.clear();
     expect.settles_within = None;
     let own = claims.iter().filter(|claim| claim.kind == Kind::Settles).map(|claim| claim.name);
@@ -136,21 +136,21 @@ fn expect_less(expect: &mut Expect, claims: &[Claim]) {
 fn troubles(
     plan: &mut Common,
     class: Class,
-    targets: &Targets,
+    targets: &Candidates,
     tolerance: Tolerance,
     end: Span,
-    chance: &dyn Fn(Quantity) -> Stream,
+    rng: &dyn Fn(Quantity) -> Stream,
 ) {
-    let mut drawn = faults::draw(class, targets, end, &mut chance(Quantity::Faults));
+    let mut drawn = faults::draw(class, targets, end, &mut rng(Quantity::Faults));
     // Syncs that take no time can be neither stalled nor slow, and a file that says so is refused.
     if plan.disk.sync.law().is_zero() {
         drawn.retain(|fault| fault.stall.is_none() && fault.slow.is_none());
     }
     plan.fault.append(&mut drawn);
-    let clocks = &mut chance(Quantity::Clocks);
+    let clocks = &mut rng(Quantity::Clocks);
     if class >= Class::Swarm && plan.clock.is_empty() && clocks.below(4) > 0 {
         plan.clock = clocks::fast(&targets.servers, tolerance.drift, clocks);
-        plan.fault.extend(clocks::slow(tolerance.drift, end, clocks, &|chance| targets.some(chance)));
+        plan.fault.extend(clocks::slow(tolerance.drift, end, clocks, &|rng| targets.some(rng)));
     }
 }
 
@@ -159,14 +159,14 @@ fn vary(
     plan: &Common,
     settings: &Arc<dyn AnyConfigured>,
     class: Class,
-    chance: &dyn Fn(Quantity) -> Stream,
+    rng: &dyn Fn(Quantity) -> Stream,
     said: &Table,
 ) -> Arc<dyn AnyConfigured> {
     let said = |section| said.get(section).and_then(Value::as_table);
     let sensible = |varied: &Arc<dyn AnyConfigured>| is_sensible(plan, &**varied);
-    let varied = settings.vary(class, &mut chance(Quantity::Settings), said("config"));
+    let varied = settings.vary(class, &mut rng(Quantity::Settings), said("config"));
     let settings = Some(varied).filter(sensible).unwrap_or_else(|| settings.clone());
-    let varied = settings.vary_load(class, &mut chance(Quantity::Load), said("workload"));
+    let varied = settings.vary_load(class, &mut rng(Quantity::Load), said("workload"));
     Some(varied).filter(sensible).unwrap_or(settings)
 }
 
@@ -223,12 +223,12 @@ fn quiet_from(file: &Common) -> Span {
 }
 
 /// How messages travel: calmly with a few losses, or with each kind of trouble by the toss of a coin.
-fn network(network: &mut NetworkTable, class: Class, chance: &mut Stream, says: &dyn Fn(&str) -> bool) {
+fn network(network: &mut NetworkTable, class: Class, rng: &mut Stream, says: &dyn Fn(&str) -> bool) {
     let rough = matches!(class, Class::Swarm | Class::Storm);
     let mut share = |most: u32| match rough {
         false => Share::from_ppm(20_000),
-        true if chance.below(2) == 0 => Share::NEVER,
-        true => Share::from_ppm(chance.below(u64::from(most)) as u32),
+        true if rng.below(2) == 0 => Share::NEVER,
+        true => Share::from_ppm(rng.below(u64::from(most)) as u32),
     };
     let (loss, duplicate, reorder) = (share(300_000), share(400_000), share(200_000));
     if !says("loss") {
@@ -247,7 +247,7 @@ fn network(network: &mut NetworkTable, class: Class, chance: &mut Stream, says: 
         network.reorder_delay = SpanRange::new(Span::ZERO, Span::from_millis(400));
     }
     if !says("latency") {
-        let mean = log_uniform(SpanRange::new(Span::from_micros(500), Span::from_millis(30)), chance);
+        let mean = log_uniform(SpanRange::new(Span::from_micros(500), Span::from_millis(30)), rng);
         network.latency =
             SpanRange::new(Span::from_nanos(mean.as_nanos() / 2), Span::from_nanos(mean.as_nanos() / 2 * 3)).into();
     }

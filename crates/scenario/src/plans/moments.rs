@@ -3,11 +3,11 @@
 use crate::faults::aimed::{late_copy, late_message, some_moment};
 use crate::faults::spread::log_uniform;
 use crate::faults::table::FaultTable;
-use crate::faults::targets::Targets;
+use crate::faults::targets::Candidates;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// How long a process that restarts at once is down: shorter than an election takes.
 pub(super) const MOMENT: Span = Span::from_millis(3);
@@ -19,43 +19,43 @@ const WAIT: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::from
 const SHORTEST: Span = Span::from_millis(10);
 
 /// Draws such faults, which are over at `end`. The shortest timeout of the nodes is `patience`.
-pub(super) fn draw(messages: &[&'static str], patience: Span, end: Span, chance: &mut Stream) -> Vec<FaultTable> {
+pub(super) fn draw(messages: &[&'static str], patience: Span, end: Span, rng: &mut Stream) -> Vec<FaultTable> {
     // Half of the plans have none, because these faults hide others.
-    let count = chance.one_of(&[0, 0, 1, 2]);
-    (0..count).filter_map(|_| aimed(messages, patience.max(Span::from_millis(1)), end, chance)).collect()
+    let count = rng.one_of(&[0, 0, 1, 2]);
+    (0..count).filter_map(|_| aimed(messages, patience.max(Span::from_millis(1)), end, rng)).collect()
 }
 
-fn aimed(messages: &[&'static str], patience: Span, end: Span, chance: &mut Stream) -> Option<FaultTable> {
-    let at = Span::from_nanos(chance.below(end.as_nanos() / 2));
+fn aimed(messages: &[&'static str], patience: Span, end: Span, rng: &mut Stream) -> Option<FaultTable> {
+    let at = Span::from_nanos(rng.below(end.as_nanos() / 2));
     let rest = Span::from_nanos(end.as_nanos() - at.as_nanos());
     if rest < SHORTEST {
         return None;
     }
-    let way = chance.below(4);
+    let way = rng.below(4);
     if way < 2 {
         // Late by several timeouts, so that the receiver has long given up.
-        let by = log_uniform(SpanRange::new(patience, patience.times(12)), chance)
-            .min(Span::from_nanos(rest.as_nanos() / 2));
+        let by =
+            log_uniform(SpanRange::new(patience, patience.times(12)), rng).min(Span::from_nanos(rest.as_nanos() / 2));
         let mut fault = FaultTable::at(at, Span::from_nanos(rest.as_nanos() - by.as_nanos()));
         let late = if way == 0 { late_message } else { late_copy };
-        late(&mut fault, by, messages, chance);
+        late(&mut fault, by, messages, rng);
         return Some(fault);
     }
-    let lasts = match chance.below(4) {
-        0 => log_uniform(SpanRange::new(patience, patience.times(6)), chance),
-        1 => log_uniform(DOWN, chance),
+    let lasts = match rng.below(4) {
+        0 => log_uniform(SpanRange::new(patience, patience.times(6)), rng),
+        1 => log_uniform(DOWN, rng),
         _ => MOMENT,
     };
-    let within = log_uniform(WAIT, chance);
-    let mut upon = some_moment(within, messages, chance);
-    if chance.below(2) == 0 {
-        upon.after = log_uniform(SpanRange::new(Span::from_micros(10), patience), chance);
+    let within = log_uniform(WAIT, rng);
+    let mut upon = some_moment(within, messages, rng);
+    if rng.below(2) == 0 {
+        upon.after = log_uniform(SpanRange::new(Span::from_micros(10), patience), rng);
     }
     let every = within + upon.after + lasts;
-    let there = Some(Selector(Who::there()));
+    let there = Some(Selector(Targets::there()));
     let mut fault = FaultTable { upon: Some(Box::new(upon)), ..FaultTable::at(at, lasts) };
     (fault.every, fault.until) = (Some(every), Some(Span::from_nanos(end.as_nanos().checked_sub(every.as_nanos())?)));
-    match lasts > DOWN.max || chance.below(4) == 0 {
+    match lasts > DOWN.max || rng.below(4) == 0 {
         true => fault.pause = there,
         false => fault.crash = there,
     }
@@ -64,9 +64,9 @@ fn aimed(messages: &[&'static str], patience: Span, end: Span, chance: &mut Stre
 
 /// A server that restarts while others are cut off, from `at` on for as long as that `lasts`: one of those that are most worth striking,
 /// or any.
-pub(super) fn restart(targets: &Targets, at: Span, lasts: Span, chance: &mut Stream) -> FaultTable {
-    let begin = at + Span::from_nanos(chance.below(lasts.as_nanos()));
-    let crash = Some(if chance.below(2) == 0 { targets.aim(chance) } else { targets.some(chance) });
+pub(super) fn restart(targets: &Candidates, at: Span, lasts: Span, rng: &mut Stream) -> FaultTable {
+    let begin = at + Span::from_nanos(rng.below(lasts.as_nanos()));
+    let crash = Some(if rng.below(2) == 0 { targets.aim(rng) } else { targets.some(rng) });
     FaultTable { crash, ..FaultTable::at(begin, MOMENT) }
 }
 

@@ -29,8 +29,8 @@ impl Default for Orders {
 
 impl Orders {
     /// The order of one plan, whose shortest timeout is `patience`.
-    pub(super) fn draw(&self, patience: Span, chance: &mut Stream) -> Option<OrderTable> {
-        let mut place = chance.below(self.shares.iter().map(|share| u64::from(*share)).sum());
+    pub(super) fn draw(&self, patience: Span, rng: &mut Stream) -> Option<OrderTable> {
+        let mut place = rng.below(self.shares.iter().map(|share| u64::from(*share)).sum());
         let rule = self.shares.iter().position(|share| match place.checked_sub(u64::from(*share)) {
             None => true,
             Some(rest) => {
@@ -40,11 +40,11 @@ impl Orders {
         });
         // At most a third of the shortest timeout, so that two messages and the answer between them fit into it.
         let part = |parts: u64| Span::from_nanos((patience.as_nanos() / parts).max(1));
-        let within = log_uniform(SpanRange::new(part(30), part(3)), chance);
+        let within = log_uniform(SpanRange::new(part(30), part(3)), rng);
         match rule {
             Some(1) => {
-                let depth = 2 + chance.below(4) as u32;
-                let every = log_uniform(EVERY, chance);
+                let depth = 2 + rng.below(4) as u32;
+                let every = log_uniform(EVERY, rng);
                 Some(OrderTable { by: Rule::Pct, within, depth: Some(self.depth.unwrap_or(depth)), every: Some(every) })
             }
             Some(2) => Some(OrderTable { by: Rule::Pos, within, depth: None, every: None }),

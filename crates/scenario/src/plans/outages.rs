@@ -7,7 +7,7 @@ use crate::faults::table::FaultTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// The last faults of a plan.
 pub(super) struct Outage {
@@ -17,15 +17,15 @@ pub(super) struct Outage {
 }
 
 /// Draws an outage of servers in these roles for one plan in three. It begins well before `end`.
-pub(super) fn draw(roles: &[&str], end: Span, chance: &mut Stream) -> Option<Outage> {
-    if roles.is_empty() || end < Span::from_secs(1) || chance.below(3) > 0 {
+pub(super) fn draw(roles: &[&str], end: Span, rng: &mut Stream) -> Option<Outage> {
+    if roles.is_empty() || end < Span::from_secs(1) || rng.below(3) > 0 {
         return None;
     }
     let from = end / 4;
-    let count = chance.one_of(&[1, 1, 2, 3]);
+    let count = rng.one_of(&[1, 1, 2, 3]);
     let crash = |_| FaultTable {
-        at: chance.span(SpanRange::new(from, from.times(3))),
-        crash: Some(Selector(Who::One(chance.one_of(roles).to_owned()))),
+        at: rng.span(SpanRange::new(from, from.times(3))),
+        crash: Some(Selector(Targets::One(rng.one_of(roles).to_owned()))),
         ..FaultTable::default()
     };
     Some(Outage { from, crashes: (0..count).map(crash).collect() })

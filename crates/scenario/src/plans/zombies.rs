@@ -10,59 +10,59 @@ use crate::faults::kinds::clocks::ClockDriftTable;
 use crate::faults::kinds::messages::DelayTable;
 use crate::faults::spread::log_uniform;
 use crate::faults::table::FaultTable;
-use crate::faults::targets::Targets;
+use crate::faults::targets::Candidates;
 use crate::file::own::Common;
 use crate::pattern::Tolerance;
 use crate::tables::machines::ClockTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Drift, Share, Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 
 /// Draws such combinations, one after the other, which are over at `end`, and the clocks that they need. In half of the plans servers
 /// restart meanwhile, as `restarts` says: what they have forgotten by then may mislead those that remember.
 pub(super) fn draw(
     plan: &mut Common,
-    targets: &Targets,
+    targets: &Candidates,
     tolerance: Tolerance,
     end: Span,
-    chance: &mut Stream,
+    rng: &mut Stream,
     restarts: &mut Stream,
 ) {
     let restless = restarts.below(2) == 0;
     let patience = tolerance.patience.max(Span::from_millis(1));
     let lengths = |least, most| SpanRange::new(patience.times(least), patience.times(most));
     let slow = clocks(plan, targets, tolerance.drift);
-    let mut at = Span::from_millis(500) + log_uniform(lengths(2, 8), chance);
+    let mut at = Span::from_millis(500) + log_uniform(lengths(2, 8), rng);
     while at < end {
-        let lasts = log_uniform(lengths(1, 8), chance).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
-        let who = targets.aim(chance);
-        let all = Selector(Who::All);
+        let lasts = log_uniform(lengths(1, 8), rng).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
+        let who = targets.aim(rng);
+        let all = Selector(Targets::All);
         // Messages from before arrive when they are no longer true: those that it sent, and the answers of the others.
         for (from, to) in [(&who, &all), (&all, &who)] {
-            if chance.below(2) == 0 {
-                let before = log_uniform(lengths(1, 4), chance).min(at);
-                let delay = Some(Box::new(late(log_uniform(lengths(1, 6), chance), from, to)));
+            if rng.below(2) == 0 {
+                let before = log_uniform(lengths(1, 4), rng).min(at);
+                let delay = Some(Box::new(late(log_uniform(lengths(1, 6), rng), from, to)));
                 let from = Span::from_nanos(at.as_nanos() - before.as_nanos());
                 plan.fault.push(FaultTable { delay, ..FaultTable::at(from, before) });
             }
         }
-        if let Some(by) = slow.filter(|_| chance.below(2) == 0) {
+        if let Some(by) = slow.filter(|_| rng.below(2) == 0) {
             let clock_drift = Some(ClockDriftTable { who: who.clone(), by });
             plan.fault.push(FaultTable { clock_drift, ..FaultTable::at(at, lasts) });
         }
         if restless && restarts.below(2) == 0 {
             plan.fault.push(restart(targets, at, lasts, restarts));
         }
-        let partition = Some(vec![who, Selector(Who::Rest)]);
+        let partition = Some(vec![who, Selector(Targets::Rest)]);
         plan.fault.push(FaultTable { partition, ..FaultTable::at(at, lasts) });
-        at = at + lasts + log_uniform(lengths(2, 8), chance);
+        at = at + lasts + log_uniform(lengths(2, 8), rng);
     }
 }
 
 /// Makes the clocks of all servers fast, and says how much a fault may slow one down, so that all stay within `bound`. None if
 /// there is no room, or if the file has clocks of its own.
-fn clocks(plan: &mut Common, targets: &Targets, bound: Share) -> Option<Drift> {
+fn clocks(plan: &mut Common, targets: &Candidates, bound: Share) -> Option<Drift> {
     if bound == Share::NEVER || !plan.clock.is_empty() {
         return None;
     }
@@ -70,7 +70,7 @@ fn clocks(plan: &mut Common, targets: &Targets, bound: Share) -> Option<Drift> {
     let bound = bound.as_ppm().min(slowest);
     let fast = bound.min(slowest - bound);
     let clock = |name: &String| ClockTable {
-        node: Selector(Who::Named(vec![name.clone()])),
+        node: Selector(Targets::Named(vec![name.clone()])),
         offset: Default::default(),
         drift: Drift::from_ppm(fast as i32),
     };

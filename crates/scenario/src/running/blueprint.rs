@@ -12,16 +12,16 @@ use crate::pattern::about::About;
 use crate::tables::network::{LinkTable, NetworkTable};
 use crate::tables::order::OrderTable;
 use crate::tables::select::Selector;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::network::LinkSettings;
 use faultlab_core::engine::network::order::Order;
 use faultlab_core::engine::network::pipe::Bandwidth;
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::ailment::NodeSettings;
 use faultlab_core::sim::fault::Fault;
 use faultlab_core::sim::moment::Moment;
 use faultlab_core::sim::names;
+use faultlab_core::sim::node_fault::NodeSettings;
 use faultlab_core::sim::schedule::Schedule;
 use faultlab_core::sim::{Limits, Settle};
 use std::collections::BTreeMap;
@@ -36,7 +36,7 @@ pub(crate) struct Blueprint {
     /// The servers and clients, in their regions.
     pub(crate) nodes: Vec<NodeInfo>,
     pub(crate) machines: NodeSettings,
-    pub(crate) sync: Law,
+    pub(crate) sync: Distribution,
     pub(crate) network: LinkSettings,
     pub(crate) links: Vec<(NodeId, NodeId, LinkSettings)>,
     pub(crate) order: Option<Order>,

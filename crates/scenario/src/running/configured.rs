@@ -17,10 +17,10 @@ use crate::reading::reader;
 use faultlab_check::exhaustive::replay::Replay;
 use faultlab_check::exhaustive::subject::{Subject, Typed};
 use faultlab_check::violation::{Scene, events_of};
-use faultlab_check::{Claim, Judge, Judged, Monitor, Progress, Settling, claims_of};
+use faultlab_check::{Judge, Judged, Monitor, Progress, Property, Settling, claims_of};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, Recorder, Sink, Track, What};
+use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, RecordKind, Recorder, Sink, Track};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::workload::{Asking, Load};
 use faultlab_core::sim::{End, Setup, Stats, Strike, World};
@@ -73,16 +73,16 @@ pub(crate) trait AnyConfigured: Send + Sync {
     /// The servers and clients, before they are placed in regions.
     fn nodes(&self) -> Vec<NodeInfo>;
     /// The pattern's own properties.
-    fn claims(&self) -> Vec<Claim>;
+    fn claims(&self) -> Vec<Property>;
     fn tolerance(&self) -> Tolerance;
     /// Whether a client can be asked for the operation that a text describes.
     fn check_op(&self, text: &str) -> Result<(), Refusal>;
     /// `[config]` and `[workload]` as they would be written.
     fn tables(&self) -> [Table; 2];
     /// Other settings for a drawn plan. What the file `said` in `[config]` stays.
-    fn vary(&self, class: Class, chance: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
+    fn vary(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
     /// Another load for a drawn plan. What the file `said` in `[workload]` stays.
-    fn vary_load(&self, class: Class, chance: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
+    fn vary_load(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
     /// Runs the scenario, and keeps up to so many records.
     fn run(&self, run: &Blueprint, records: Option<usize>) -> Ran;
     /// The handled event that left each of these records.
@@ -227,7 +227,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         P::cluster(&self.config, &self.load).infos().cloned().collect()
     }
 
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let mut monitors = P::monitors(&self.config, &self.load);
         monitors.extend(self.added.monitors());
         claims_of(&monitors)
@@ -246,15 +246,15 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         [short(&self.config), short(&self.load)]
     }
 
-    fn vary(&self, class: Class, chance: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured> {
+    fn vary(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured> {
         let mut config = self.config.clone();
-        P::vary(&mut config, class, chance);
+        P::vary(&mut config, class, rng);
         Arc::new(Self { config: keep(&self.config, config, said), load: self.load.clone(), added: self.added.clone() })
     }
 
-    fn vary_load(&self, class: Class, chance: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured> {
+    fn vary_load(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured> {
         let mut load = self.load.clone();
-        P::vary_load(&self.config, &mut load, class, chance);
+        P::vary_load(&self.config, &mut load, class, rng);
         Arc::new(Self { config: self.config.clone(), load: keep(&self.load, load, said), added: self.added.clone() })
     }
 
@@ -274,7 +274,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
                 }
             }
             for (property, text) in judge.step(&world, step.record) {
-                let what = What::Violation { property: property.into(), text };
+                let what = RecordKind::Violation { property: property.into(), text };
                 let cause = Some(step.record);
                 if let Some(recorder) = world.sink_mut::<Recorder>() {
                     recorder.record(Record { id: step.remark, time: step.time, cause, node: None, what });

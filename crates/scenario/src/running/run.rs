@@ -10,10 +10,10 @@ use crate::pattern::gauge::GaugeReport;
 use crate::tables::expect::Bound;
 use crate::tables::measure::Unit;
 use faultlab_check::violation::Scene;
-use faultlab_check::{Claim, Judged, Standing, Verdict, Violation};
+use faultlab_check::{Judged, Property, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_core::engine::trace::{Header, Record, RecordId, Recorder, Sink, Trace, Track, What};
+use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
 use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::{End, Stats};
 use faultlab_history::history::History;
@@ -195,8 +195,8 @@ fn lists_its_kinds(about: &About, stats: &Stats) -> bool {
 /// Records what was seen when the run was over, behind its last record.
 fn record_end(recorder: &mut Recorder, last: RecordId, time: Time, judged: &[Judged]) {
     for Judged { claim, standing } in judged {
-        let Standing::Broken(Violation { event: None, text, .. }) = standing else { continue };
-        let what = What::Violation { property: claim.name.into(), text: text.clone() };
+        let PropertyStatus::Broken(Violation { event: None, text, .. }) = standing else { continue };
+        let what = RecordKind::Violation { property: claim.name.into(), text: text.clone() };
         recorder.record(Record { id: RecordId(last.0 + 1), time, cause: None, node: None, what });
     }
 }
@@ -210,7 +210,7 @@ fn failures(
     trace: &Trace,
 ) -> Vec<Failure> {
     let broken = |property: &PropertyReport| match &property.judged.standing {
-        Standing::Broken(violation) if property.status != Status::Ignored => {
+        PropertyStatus::Broken(violation) if property.status != Status::Ignored => {
             Some((property.judged.claim.clone(), violation.clone()))
         }
         _ => None,
@@ -226,7 +226,7 @@ fn failures(
         broken.iter().map(|(_, violation)| event(violation)).chain(earlier.values().copied()).collect();
     let events: Vec<u64> = events.into_iter().collect();
     let scenes: BTreeMap<u64, Scene> = events.iter().copied().zip(settings.scenes(run, &events)).collect();
-    let tell = |(claim, violation): (Claim, Violation)| {
+    let tell = |(claim, violation): (Property, Violation)| {
         let against = violation.against.and_then(|record| scenes.get(earlier.get(&record)?));
         let failure = Failure::of(&claim, &violation, scenes[&event(&violation)].clone(), against, trace);
         Failure { notation: about.notation, ..failure }
@@ -241,9 +241,9 @@ fn weigh(judged: Judged, file: &Common) -> PropertyReport {
     let to_break = named(&file.expect.violates);
     let status = match &judged.standing {
         _ if named(&file.expect.ignores) => Status::Ignored,
-        Standing::Unknown => Status::Unknown,
-        Standing::Held | Standing::Happened(_) if !to_break => Status::Met,
-        Standing::Broken(_) | Standing::NeverHappened if to_break => Status::Met,
+        PropertyStatus::Unknown => Status::Unknown,
+        PropertyStatus::Held | PropertyStatus::Happened(_) if !to_break => Status::Met,
+        PropertyStatus::Broken(_) | PropertyStatus::NeverHappened if to_break => Status::Met,
         _ => Status::Unmet,
     };
     PropertyReport { judged, status }
@@ -275,8 +275,9 @@ fn bounds(file: &Common, about: &About, stats: &Stats, end: End) -> Vec<Expectat
 fn verdict(properties: &[PropertyReport], expectations: &[Expectation], end: End) -> Verdict {
     let statuses = || properties.iter().map(|p| p.status).chain(expectations.iter().map(|e| e.status));
     if end == End::EventLimit {
-        let broken =
-            properties.iter().any(|p| p.status == Status::Unmet && matches!(p.judged.standing, Standing::Broken(_)));
+        let broken = properties
+            .iter()
+            .any(|p| p.status == Status::Unmet && matches!(p.judged.standing, PropertyStatus::Broken(_)));
         return if broken { Verdict::Fail } else { Verdict::Unknown };
     }
     if statuses().any(|status| status == Status::Unmet) {
@@ -311,8 +312,8 @@ impl RunReport {
     pub fn violations(&self) -> impl Iterator<Item = (&'static str, String)> {
         self.properties.iter().filter_map(|property| {
             let seen = match &property.judged.standing {
-                Standing::Broken(violation) => violation.text.clone(),
-                Standing::NeverHappened => "it never happened".into(),
+                PropertyStatus::Broken(violation) => violation.text.clone(),
+                PropertyStatus::NeverHappened => "it never happened".into(),
                 _ => return None,
             };
             Some((property.judged.claim.name, seen))

@@ -7,13 +7,13 @@
 use crate::faults::table::FaultTable;
 use crate::faults::times::strikes;
 use crate::file::own::Common;
-use faultlab_check::{Claim, Judged, Kind, Standing};
+use faultlab_check::{Judged, Kind, Property, PropertyStatus};
 use faultlab_core::engine::Span;
 use faultlab_core::sim::Strike;
 
 /// The property that every scenario with faults is checked for.
 #[doc(hidden)]
-pub const EVERY_FAULT: Claim = Claim {
+pub const EVERY_FAULT: Property = Property {
     name: "every-fault-strikes",
     claim: "Every fault strikes a node, a link or a message at least once",
     why: "A test whose fault affects nothing passes for the wrong reason.",
@@ -81,6 +81,6 @@ pub(super) fn reports(file: &Common, mut struck: impl Iterator<Item = Strike>) -
 
 /// The claim's standing, if the scenario has faults. That one never struck leaves open what it would have done.
 pub(crate) fn judged(faults: &[FaultReport]) -> Option<Judged> {
-    let standing = if faults.iter().any(FaultReport::is_idle) { Standing::Unknown } else { Standing::Held };
+    let standing = if faults.iter().any(FaultReport::is_idle) { PropertyStatus::Unknown } else { PropertyStatus::Held };
     (!faults.is_empty()).then_some(Judged { claim: EVERY_FAULT, standing })
 }

@@ -5,7 +5,7 @@
 use super::run::{Expectation, PropertyReport, RunReport, Status};
 use super::struck::{DrawnFault, FaultReport};
 use crate::pattern::gauge::GaugeReport;
-use faultlab_check::Standing;
+use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Span;
 use faultlab_core::sim::{End, KindCounts};
 use faultlab_report::failure::Failure;
@@ -210,13 +210,13 @@ impl From<&PropertyReport> for PropertySummary {
     fn from(report: &PropertyReport) -> Self {
         let claim = &report.judged.claim;
         let (standing, at, record, seen) = match &report.judged.standing {
-            Standing::Held => ("held", None, None, None),
-            Standing::Happened(time) => ("happened", Some(*time), None, None),
-            Standing::Broken(violation) => {
+            PropertyStatus::Held => ("held", None, None, None),
+            PropertyStatus::Happened(time) => ("happened", Some(*time), None, None),
+            PropertyStatus::Broken(violation) => {
                 ("broken", Some(violation.time), Some(violation.record.0), Some(violation.text.clone()))
             }
-            Standing::NeverHappened => ("never happened", None, None, None),
-            Standing::Unknown => ("unknown", None, None, None),
+            PropertyStatus::NeverHappened => ("never happened", None, None, None),
+            PropertyStatus::Unknown => ("unknown", None, None, None),
         };
         let at_ns = at.map(faultlab_core::engine::Time::as_nanos);
         let (name, kind, status) = (claim.name, claim.kind.word(), report.status.word());

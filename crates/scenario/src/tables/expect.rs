@@ -3,7 +3,7 @@
 use super::select::Selector;
 use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::Settle;
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -24,7 +24,7 @@ pub struct SettleTable {
 }
 
 fn majority() -> Selector {
-    Selector(Who::Majority)
+    Selector(Targets::Majority)
 }
 
 impl SettleTable {

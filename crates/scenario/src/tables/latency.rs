@@ -1,7 +1,7 @@
 //! How long something takes, as written in a file.
 
 use super::tail;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{Span, SpanRange};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::value::MapAccessDeserializer;
@@ -14,7 +14,7 @@ use std::fmt;
 /// percentile.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Latency {
-    law: Law,
+    law: Distribution,
     written: Written,
 }
 
@@ -50,11 +50,11 @@ impl Latency {
     /// The exponential law with this mean: most lengths are short, and some are several times the mean. Service times and the gaps
     /// between independent requests are often assumed to follow it.
     pub fn exponential(mean: Span) -> Self {
-        Self { law: Law::memoryless(mean), written: Written::Exponential(Exponential { mean }) }
+        Self { law: Distribution::memoryless(mean), written: Written::Exponential(Exponential { mean }) }
     }
 
     /// The law.
-    pub fn law(&self) -> &Law {
+    pub fn law(&self) -> &Distribution {
         &self.law
     }
 }

@@ -1,7 +1,7 @@
 //! Whom faults strike and which links are meant, as written in a file.
 
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::names;
 use faultlab_core::sim::some_of::SomeOf;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize, Serializer};
 use std::borrow::Cow;
 use std::fmt;
 
-/// A [`Who`] as written: a name or glob, a list of them, a word (`"random"`, `"minority"`, `"majority"`, `"all"`, `"rest"`, `"there"`), or
+/// A [`Targets`] as written: a name or glob, a list of them, a word (`"random"`, `"minority"`, `"majority"`, `"all"`, `"rest"`, `"there"`), or
 /// a table such as `{ role = "follower", random = 2 }`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Selector(pub Who);
+pub struct Selector(pub Targets);
 
 /// A selector as a table. A role, a region or both say which servers are meant; a number draws so many of them.
 #[derive(Default, Deserialize, Serialize)]
@@ -33,7 +33,7 @@ struct Filter {
 }
 
 impl Filter {
-    fn who(self) -> Result<Who, &'static str> {
+    fn who(self) -> Result<Targets, &'static str> {
         let Self { role, one, region, random: count } = self;
         if one.is_some() && (role.is_some() || count.is_some()) {
             return Err("`one` is one server of a role: for more of them write { role = \"..\", random = 2 }");
@@ -41,11 +41,11 @@ impl Filter {
         let is_one = one.is_some();
         Ok(match (role.or(one), region, count) {
             (None, None, None) => return Err("an empty table selects no node"),
-            (None, None, Some(count)) => Who::Random(count),
-            (None, Some(region), None) => Who::Region(region),
+            (None, None, Some(count)) => Targets::Random(count),
+            (None, Some(region), None) => Targets::Region(region),
             (role, region, count) => {
                 let some = SomeOf { count, role, region };
-                if count.is_some() || is_one { Who::One(some.to_string()) } else { Who::Role(some.to_string()) }
+                if count.is_some() || is_one { Targets::One(some.to_string()) } else { Targets::Role(some.to_string()) }
             }
         })
     }
@@ -69,14 +69,14 @@ impl<'de> Visitor<'de> for SelectorVisitor {
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Selector, E> {
         Ok(Selector(match text {
-            "random" => Who::Random(1),
-            "minority" => Who::Minority,
-            "majority" => Who::Majority,
-            "all" => Who::All,
-            "rest" => Who::Rest,
-            "there" => Who::there(),
+            "random" => Targets::Random(1),
+            "minority" => Targets::Minority,
+            "majority" => Targets::Majority,
+            "all" => Targets::All,
+            "rest" => Targets::Rest,
+            "there" => Targets::there(),
             "" => return Err(E::custom("an empty name selects no node")),
-            name => Who::Named(vec![name.to_string()]),
+            name => Targets::Named(vec![name.to_string()]),
         }))
     }
 
@@ -87,7 +87,7 @@ impl<'de> Visitor<'de> for SelectorVisitor {
         }
         match names.is_empty() {
             true => Err(de::Error::custom("an empty list selects no node")),
-            false => Ok(Selector(Who::Named(names))),
+            false => Ok(Selector(Targets::Named(names))),
         }
     }
 
@@ -101,20 +101,22 @@ impl<'de> Visitor<'de> for SelectorVisitor {
 impl Serialize for Selector {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match &self.0 {
-            Who::Named(names) => match &names[..] {
+            Targets::Named(names) => match &names[..] {
                 [name] => serializer.serialize_str(name),
                 names => names.serialize(serializer),
             },
             who if who.is_there() => serializer.serialize_str("there"),
-            Who::Role(text) => Filter::of(text, false).serialize(serializer),
-            Who::One(text) => Filter::of(text, true).serialize(serializer),
-            Who::Region(region) => Filter { region: Some(region.clone()), ..Filter::default() }.serialize(serializer),
-            Who::Random(1) => serializer.serialize_str("random"),
-            Who::Random(count) => Filter { random: Some(*count), ..Filter::default() }.serialize(serializer),
-            Who::Minority => serializer.serialize_str("minority"),
-            Who::Majority => serializer.serialize_str("majority"),
-            Who::All => serializer.serialize_str("all"),
-            Who::Rest => serializer.serialize_str("rest"),
+            Targets::Role(text) => Filter::of(text, false).serialize(serializer),
+            Targets::One(text) => Filter::of(text, true).serialize(serializer),
+            Targets::Region(region) => {
+                Filter { region: Some(region.clone()), ..Filter::default() }.serialize(serializer)
+            }
+            Targets::Random(1) => serializer.serialize_str("random"),
+            Targets::Random(count) => Filter { random: Some(*count), ..Filter::default() }.serialize(serializer),
+            Targets::Minority => serializer.serialize_str("minority"),
+            Targets::Majority => serializer.serialize_str("majority"),
+            Targets::All => serializer.serialize_str("all"),
+            Targets::Rest => serializer.serialize_str("rest"),
         }
     }
 }
@@ -154,7 +156,7 @@ impl JsonSchema for Selector {
 
 /// Every node, clients too.
 pub(crate) fn every_node() -> Selector {
-    Selector(Who::Named(vec!["*".into()]))
+    Selector(Targets::Named(vec!["*".into()]))
 }
 
 impl Selector {
@@ -162,14 +164,14 @@ impl Selector {
     pub(crate) fn fixed_nodes(&self, infos: &[NodeInfo]) -> Option<Vec<usize>> {
         let all = || infos.iter().enumerate();
         match &self.0 {
-            Who::Named(names) => {
+            Targets::Named(names) => {
                 let meant = names::meant(names, infos.iter().map(|info| info.name.as_str()));
                 Some(all().filter(|(at, _)| meant[*at]).map(|(at, _)| at).collect())
             }
-            Who::Region(region) => {
+            Targets::Region(region) => {
                 Some(all().filter(|(_, info)| info.region.as_ref() == Some(region)).map(|(at, _)| at).collect())
             }
-            Who::All => Some(all().filter(|(_, info)| !info.client).map(|(at, _)| at).collect()),
+            Targets::All => Some(all().filter(|(_, info)| !info.client).map(|(at, _)| at).collect()),
             _ => None,
         }
     }

@@ -5,7 +5,7 @@
 //! with `libm`, which computes the same bits on every machine, when a scenario is loaded; the engine only reads it.
 
 use faultlab_core::engine::Span;
-use faultlab_core::engine::law::{Law, Quantiles};
+use faultlab_core::engine::distribution::{Distribution, Quantiles};
 
 /// Steps of the table. The last one stands for the share 1 - 1/8192, so the longest draw is near the 99.99th percentile.
 const STEPS: u32 = 1024;
@@ -14,7 +14,7 @@ const STEPS: u32 = 1024;
 const Z_99: f64 = 2.326_347_874_040_841;
 
 /// The law with this median and this 99th percentile.
-pub(super) fn log_normal(median: Span, p99: Span) -> Law {
+pub(super) fn log_normal(median: Span, p99: Span) -> Distribution {
     let (median, p99) = (median.as_nanos() as f64, p99.as_nanos() as f64);
     let sigma = libm::log(p99 / median) / Z_99;
     let point = |step: u32| {
@@ -22,7 +22,7 @@ pub(super) fn log_normal(median: Span, p99: Span) -> Law {
         let share = (f64::from(step) / f64::from(STEPS)).clamp(edge, 1.0 - edge);
         Span::from_nanos((median * libm::exp(sigma * normal_quantile(share))) as u64)
     };
-    Law::Table(Quantiles::new((0..=STEPS).map(point).collect()))
+    Distribution::Table(Quantiles::new((0..=STEPS).map(point).collect()))
 }
 
 /// The value that a standard normal variable stays below with this probability: bisection on its distribution, exact

@@ -12,7 +12,7 @@ use crate::tables::select::Selector;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::some_of::SomeOf;
 
 /// What is wrong with faults whatever the cluster.
@@ -41,7 +41,7 @@ pub(super) fn timetables(file: &Common, about: &About, found: &mut Collector<'_>
             }
         }
         for kind in FaultTable::all_kinds() {
-            if let Some((Selector(Who::Rest), Selector(Who::Rest))) = kind.whom.ends(fault) {
+            if let Some((Selector(Targets::Rest), Selector(Targets::Rest))) = kind.whom.ends(fault) {
                 let message = "both ends are \"rest\", which means all servers that are not at the other end";
                 found.add(&place(kind.name), message, "name the nodes at one end");
             }
@@ -117,7 +117,7 @@ fn contradictions(file: &Common, found: &mut Collector<'_>) {
 /// The names that a selector is, if it is names.
 fn named(selector: &Selector) -> Option<&[String]> {
     match &selector.0 {
-        Who::Named(names) => Some(names),
+        Targets::Named(names) => Some(names),
         _ => None,
     }
 }
@@ -228,7 +228,7 @@ fn some_of(place: &[&str], some: &SomeOf, about: &About, infos: &[NodeInfo], fou
         found.add(place, format!("{} has no role `{role}`", about.name), help);
     }
     if let Some(region) = &some.region {
-        let region = Selector(Who::Region(region.clone()));
+        let region = Selector(Targets::Region(region.clone()));
         if !region.0.can_match(infos.iter().filter(|info| !info.client)) {
             names_nobody(place, &region, infos, found);
         }
@@ -246,7 +246,7 @@ pub(super) fn victim(
     found: &mut Collector<'_>,
 ) {
     match &selector.0 {
-        Who::Rest if !place.contains(&"partition") && !["from", "to"].iter().any(|end| place.ends_with(&[end])) => {
+        Targets::Rest if !place.contains(&"partition") && !["from", "to"].iter().any(|end| place.ends_with(&[end])) => {
             found.add(
                 place,
                 "\"rest\" has a meaning only among the groups of a partition and at the ends of links",
@@ -257,15 +257,15 @@ pub(super) fn victim(
             let help = "add such as upon = { received = \"vote\" } to the fault, or name the nodes";
             found.add(place, "\"there\" is the node where a moment comes, and nothing waits for one", help);
         }
-        Who::Role(text) | Who::One(text) => some_of(place, &SomeOf::read(text), about, infos, found),
-        Who::Random(0) => found.add(place, NONE_SELECTED, "choose at least 1"),
-        Who::Minority if infos.iter().filter(|info| !info.client).count() < 3 => {
+        Targets::Role(text) | Targets::One(text) => some_of(place, &SomeOf::read(text), about, infos, found),
+        Targets::Random(0) => found.add(place, NONE_SELECTED, "choose at least 1"),
+        Targets::Minority if infos.iter().filter(|info| !info.client).count() < 3 => {
             let help = "name the node, or run at least three servers";
             found.add(place, "fewer than three servers have no minority", help);
         }
-        Who::Named(names) => {
+        Targets::Named(names) => {
             for (index, name) in names.iter().enumerate() {
-                let one = Selector(Who::Named(vec![name.clone()]));
+                let one = Selector(Targets::Named(vec![name.clone()]));
                 if one.0.can_match(infos.iter()) {
                     continue;
                 }

@@ -18,7 +18,7 @@ use super::tables::select::Selector;
 use faultlab_check::exhaustive::replay::{FOLLOWED, LIVE};
 use faultlab_check::{NO_PANIC, PROGRESS, SETTLING};
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::names;
 use std::ops::Range;
 
@@ -105,7 +105,7 @@ fn node_names(infos: &[NodeInfo]) -> Vec<&str> {
 fn regions(regions: &std::collections::BTreeMap<String, Vec<String>>, infos: &[NodeInfo], found: &mut Collector<'_>) {
     for (region, names) in regions {
         for (index, name) in names.iter().enumerate() {
-            if !Who::Named(vec![name.clone()]).can_match(infos.iter()) {
+            if !Targets::Named(vec![name.clone()]).can_match(infos.iter()) {
                 let help = help_for("nodes", name, node_names(infos));
                 found.add(&["regions", region, &index.to_string()], format!("no node is called `{name}`"), help);
             }
@@ -141,7 +141,7 @@ fn links(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
 fn names_nobody(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let written = selector.0.to_string();
     let help = match &selector.0 {
-        Who::Region(region) => {
+        Targets::Region(region) => {
             let regions: Vec<&str> = infos.iter().filter_map(|info| info.region.as_deref()).collect();
             match regions.is_empty() {
                 true => "the scenario has no [regions]".into(),
@@ -154,7 +154,7 @@ fn names_nobody(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: 
         _ => help_for("nodes", &written, node_names(infos)),
     };
     let message = match &selector.0 {
-        Who::Region(region) => format!("no node lies in a region `{region}`"),
+        Targets::Region(region) => format!("no node lies in a region `{region}`"),
         _ => format!("no node is called `{written}`"),
     };
     found.add(place, message, help);

@@ -6,7 +6,7 @@
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* claim that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, Standing, Verdict};
+use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
@@ -88,10 +88,10 @@ impl Outcome {
         };
         let mut broken: Vec<Broken> = judged().filter(counts).filter_map(|judged| broke(judged, report)).collect();
         broken.order_by_key(|broken| broken.at_ns);
-        let unknown = judged().filter(counts).filter(|judged| judged.standing == Standing::Unknown);
+        let unknown = judged().filter(counts).filter(|judged| judged.standing == PropertyStatus::Unknown);
         let unknown: Vec<String> = unknown.map(|judged| judged.claim.name.to_owned()).collect();
         let sometimes = judged().filter(|judged| judged.claim.kind == Kind::Sometimes);
-        let happened = |judged: &Judged| matches!(judged.standing, Standing::Happened(_) | Standing::Held);
+        let happened = |judged: &Judged| matches!(judged.standing, PropertyStatus::Happened(_) | PropertyStatus::Held);
         let verdict = match (broken.is_empty(), unknown.is_empty() && report.end == End::Finished) {
             (false, _) => Verdict::Fail,
             (true, false) => Verdict::Unknown,
@@ -163,8 +163,8 @@ fn text(panic: &(dyn Any + Send)) -> String {
 
 fn broke(judged: &Judged, report: &RunReport) -> Option<Broken> {
     let (at, seen) = match &judged.standing {
-        Standing::Broken(violation) => (violation.time, violation.text.clone()),
-        Standing::NeverHappened => (report.ended, "it never happened".to_owned()),
+        PropertyStatus::Broken(violation) => (violation.time, violation.text.clone()),
+        PropertyStatus::NeverHappened => (report.ended, "it never happened".to_owned()),
         _ => return None,
     };
     Some(Broken { property: judged.claim.name.to_owned(), at_ns: at.as_nanos(), seen })

@@ -6,7 +6,7 @@
 //!
 //! An assertion of the function is a property of the run: [`ASSERTIONS`]. It breaks at the moment when the assertion failed.
 
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::sim::World;
 use std::any::Any;
@@ -15,7 +15,7 @@ use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 
 /// The property that breaks when an assertion of a test fails.
-pub(super) const ASSERTIONS: Claim = Claim::always(
+pub(super) const ASSERTIONS: Property = Property::always(
     "test-assertions",
     "What the test asserts is true",
     "The test drives the run and knows what must come of it.",
@@ -25,7 +25,7 @@ pub(super) const ASSERTIONS: Claim = Claim::always(
 pub(super) struct Assertions;
 
 impl<P: Protocol> Monitor<P> for Assertions {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ASSERTIONS]
     }
 

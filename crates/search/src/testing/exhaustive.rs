@@ -2,7 +2,7 @@
 
 use super::regressions::{self, Regressions};
 use super::search::{card, page_name};
-use super::{Test, Trouble, again};
+use super::{Test, TestFailure, again};
 use faultlab_check::Verdict;
 use faultlab_check::exhaustive::{Coverage, Ending, Options, Strategy};
 use faultlab_scenario::{AnyPattern, CheckReport, Counterexample};
@@ -65,13 +65,13 @@ impl Exhaustive {
     ///
     /// # Errors
     /// If the scenario has mistakes or cannot be checked.
-    pub fn run(&self) -> Result<CheckReport, Trouble> {
+    pub fn run(&self) -> Result<CheckReport, TestFailure> {
         if self.test.drives {
-            return Err(Trouble::Scenario("a search chooses every event itself: leave out `drive`".into()));
+            return Err(TestFailure::Scenario("a search chooses every event itself: leave out `drive`".into()));
         }
         let scenario = self.test.scenario_of_this_test()?;
         let report = scenario.check(&self.options, &mut |progress| progress.states.max(progress.open) <= self.states);
-        report.map_err(|error| Trouble::Scenario(error.to_string()))
+        report.map_err(|error| TestFailure::Scenario(error.to_string()))
     }
 
     /// Demands that all properties hold in all states within the bounds, and returns how many states these are.

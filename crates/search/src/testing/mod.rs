@@ -65,7 +65,7 @@ mod tests;
 
 pub use exhaustive::Exhaustive;
 pub use foreign::Foreign;
-pub use outcome::{Broken, Found, Passed, Trouble};
+pub use outcome::{Broken, Found, Passed, TestFailure};
 pub use property::{Always, always, invariant};
 
 use crate::explore::mix::Mix;
@@ -77,6 +77,9 @@ use regressions::Regressions;
 use serde::Serialize;
 use std::path::PathBuf;
 use tested::Tested;
+
+#[doc(hidden)]
+pub use crate::old_names::Trouble;
 
 /// How many seeds a test runs at least if it does not say. A bug that needs two coincidences is easily missed by a hundred.
 const SEEDS: u64 = 1_000;
@@ -282,10 +285,10 @@ impl Test {
     /// Runs the test, for those who want to look at what it finds.
     ///
     /// # Errors
-    /// [`Trouble`] says what went wrong.
-    pub fn run(&self) -> Result<Passed, Trouble> {
+    /// [`TestFailure`] says what went wrong.
+    pub fn run(&self) -> Result<Passed, TestFailure> {
         let kept = Regressions::of_this_test(AnyPattern::name(&self.pattern), self.regressions.as_deref());
-        for (file, text) in kept.read().map_err(Trouble::File)? {
+        for (file, text) in kept.read().map_err(TestFailure::File)? {
             self.replay(file, &text)?;
         }
         let (count, from) = (number("FAULTLAB_SEEDS")?.or(self.seeds), number("FAULTLAB_FROM")?.unwrap_or(0));
@@ -302,7 +305,7 @@ impl Test {
     pub fn must_break(&self, property: &str) -> Broken {
         let this = Self { only: vec![property.to_owned()], ..self.clone() };
         match this.search(0, this.seeds, None) {
-            Err(Trouble::Broken(broken)) if broken.property == property => *broken,
+            Err(TestFailure::Broken(broken)) if broken.property == property => *broken,
             Err(trouble) => panic!("`{property}` should break. Instead: {trouble}"),
             Ok(passed) => panic!("`{property}` should break, but {passed}"),
         }
@@ -316,10 +319,10 @@ fn again() -> String {
 
 /// A whole number from the environment.
 #[allow(clippy::disallowed_methods, reason = "a test runner passes nothing else on to its tests")]
-fn number(variable: &str) -> Result<Option<u64>, Trouble> {
+fn number(variable: &str) -> Result<Option<u64>, TestFailure> {
     let Ok(text) = std::env::var(variable) else { return Ok(None) };
     let number = text.trim().replace('_', "").parse();
     number
         .map(Some)
-        .map_err(|_| Trouble::Scenario(format!("{variable}={text} is no whole number: write {variable}=1000")))
+        .map_err(|_| TestFailure::Scenario(format!("{variable}={text} is no whole number: write {variable}=1000")))
 }

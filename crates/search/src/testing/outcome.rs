@@ -24,7 +24,7 @@ impl fmt::Display for Passed {
 
 /// A test did not pass.
 #[derive(Debug, thiserror::Error)]
-pub enum Trouble {
+pub enum TestFailure {
     /// A property broke.
     #[error("{0}")]
     Broken(Box<Broken>),

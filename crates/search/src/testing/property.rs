@@ -1,6 +1,6 @@
 //! A property that is one function.
 
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::sim::World;
 
@@ -26,7 +26,7 @@ where
     P: Protocol,
     F: FnMut(&World<P>) -> Result<(), String> + Send,
 {
-    Always { claim: Claim::always(name, claim, ""), holds, of_states: false }
+    Always { claim: Property::always(name, claim, ""), holds, of_states: false }
 }
 
 /// As [`always`], for a function that reads only the present state of the nodes: not the last event, and not the counts of the run.
@@ -42,13 +42,13 @@ where
 /// A property that [`always`] or [`invariant`] made.
 #[derive(Debug)]
 pub struct Always<F> {
-    claim: Claim,
+    claim: Property,
     holds: F,
     of_states: bool,
 }
 
 impl<P: Protocol, F: FnMut(&World<P>) -> Result<(), String> + Send> Monitor<P> for Always<F> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![self.claim.clone()]
     }
 

@@ -27,7 +27,7 @@
 //! contradicts those before it.
 
 use super::search::card;
-use super::{Broken, Found, Passed, Test, Trouble, again};
+use super::{Broken, Found, Passed, Test, TestFailure, again};
 use crate::explore::outcome::Outcome;
 use ::proptest::collection::vec;
 use ::proptest::prelude::{Strategy, any};
@@ -69,13 +69,13 @@ impl Test {
     /// Runs the scenario once, as it stands: no seeds, no drawn plans, no shrinking, and no failures kept.
     ///
     /// # Errors
-    /// [`Trouble`] says what went wrong; `?` hands it to proptest.
-    pub fn once(&self) -> Result<Passed, Trouble> {
+    /// [`TestFailure`] says what went wrong; `?` hands it to proptest.
+    pub fn once(&self) -> Result<Passed, TestFailure> {
         let scenario = self.scenario_of_this_test()?;
         let (class, seed) = (Class::Written, scenario.seed());
         let outcome = Outcome::of(&*scenario, class, Orders::default(), seed);
         if let Some(property) = self.broken(&outcome) {
-            return Err(Trouble::Broken(Box::new(Broken {
+            return Err(TestFailure::Broken(Box::new(Broken {
                 found: Found::Now { seed, class },
                 property: property.to_owned(),
                 card: card(&*scenario, property, &again(), None),
@@ -84,7 +84,7 @@ impl Test {
             })));
         }
         match outcome.verdict {
-            Verdict::Unknown => Err(Trouble::Unknown { seed, class, properties: outcome.unknown }),
+            Verdict::Unknown => Err(TestFailure::Unknown { seed, class, properties: outcome.unknown }),
             _ => Ok(Passed { seeds: seed..seed + 1, events: outcome.events }),
         }
     }

@@ -1,7 +1,7 @@
 //! From a scenario to its first failure, and from there to a small one that is kept and told.
 
 use super::drive::{self, ASSERTIONS};
-use super::outcome::{Broken, Found, Passed, Trouble};
+use super::outcome::{Broken, Found, Passed, TestFailure};
 use super::regressions::{self, Regressions};
 use super::{EVENTS, MOST_SEEDS, SEEDS, Test, again, page};
 use crate::explore::outcome::Outcome;
@@ -16,7 +16,12 @@ use std::path::{Path, PathBuf};
 
 impl Test {
     /// Runs the plans of `count` seeds, or of as many as a test runs that does not say, and shrinks the first failure.
-    pub(super) fn search(&self, from: u64, count: Option<u64>, kept: Option<&Regressions>) -> Result<Passed, Trouble> {
+    pub(super) fn search(
+        &self,
+        from: u64,
+        count: Option<u64>,
+        kept: Option<&Regressions>,
+    ) -> Result<Passed, TestFailure> {
         let seeds = seeds(from, count.unwrap_or(MOST_SEEDS))?;
         let scenario = self.scenario_of_this_test()?;
         self.know_properties(&*scenario)?;
@@ -30,20 +35,20 @@ impl Test {
         }
         if let Some(doubt) = seen.unknown {
             if let Some(said) = doubt.our_fault {
-                return Err(Trouble::Ours { seed: doubt.seed, class: doubt.class, said });
+                return Err(TestFailure::Ours { seed: doubt.seed, class: doubt.class, said });
             }
-            return Err(Trouble::Unknown { seed: doubt.seed, class: doubt.class, properties: doubt.unknown });
+            return Err(TestFailure::Unknown { seed: doubt.seed, class: doubt.class, properties: doubt.unknown });
         }
         if let Some((claim, _)) = seen.happened.iter().find(|(_, happened)| !**happened) {
-            return Err(Trouble::Vacuous { claim: claim.clone(), seeds: seen.end - from });
+            return Err(TestFailure::Vacuous { claim: claim.clone(), seeds: seen.end - from });
         }
         Ok(Passed { seeds: from..seen.end, events: seen.events })
     }
 
     /// What the test says, as text and as values.
-    pub(super) fn scenario_of_this_test(&self) -> Result<Box<dyn AnyScenario>, Trouble> {
+    pub(super) fn scenario_of_this_test(&self) -> Result<Box<dyn AnyScenario>, TestFailure> {
         const NAME: &str = "the test's scenario";
-        let refused = |problem: String| Trouble::Scenario(format!("{NAME}: {problem}"));
+        let refused = |problem: String| TestFailure::Scenario(format!("{NAME}: {problem}"));
         let said: toml::Table = self.text.parse().map_err(|error: toml::de::Error| refused(error.to_string()))?;
         let mut values = toml::Table::new();
         for (section, value) in &self.values {
@@ -57,13 +62,13 @@ impl Test {
     }
 
     /// Reads a scenario of this test's pattern.
-    pub(super) fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, Trouble> {
-        let text = self.complete(text).map_err(|error| Trouble::Scenario(format!("{name}: {error}")))?;
-        self.pattern.load(name, &text).map_err(|error| Trouble::Scenario(error.to_string()))
+    pub(super) fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, TestFailure> {
+        let text = self.complete(text).map_err(|error| TestFailure::Scenario(format!("{name}: {error}")))?;
+        self.pattern.load(name, &text).map_err(|error| TestFailure::Scenario(error.to_string()))
     }
 
     /// A property that does not exist would count for nothing, silently.
-    fn know_properties(&self, scenario: &dyn AnyScenario) -> Result<(), Trouble> {
+    fn know_properties(&self, scenario: &dyn AnyScenario) -> Result<(), TestFailure> {
         if self.only.is_empty() {
             return Ok(());
         }
@@ -73,7 +78,7 @@ impl Test {
             None => Ok(()),
             Some(only) => {
                 let known = known.join(", ");
-                Err(Trouble::Scenario(format!("there is no property `{only}`; the properties are: {known}")))
+                Err(TestFailure::Scenario(format!("there is no property `{only}`; the properties are: {known}")))
             }
         }
     }
@@ -107,7 +112,7 @@ impl Test {
     }
 
     /// Plays a failure that was found before.
-    pub(super) fn replay(&self, file: PathBuf, text: &str) -> Result<(), Trouble> {
+    pub(super) fn replay(&self, file: PathBuf, text: &str) -> Result<(), TestFailure> {
         let scenario = self.load(&file.display().to_string(), text)?;
         let outcome = Outcome::of(&*scenario, Class::Written, Orders::default(), scenario.seed());
         // The scenario may have become too short for the assertions, unless it was kept because of one.
@@ -120,7 +125,7 @@ impl Test {
             return Ok(());
         };
         let name = page_name(&file);
-        Err(Trouble::Broken(Box::new(Broken {
+        Err(TestFailure::Broken(Box::new(Broken {
             found: Found::Before,
             property: property.to_owned(),
             card: card(&*scenario, property, &again(), Some(&name)),
@@ -130,7 +135,7 @@ impl Test {
     }
 
     /// Shrinks a failure, keeps it, and tells it.
-    fn tell(&self, scenario: &dyn AnyScenario, failed: &Outcome, kept: Option<&Regressions>) -> Trouble {
+    fn tell(&self, scenario: &dyn AnyScenario, failed: &Outcome, kept: Option<&Regressions>) -> TestFailure {
         let plan = scenario.draw(failed.class, Orders::default(), failed.seed);
         let property = self.broken(failed).unwrap_or_default();
         let budget = Budget { runs: self.candidates };
@@ -150,7 +155,7 @@ impl Test {
             Some(Err(_)) => format!("FAULTLAB_FROM={} FAULTLAB_SEEDS=1 {}", failed.seed, again()),
         };
         let name = file.as_ref().map(|file| page_name(file.as_ref().unwrap_or_else(|(place, _)| place)));
-        Trouble::Broken(Box::new(Broken {
+        TestFailure::Broken(Box::new(Broken {
             found: Found::Now { seed: failed.seed, class: failed.class },
             property: property.to_owned(),
             card: card(read.as_deref().unwrap_or(&*plan), property, &replay, name.as_deref()),
@@ -190,10 +195,10 @@ pub(super) fn page_name(file: &Path) -> String {
 }
 
 /// So many seeds from here on.
-fn seeds(from: u64, count: u64) -> Result<Range<u64>, Trouble> {
+fn seeds(from: u64, count: u64) -> Result<Range<u64>, TestFailure> {
     match (count, from.checked_add(count)) {
-        (0, _) => Err(Trouble::Scenario("a test of no seeds tests nothing: choose 1 or more".into())),
-        (_, None) => Err(Trouble::Scenario(format!("FAULTLAB_FROM={from} leaves no room for {count} seeds"))),
+        (0, _) => Err(TestFailure::Scenario("a test of no seeds tests nothing: choose 1 or more".into())),
+        (_, None) => Err(TestFailure::Scenario(format!("FAULTLAB_FROM={from} leaves no room for {count} seeds"))),
         (_, Some(end)) => Ok(from..end),
     }
 }

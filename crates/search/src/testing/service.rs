@@ -78,8 +78,8 @@ impl<P: Service> Actor<P> for Client {
 pub struct Asking<F>(pub F);
 
 impl<P: Service, F: FnMut(usize, u64, &mut Stream) -> P::Op + Send> Workload<P> for Asking<F> {
-    fn next(&mut self, client: usize, number: u64, chance: &mut Stream) -> Option<P::Op> {
-        Some((self.0)(client, number, chance))
+    fn next(&mut self, client: usize, number: u64, rng: &mut Stream) -> Option<P::Op> {
+        Some((self.0)(client, number, rng))
     }
 
     fn outcome(&self, ret: &P::Ret) -> Outcome {

@@ -34,9 +34,9 @@ pub enum Ret {
 
 /// Reads and writes of `keys` keys, in equal parts; every write writes another value, so that each value read tells who wrote it.
 pub fn requests<P: Service<Op = Op, Ret = Ret>>(keys: u8) -> Box<dyn Workload<P>> {
-    Box::new(Asking(move |client, number, chance: &mut Stream| {
-        let key = chance.below(keys.max(1).into()) as u8;
-        if chance.below(2) == 0 { Op::Get(key) } else { Op::Put(key, number * 100 + client as u64) }
+    Box::new(Asking(move |client, number, rng: &mut Stream| {
+        let key = rng.below(keys.max(1).into()) as u8;
+        if rng.below(2) == 0 { Op::Get(key) } else { Op::Put(key, number * 100 + client as u64) }
     }))
 }
 

@@ -1,6 +1,6 @@
 //! The pattern of a test, with what the test adds to each run.
 
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{Added, AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo};
 use std::sync::Arc;
@@ -69,7 +69,7 @@ impl AnyPattern for Tested {
         self.pattern().roles()
     }
 
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         self.pattern().claims()
     }
 

@@ -1,6 +1,6 @@
 //! What a test says about itself when it is written wrongly, and what becomes of an assertion that fails.
 
-use super::{Found, Test, Trouble, always};
+use super::{Found, Test, TestFailure, always};
 use faultlab_check::Monitor;
 use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::{NodeId, Span};
@@ -99,7 +99,7 @@ fn a_run_that_ends_too_soon_fails_an_assertion_at_its_end() {
 #[test]
 fn mistakes_in_a_test_are_told() {
     let refused = |test: Test| match test.run() {
-        Err(Trouble::Scenario(said)) => said,
+        Err(TestFailure::Scenario(said)) => said,
         other => panic!("{other:?}"),
     };
     let said = refused(test().also(|| always("none", "It holds", |_: &World<Other>| Ok(()))));

@@ -223,7 +223,7 @@ impl<T: Copy> Calls<T> {
         let route = &mut self.routes[at as usize];
         let forgotten = status == Status::TimedOut && route.plan.has(Bug::TimeoutStaysOpen);
         if !forgotten {
-            route.heard(now, instance, now.since(began), status == Status::Ok);
+            route.record(now, instance, now.since(began), status == Status::Ok);
         }
         self.deeds.push(Deed::Ended { route: at, instance, attempt, status });
         if status == Status::TimedOut && route.plan.cancel {

@@ -64,17 +64,17 @@ pub enum Dropping {
 }
 
 impl Dropping {
-    fn admits(&mut self, now: LocalTime, chance: &mut dyn Choices) -> bool {
+    fn admits(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
         match self {
-            Self::Google(throttle) => throttle.admits(now, chance),
-            Self::GoZero(breaker) => breaker.admits(now, chance),
+            Self::Google(throttle) => throttle.admits(now, rng),
+            Self::GoZero(breaker) => breaker.admits(now, rng),
         }
     }
 
-    fn heard(&mut self, now: LocalTime, ok: bool) {
+    fn record(&mut self, now: LocalTime, ok: bool) {
         match self {
-            Self::Google(throttle) => throttle.heard(now, ok),
-            Self::GoZero(breaker) => breaker.heard(now, ok),
+            Self::Google(throttle) => throttle.record(now, ok),
+            Self::GoZero(breaker) => breaker.record(now, ok),
         }
     }
 }
@@ -202,8 +202,8 @@ impl Route {
     }
 
     /// Whether a request may be made now.
-    pub(super) fn admits(&mut self, now: LocalTime, chance: &mut dyn Choices) -> bool {
-        if self.throttle.as_mut().is_some_and(|throttle| !throttle.admits(now, chance)) {
+    pub(super) fn admits(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
+        if self.throttle.as_mut().is_some_and(|throttle| !throttle.admits(now, rng)) {
             return false;
         }
         let lenient = |breaker: &Breaker| self.plan.has(Bug::HalfOpenLetsAll) && breaker.state() == State::HalfOpen;
@@ -232,34 +232,34 @@ impl Route {
 
     /// The instance to ask for this key, if possible not `other`.
     #[inline]
-    pub(super) fn pick(&mut self, now: LocalTime, key: u32, other: Option<u32>, chance: &mut dyn Choices) -> u32 {
-        if self.split.takes(key, self.plan.has(Bug::UsersMoveBack), chance) {
-            return self.balancer.pick(now, &self.split.new, chance) as u32;
+    pub(super) fn pick(&mut self, now: LocalTime, key: u32, other: Option<u32>, rng: &mut dyn Choices) -> u32 {
+        if self.split.takes(key, self.plan.has(Bug::UsersMoveBack), rng) {
+            return self.balancer.pick(now, &self.split.new, rng) as u32;
         }
-        let usable = self.zones.as_ref().map_or(&*self.usable, |zones| zones.choose(chance));
+        let usable = self.zones.as_ref().map_or(&*self.usable, |zones| zones.choose(rng));
         let owner = self.ring.as_ref().and_then(|ring| ring.find(hashing::key(&key)));
         if let Some(owner) = owner.filter(|owner| other != Some(*owner)) {
-            return self.balancer.pick(now, &[owner], chance) as u32;
+            return self.balancer.pick(now, &[owner], rng) as u32;
         }
         if let Some(other) = other.filter(|_| usable.len() > 1) {
             let rest: Vec<u32> = usable.iter().copied().filter(|place| *place != other).collect();
-            return self.balancer.pick(now, &rest, chance) as u32;
+            return self.balancer.pick(now, &rest, rng) as u32;
         }
-        self.balancer.pick(now, usable, chance) as u32
+        self.balancer.pick(now, usable, rng) as u32
     }
 
     /// An attempt at `instance` has ended.
     #[inline]
-    pub(super) fn heard(&mut self, now: LocalTime, instance: u32, took: Span, ok: bool) {
+    pub(super) fn record(&mut self, now: LocalTime, instance: u32, took: Span, ok: bool) {
         self.balancer.ended(now, instance as usize, took, ok);
         if let Some(breaker) = &mut self.breaker {
-            breaker.heard(now, ok);
+            breaker.record(now, ok);
         }
         if let Some(throttle) = &mut self.throttle {
-            throttle.heard(now, ok);
+            throttle.record(now, ok);
         }
         if let Some((outliers, _)) = &mut self.outliers {
-            outliers.heard(now, instance as usize, ok);
+            outliers.record(now, instance as usize, ok);
         }
     }
 }

@@ -25,13 +25,13 @@ impl Split {
     }
 
     /// Whether a request for this key goes to the new version.
-    pub(super) fn takes(&self, key: u32, drawn_anew: bool, chance: &mut dyn Choices) -> bool {
+    pub(super) fn takes(&self, key: u32, drawn_anew: bool, rng: &mut dyn Choices) -> bool {
         if self.new.is_empty() {
             return false;
         }
         match self.sticky {
             true => self.has_user(key, drawn_anew),
-            false => chance.choose(1_000_000) < u64::from(self.share.as_ppm()),
+            false => rng.choose(1_000_000) < u64::from(self.share.as_ppm()),
         }
     }
 }

@@ -14,21 +14,21 @@ use faultlab_scenario::Class;
 use std::collections::BTreeMap;
 
 /// True once in so many times.
-fn once_in(times: u64, chance: &mut Stream) -> bool {
-    chance.below(times) == 0
+fn once_in(times: u64, rng: &mut Stream) -> bool {
+    rng.below(times) == 0
 }
 
 /// A table of settings, once in so many times.
-fn perhaps<T>(table: T, times: u64, chance: &mut Stream) -> Option<Brief<T>> {
-    once_in(times, chance).then_some(Brief(table))
+fn perhaps<T>(table: T, times: u64, rng: &mut Stream) -> Option<Brief<T>> {
+    once_in(times, rng).then_some(Brief(table))
 }
 
-fn millis(values: &[u64], chance: &mut Stream) -> Span {
-    Span::from_millis(chance.one_of(values))
+fn millis(values: &[u64], rng: &mut Stream) -> Span {
+    Span::from_millis(rng.one_of(values))
 }
 
-fn percent(values: &[u32], chance: &mut Stream) -> Share {
-    Share::from_ppm(chance.one_of(values) * 10_000)
+fn percent(values: &[u32], rng: &mut Stream) -> Share {
+    Share::from_ppm(rng.one_of(values) * 10_000)
 }
 
 fn between(least: u64, most: u64) -> SpanRange {
@@ -39,126 +39,126 @@ const LIMIT: Limit = Limit { rate: Rate::per_second(20), burst: 3 };
 
 impl Config {
     /// Draws how services call each other, and which ones there are. What the file says outlives it.
-    pub(in super::super) fn vary(&mut self, class: Class, chance: &mut Stream) {
+    pub(in super::super) fn vary(&mut self, class: Class, rng: &mut Stream) {
         if class < Class::Swarm {
             return;
         }
-        self.calls = calls(chance);
+        self.calls = calls(rng);
         if self.services != Self::default().services {
             return;
         }
-        let (share, times) = (percent(&[30, 100], chance), chance.one_of(&[1, 2]));
-        let second = Call { share, times, optional: once_in(2, chance), ..Call::to("back") };
-        let stages = [Some(Brief(Call::to("back"))), perhaps(second, 3, chance)];
-        let (ttl, stale) = (millis(&[100, 1_000], chance), millis(&[0, 500], chance));
+        let (share, times) = (percent(&[30, 100], rng), rng.one_of(&[1, 2]));
+        let second = Call { share, times, optional: once_in(2, rng), ..Call::to("back") };
+        let stages = [Some(Brief(Call::to("back"))), perhaps(second, 3, rng)];
+        let (ttl, stale) = (millis(&[100, 1_000], rng), millis(&[0, 500], rng));
         let front = Service {
             calls: stages.into_iter().flatten().map(|call| Stage(vec![call])).collect(),
-            cache: perhaps(Cache { ttl, stale, one_flight: !once_in(4, chance), ..Cache::default() }, 3, chance),
-            ..service(chance)
+            cache: perhaps(Cache { ttl, stale, one_flight: !once_in(4, rng), ..Cache::default() }, 3, rng),
+            ..service(rng)
         };
-        self.services = BTreeMap::from([("back".to_owned(), service(chance)), ("front".to_owned(), front)]);
+        self.services = BTreeMap::from([("back".to_owned(), service(rng)), ("front".to_owned(), front)]);
         self.zones = 2;
-        self.mesh = perhaps(Mesh { startup: between(100, 500), ..Mesh::default() }, 12, chance);
+        self.mesh = perhaps(Mesh { startup: between(100, 500), ..Mesh::default() }, 12, rng);
     }
 }
 
-fn calls(chance: &mut Stream) -> CallSettings {
+fn calls(rng: &mut Stream) -> CallSettings {
     use Balancing::{Least, LeastOfTwo, Random, RingHash, RoundRobin};
-    let (retries, rest) = (chance.one_of(&[None, None, Some(1), Some(2), Some(4)]), Span::from_millis(500));
-    let most = percent(&[10, 100], chance);
+    let (retries, rest) = (rng.one_of(&[None, None, Some(1), Some(2), Some(4)]), Span::from_millis(500));
+    let most = percent(&[10, 100], rng);
     CallSettings {
-        timeout: Some(millis(&[50, 200, 1_000], chance)),
+        timeout: Some(millis(&[50, 200, 1_000], rng)),
         retries,
-        backoff: retries.and(perhaps(Backoff::default(), 3, chance)),
-        budget: retries.and(perhaps(Budget::default(), 2, chance)),
-        retries_at_once: retries.and(perhaps(RetriesAtOnce::default(), 3, chance)),
-        hedge: once_in(4, chance).then_some(Span::from_millis(30)),
-        balancer: Some(chance.one_of(&[Random, RoundRobin, LeastOfTwo, Least, RingHash])),
-        breaker: perhaps(Breaker { failures: 3, rest }, 3, chance),
-        throttle: once_in(8, chance).then(|| chance.one_of(&[Throttling::Google, Throttling::GoZero])),
-        eject: perhaps(Ejection { failures: 3, rest, most, ..Ejection::default() }, 3, chance),
-        at_once: once_in(6, chance).then_some(4),
-        limit: perhaps(LIMIT, 8, chance),
-        cancel: once_in(2, chance).then_some(true),
-        deadline: once_in(2, chance).then_some(true),
-        own_zone: once_in(6, chance).then_some(true),
+        backoff: retries.and(perhaps(Backoff::default(), 3, rng)),
+        budget: retries.and(perhaps(Budget::default(), 2, rng)),
+        retries_at_once: retries.and(perhaps(RetriesAtOnce::default(), 3, rng)),
+        hedge: once_in(4, rng).then_some(Span::from_millis(30)),
+        balancer: Some(rng.one_of(&[Random, RoundRobin, LeastOfTwo, Least, RingHash])),
+        breaker: perhaps(Breaker { failures: 3, rest }, 3, rng),
+        throttle: once_in(8, rng).then(|| rng.one_of(&[Throttling::Google, Throttling::GoZero])),
+        eject: perhaps(Ejection { failures: 3, rest, most, ..Ejection::default() }, 3, rng),
+        at_once: once_in(6, rng).then_some(4),
+        limit: perhaps(LIMIT, 8, rng),
+        cancel: once_in(2, rng).then_some(true),
+        deadline: once_in(2, rng).then_some(true),
+        own_zone: once_in(6, rng).then_some(true),
         ..CallSettings::default()
     }
 }
 
 /// A service that is small enough to be overloaded, and is operated in a hurry.
-fn service(chance: &mut Stream) -> Service {
+fn service(rng: &mut Stream) -> Service {
     use Shedding::{Aimd, Codel, GoZero, Gradient, Vegas};
-    let (instances, every) = (chance.one_of(&[1, 2, 4]), Span::from_millis(500));
-    let (timeout, restart, deep) = (millis(&[200, 500], chance), once_in(2, chance), once_in(3, chance));
-    let probe = Probe { every, timeout, restart, deep, successes: chance.one_of(&[1, 2]), ..Probe::default() };
-    let sleeps = once_in(8, chance);
+    let (instances, every) = (rng.one_of(&[1, 2, 4]), Span::from_millis(500));
+    let (timeout, restart, deep) = (millis(&[200, 500], rng), once_in(2, rng), once_in(3, rng));
+    let probe = Probe { every, timeout, restart, deep, successes: rng.one_of(&[1, 2]), ..Probe::default() };
+    let sleeps = once_in(8, rng);
     let scale = Scale {
-        min: chance.one_of(&[None, Some(1)]),
+        min: rng.one_of(&[None, Some(1)]),
         max: 2 * instances,
         every,
-        lag: millis(&[0, 0, 1_000], chance),
-        window: millis(&[2_000, 60_000], chance),
+        lag: millis(&[0, 0, 1_000], rng),
+        window: millis(&[2_000, 60_000], rng),
         ..Scale::of(sleeps.then_some(ScaleProfile::Knative))
     };
     let mut service = Service {
         instances: if sleeps { 0 } else { instances },
-        workers: chance.one_of(&[1, 4]),
-        queue: chance.one_of(&[5, 100]),
-        order: chance.one_of(&[Order::First, Order::Last]),
-        drop_late: once_in(2, chance),
-        time: chance.one_of(&[between(1, 5), between(10, 60)]).into(),
-        errors: percent(&[0, 5], chance),
-        blocking: !once_in(4, chance),
-        limit: perhaps(LIMIT, 4, chance),
-        limit_per_caller: perhaps(LIMIT, 8, chance),
-        connections: perhaps(Connections { most: 20, each: 10 }, 8, chance),
-        shed: once_in(6, chance).then(|| chance.one_of(&[Aimd, Codel, GoZero, Gradient, Vegas])),
+        workers: rng.one_of(&[1, 4]),
+        queue: rng.one_of(&[5, 100]),
+        order: rng.one_of(&[Order::First, Order::Last]),
+        drop_late: once_in(2, rng),
+        time: rng.one_of(&[between(1, 5), between(10, 60)]).into(),
+        errors: percent(&[0, 5], rng),
+        blocking: !once_in(4, rng),
+        limit: perhaps(LIMIT, 4, rng),
+        limit_per_caller: perhaps(LIMIT, 8, rng),
+        connections: perhaps(Connections { most: 20, each: 10 }, 8, rng),
+        shed: once_in(6, rng).then(|| rng.one_of(&[Aimd, Codel, GoZero, Gradient, Vegas])),
         startup: between(100, 500),
-        probe: perhaps(probe, 2, chance),
-        scale: if sleeps { Some(Brief(Scale { min: Some(0), ..scale })) } else { perhaps(scale, 3, chance) },
-        release: perhaps(release(chance), 2, chance),
-        breaks: once_in(8, chance)
-            .then(|| Breaks { after: between(1_000, 5_000).into(), helps: percent(&[100, 100, 50], chance) }),
+        probe: perhaps(probe, 2, rng),
+        scale: if sleeps { Some(Brief(Scale { min: Some(0), ..scale })) } else { perhaps(scale, 3, rng) },
+        release: perhaps(release(rng), 2, rng),
+        breaks: once_in(8, rng)
+            .then(|| Breaks { after: between(1_000, 5_000).into(), helps: percent(&[100, 100, 50], rng) }),
         ..Service::default()
     };
-    service.healing = once_in(4, chance).then(|| healing(&service, chance));
+    service.healing = once_in(4, rng).then(|| healing(&service, rng));
     if service.is_operated() {
-        service.known_after = millis(&[0, 0, 300], chance);
+        service.known_after = millis(&[0, 0, 300], rng);
     }
     service
 }
 
 /// A rolling release, one with a canary, or one that gives the new version a growing share of the requests.
-fn release(chance: &mut Stream) -> Release {
+fn release(rng: &mut Stream) -> Release {
     let mut release = Release {
-        at: millis(&[500, 2_000], chance),
-        drain: millis(&[0, 500], chance),
-        finish: millis(&[0, 100], chance),
-        errors: percent(&[0, 0, 50, 100], chance),
-        converts: once_in(6, chance),
+        at: millis(&[500, 2_000], rng),
+        drain: millis(&[0, 500], rng),
+        finish: millis(&[0, 100], rng),
+        errors: percent(&[0, 0, 50, 100], rng),
+        converts: once_in(6, rng),
         ..Release::default()
     };
     if release.errors > Share::NEVER {
-        (release.errors_after, release.errors_above) = (millis(&[0, 1_000], chance), percent(&[0, 50], chance));
+        (release.errors_after, release.errors_above) = (millis(&[0, 1_000], rng), percent(&[0, 50], rng));
     }
-    if !once_in(4, chance) {
-        release.canary = Some(millis(&[1, 200], chance));
-        (release.tolerates, release.requests) = (percent(&[1, 40], chance), chance.one_of(&[1, 5]));
-        if once_in(2, chance) {
-            (release.canary, release.step) = (Some(Span::from_millis(500)), Some(percent(&[20, 20, 100], chance)));
-            (release.sticky, release.failures) = (once_in(2, chance), chance.one_of(&[1, 2]));
+    if !once_in(4, rng) {
+        release.canary = Some(millis(&[1, 200], rng));
+        (release.tolerates, release.requests) = (percent(&[1, 40], rng), rng.one_of(&[1, 5]));
+        if once_in(2, rng) {
+            (release.canary, release.step) = (Some(Span::from_millis(500)), Some(percent(&[20, 20, 100], rng)));
+            (release.sticky, release.failures) = (once_in(2, rng), rng.one_of(&[1, 2]));
         }
     }
     release
 }
 
 /// Runbooks in a hurry: one acts on errors, and two disagree about how many instances there should be.
-fn healing(service: &Service, chance: &mut Stream) -> Healing {
+fn healing(service: &Service, rng: &mut Stream) -> Healing {
     let every = Span::from_millis(300);
     let runbook = |gauge, rule, action| Runbook { when: When { gauge, rule }, action, every, ..Runbook::default() };
-    let limit = perhaps(ActionLimit { most: chance.one_of(&[1, 3]), per: Span::from_secs(2) }, 2, chance);
-    let cure = match chance.below(4) {
+    let limit = perhaps(ActionLimit { most: rng.one_of(&[1, 3]), per: Span::from_secs(2) }, 2, rng);
+    let cure = match rng.below(4) {
         0 if service.release.is_some() => Action::RollBack,
         1 if service.instances > 1 => Action::FailOver,
         2 if service.instances > 1 && limit.is_none() => Action::LeaveZone,
@@ -169,6 +169,6 @@ fn healing(service: &Service, chance: &mut Stream) -> Healing {
         ("slow".to_owned(), runbook(Gauge::Latency, Rule::Above(15_000), Action::ScaleUp)),
         ("idle".to_owned(), runbook(Gauge::Load, Rule::Below(900_000), Action::ScaleDown)),
     ]);
-    let (pause, drain) = (millis(&[0, 1_000], chance), millis(&[0, 200], chance));
+    let (pause, drain) = (millis(&[0, 1_000], rng), millis(&[0, 200], rng));
     Healing { runbooks, limit, pause, drain, away: Span::from_secs(1), max: 6, ..Healing::default() }
 }

@@ -56,7 +56,7 @@ impl Health {
         let (answered, probe) = &mut self.places[place];
         if self.awaits && round == self.round && *answered != round {
             *answered = round;
-            probe.heard(true);
+            probe.record(true);
         }
     }
 
@@ -112,7 +112,7 @@ impl Controller {
                 continue;
             }
             ctx.count(PROBES_FAILED, 1);
-            if !probe.heard(false) && probing.restart {
+            if !probe.record(false) && probing.restart {
                 *probe = self.health.new;
                 ctx.count(RESTARTS, 1);
                 self.restart(place, ctx);

@@ -28,7 +28,7 @@ use super::healing::guard::{self, Guard};
 use super::healing::{self, Talk};
 use super::message::{Alarm, Installed, Msg, Version};
 use super::{ENDPOINT_CHANGES, PROMOTED};
-use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 use faultlab_policy::scaling::{Canary, Verdict};
 use health::Health;
@@ -404,7 +404,7 @@ impl Actor<Msg> for Controller {
         "controller"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        self.describe(sheet);
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        self.describe(lines);
     }
 }

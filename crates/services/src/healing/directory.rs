@@ -17,7 +17,7 @@ use super::settings::Directory as Table;
 use super::{Plan, Talk};
 use crate::fixed::Fixed;
 use crate::message::{Alarm, Installed, Msg};
-use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
@@ -107,7 +107,7 @@ impl Actor<Msg> for Worker {
         "worker"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
         let (doing, number) = match &self.work {
             Work::Nothing => ("waits for a plan", 0),
             Work::Compares(plan) => ("compares plan", plan.number),
@@ -115,7 +115,7 @@ impl Actor<Msg> for Worker {
             Work::Waits => ("waits for the directory", 0),
             Work::CleansUp(number) => ("deletes plans long before", *number),
         };
-        sheet.line("work", (doing, number), |words| match number {
+        lines.line("work", (doing, number), |words| match number {
             0 => words.text(doing),
             _ => words.text(doing).text(" ").number(number / 1_000_000_000).text("s"),
         });
@@ -169,8 +169,8 @@ impl Actor<Msg> for Directory {
         "directory"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        sheet.line("plan in use", self.in_use, |words| match self.in_use {
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        lines.line("plan in use", self.in_use, |words| match self.in_use {
             Some(number) => words.text("of ").number(number / 1_000_000_000).text("s"),
             None => words.text("none"),
         });

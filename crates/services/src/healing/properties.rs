@@ -5,22 +5,22 @@ use super::settings::Action;
 use crate::controller::Controller;
 use crate::deeds::Deed;
 use crate::message::Msg;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
-const RECORDED: Claim = Claim::always(
+const RECORDED: Property = Property::always(
     "actions-are-recorded",
     "Each action of a runbook is in the record, with a cause for which the runbook may act",
     "After an outage people must see what the automation did, and undo it.",
 );
-const WITHIN: Claim = Claim::always(
+const WITHIN: Property = Property::always(
     "actions-stay-within-the-limit",
     "In any interval of its length, runbooks act on no more instances than the limit allows",
     "A runbook that is wrong about one instance is wrong about all of them.",
 );
-const OPPOSITE: Claim = Claim::always(
+const OPPOSITE: Property = Property::always(
     "no-action-is-undone-at-once",
     "No runbook undoes an action before the pause after it is over",
     "Two runbooks that see different gauges would add and remove the same instance for ever.",
@@ -42,7 +42,7 @@ pub struct Healing {
 }
 
 impl Monitor<Msg> for Healing {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![RECORDED, WITHIN, OPPOSITE]
     }
 

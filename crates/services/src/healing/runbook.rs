@@ -5,7 +5,7 @@ use super::watch::{Watch, sums};
 use super::{Groups, Order, Talk, Told};
 use crate::fixed::Fixed;
 use crate::message::{Alarm, Installed, Msg};
-use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 /// What a runbook is, for the whole run.
@@ -109,10 +109,10 @@ impl Actor<Msg> for Runbook {
         "runbook"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
         let gauge = self.plan.table.when.gauge;
         if let Some(value) = self.value {
-            sheet.line(gauge.name(), value, |words| words.text(&gauge.write(value)));
+            lines.line(gauge.name(), value, |words| words.text(&gauge.write(value)));
         }
     }
 }

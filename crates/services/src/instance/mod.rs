@@ -18,8 +18,8 @@ use super::healing::{Talk, Told};
 use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
 use super::places::{Places, Ticket};
 use super::{CANCELLED, DROPPED_LATE, OUT_OF_SERVICE, PROXIED, REFUSED};
-use faultlab_core::actor::{Actor, Context, Sheet};
-use faultlab_core::engine::law::Law;
+use faultlab_core::actor::{Actor, Context, StateLines};
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span, SpanRange};
 use faultlab_policy::serving::{Next, Queue, Usage};
@@ -52,7 +52,7 @@ pub struct Plan {
     /// The node that starts and stops it.
     pub controller: Option<NodeId>,
     /// After which time it fails until it is restarted, and how often a restart helps.
-    pub breaks: Option<(Law, Share)>,
+    pub breaks: Option<(Distribution, Share)>,
     /// The proxy that makes its calls and starts with it.
     pub sidecar: Option<NodeId>,
     /// The control plane that a proxy needs when it starts.
@@ -65,7 +65,7 @@ pub struct Plan {
 #[derive(Clone, Debug)]
 pub struct Endpoint {
     /// How long a worker takes.
-    pub time: Law,
+    pub time: Distribution,
     /// The share that fails.
     pub errors: Share,
     /// The calls after that: those of a stage at once, the stages one after the other.
@@ -495,8 +495,8 @@ impl Actor<Msg> for Instance {
         self.phase.word()
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        self.describe(sheet);
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        self.describe(lines);
     }
 
     fn is_present(&self) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::fixed::Fixed;
 use crate::message::{Alarm, Installed, Msg};
-use faultlab_core::actor::{Actor, Context, Sheet};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use std::sync::Arc;
@@ -47,7 +47,7 @@ impl Actor<Msg> for ControlPlane {
         "control plane"
     }
 
-    fn tell(&self, _: &Installed, sheet: &mut Sheet) {
-        sheet.number("proxies", self.proxies.len() as u64);
+    fn describe(&self, _: &Installed, lines: &mut StateLines) {
+        lines.number("proxies", self.proxies.len() as u64);
     }
 }

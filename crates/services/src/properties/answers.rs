@@ -7,26 +7,26 @@ use super::super::message::{Alarm, Asked, Msg, Status};
 use super::super::places::Ticket;
 use super::attempts::CANCELS;
 use super::{Event, Ledger, Streak, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, Share};
 
-const TRUE: Claim = Claim::always(
+const TRUE: Property = Property::always(
     "answers-are-true",
     "A request succeeds only after all calls that it needs have succeeded, and fails only with a cause",
     "A service that hides a failure behind it reports an order that was never placed.",
 );
-const MOVES: Claim = Claim::always(
+const MOVES: Property = Property::always(
     "no-request-is-stuck",
     "Each request that a worker has taken waits for its work, for a call, or for another request that fetches its answer",
     "Its caller times out and asks again, so a stuck request shows only when all workers are used up.",
 );
-const CACHED: Claim = Claim::always(
+const CACHED: Property = Property::always(
     "a-cache-saves-calls",
     "An instance does not fetch an answer that is fresh in its cache, nor with `one_flight` one that is being fetched",
     "The services behind a cache are sized for its misses.",
 );
-pub(super) const CLAIMS: &[Claim] = &[TRUE, MOVES, CACHED];
+pub(super) const CLAIMS: &[Property] = &[TRUE, MOVES, CACHED];
 
 /// A request whose own work is done.
 struct Job {

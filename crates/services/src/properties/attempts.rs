@@ -8,35 +8,35 @@ use super::avoidance::Avoidance;
 use super::callers::Policies;
 use super::requests::Meter;
 use super::{Event, Ledger, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::{LocalTime, NodeId};
 
-const REAL: Claim = Claim::always(
+const REAL: Property = Property::always(
     "an-answer-belongs-to-its-request",
     "A call succeeds only if an instance has answered this very request well",
     "An answer that is taken for another tells a client that something was done which was not.",
 );
-const ATTEMPTS: Claim = Claim::always(
+const ATTEMPTS: Property = Property::always(
     "attempts-are-bounded",
     "A call makes no more attempts than its settings allow",
     "In a graph attempts multiply from layer to layer.",
 );
-const DEADLINE: Claim = Claim::always(
+const DEADLINE: Property = Property::always(
     "a-deadline-is-kept",
     "Where deadlines are passed on, no request is given more time than the one that needs it has left",
     "Otherwise services behind go on working for callers that have given up.",
 );
-pub(super) const ENDS: Claim = Claim::always(
+pub(super) const ENDS: Property = Property::always(
     "a-call-runs-its-course",
     "A call ends with its first good answer, and fails only when its settings allow no further attempt",
     "A call that ends early wastes the retries and hedges that were meant to save it. One that never ends keeps its worker.",
 );
-pub(super) const CANCELS: Claim = Claim::always(
+pub(super) const CANCELS: Property = Property::always(
     "cancelled-work-stops",
     "Where calls are cancelled, a caller cancels exactly the attempts that it gives up, and the instance ends them",
     "Otherwise an overloaded service works on answers that no caller reads.",
 );
-pub(super) const CLAIMS: &[Claim] = &[REAL, ATTEMPTS, DEADLINE, ENDS, CANCELS];
+pub(super) const CLAIMS: &[Property] = &[REAL, ATTEMPTS, DEADLINE, ENDS, CANCELS];
 
 #[derive(Default)]
 struct Call {

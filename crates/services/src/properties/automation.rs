@@ -5,32 +5,32 @@ use super::super::client::Client;
 use super::super::controller::{Controller, Scaling};
 use super::super::deeds::Deed;
 use super::super::message::Msg;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Share};
 use faultlab_core::sim::World;
 
-const BOUNDS: Claim = Claim::always(
+const BOUNDS: Property = Property::always(
     "instances-within-bounds",
     "An autoscaler asks for no fewer instances than the least number, and for no more than the most",
     "The bounds are there for the case that the load or the autoscaler is wrong.",
 );
-const WINDOW: Claim = Claim::always(
+const WINDOW: Property = Property::always(
     "a-window-is-kept",
     "An autoscaler goes down to no fewer instances than were needed at any look within its window",
     "Otherwise the number goes up and down with each change of the load, and each time instances must start anew.",
 );
-const HELD: Claim = Claim::always(
+const HELD: Property = Property::always(
     "held-requests-are-answered",
     "Each request that came to an activator was answered, waits there, or was passed on",
     "A service that scales to zero must not lose the requests that wake it up.",
 );
-const ROLLBACK: Claim = Claim::always(
+const ROLLBACK: Property = Property::always(
     "a-rollback-takes-the-traffic",
     "After as many failed checks as a release allows, the new version gets no more requests",
     "Until then users meet the mistake that is already known.",
 );
-const STICKY: Claim = Claim::always(
+const STICKY: Property = Property::always(
     "users-keep-their-version",
     "While the share of the new version grows, no user who has it goes back to the old one",
     "Users who see two versions in turn may lose what they have just entered.",
@@ -159,7 +159,7 @@ impl Automation {
 }
 
 impl Monitor<Msg> for Automation {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![BOUNDS, WINDOW, HELD, ROLLBACK, STICKY]
     }
 

@@ -5,10 +5,10 @@ use super::super::config::calls::Throttling;
 use super::super::message::Msg;
 use super::callers::{ASKS, ROUTED};
 use super::{Event, Streak, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::{LocalTime, Share, Span};
 
-pub(super) const AVOIDS: Claim = Claim::always(
+pub(super) const AVOIDS: Property = Property::always(
     "failures-are-avoided",
     "A caller ejects an instance after its failures in a row, and throttles its requests if the service accepts few",
     "Retries hide a caller that does neither, until the service is overloaded.",

@@ -4,36 +4,36 @@ use super::super::calls::Route;
 use super::super::config::calls::Balancing;
 use super::super::message::Msg;
 use super::{Event, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::LocalTime;
 use faultlab_core::engine::ordered::OrderedMap;
 
-const BUDGET: Claim = Claim::always(
+const BUDGET: Property = Property::always(
     "retries-stay-within-the-budget",
     "Retries never exceed their share of the requests, plus what was saved up",
     "The budget is what keeps an overloaded service from being asked more often than a healthy one.",
 );
-const BREAKER: Claim = Claim::always(
+const BREAKER: Property = Property::always(
     "an-open-breaker-lets-one-request-try",
     "After too many failures in a row a caller makes no request until the breaker has rested, and then one at a time until one succeeds",
     "If all callers return at once, the service that has just come back fails again.",
 );
-const OPEN: Claim = Claim::always(
+const OPEN: Property = Property::always(
     "open-counts-are-true",
     "A balancer counts a request as open exactly until it has ended",
     "An instance that was slow once would be avoided for ever, or one that hangs would look idle.",
 );
-pub(super) const ASKS: Claim = Claim::always(
+pub(super) const ASKS: Property = Property::always(
     "some-instance-is-asked",
     "A caller whose service has instances asks one of them",
     "A list that has become empty by mistake is an outage of its own.",
 );
-pub(super) const ROUTED: Claim = Claim::always(
+pub(super) const ROUTED: Property = Property::always(
     "requests-follow-the-list",
     "A caller asks the instances that it was told to use: by version and key, and another one for a hedge",
     "Otherwise requests go to instances that have stopped, or to a version that is not meant to get them.",
 );
-pub(super) const CLAIMS: &[Claim] = &[BUDGET, BREAKER, OPEN, ASKS, ROUTED];
+pub(super) const CLAIMS: &[Property] = &[BUDGET, BREAKER, OPEN, ASKS, ROUTED];
 
 /// One retry, in the units of a budget.
 const RETRY: u64 = 1_000_000;

@@ -7,25 +7,25 @@ use super::actions::Actions;
 use super::listing::{HEALTH, LISTED, Listing};
 use super::verdicts::{EVIDENCE, Verdicts};
 use super::{Event, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::LocalTime;
 
-const KEPT: Claim = Claim::always(
+const KEPT: Property = Property::always(
     "decisions-survive-a-restart",
     "The number of instances and the verdict on a release are on the controller's disk, and it goes on with them after a crash",
     "A controller that forgets a rollback releases the bad version again.",
 );
-pub(super) const CONVERGES: Claim = Claim::always(
+pub(super) const CONVERGES: Property = Property::always(
     "a-controller-converges",
     "A controller acts on reports and repeats its orders until as many instances as it wants run the right version",
     "A release or an autoscaler that is stuck fails no request, until the instances are needed.",
 );
-const SCALES: Claim = Claim::always(
+const SCALES: Property = Property::always(
     "scaling-follows-the-load",
     "An autoscaler asks its ready instances, decides by their latest numbers, and starts an instance for a request that waits",
     "Numbers that are old or incomplete give too few instances in a surge.",
 );
-pub(super) const CLAIMS: &[Claim] = &[KEPT, CONVERGES, SCALES, LISTED, HEALTH, EVIDENCE];
+pub(super) const CLAIMS: &[Property] = &[KEPT, CONVERGES, SCALES, LISTED, HEALTH, EVIDENCE];
 
 /// How busy instances said they were or how many requests they had, and how many the activator held.
 #[derive(Default)]

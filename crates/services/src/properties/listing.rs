@@ -5,14 +5,14 @@ use super::super::deeds::Deed;
 use super::super::healing::Talk;
 use super::super::message::{Alarm, Msg, Status};
 use super::{Event, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 
-pub(super) const LISTED: Claim = Claim::always(
+pub(super) const LISTED: Property = Property::always(
     "healthy-instances-are-listed",
     "A controller lists exactly the instances that are ready and pass their probes, and tells callers of each change",
     "An instance too many fails requests, and one too few overloads the others.",
 );
-pub(super) const HEALTH: Claim = Claim::always(
+pub(super) const HEALTH: Property = Property::always(
     "probes-decide-on-restarts",
     "Each ready instance is probed, and a liveness probe restarts it after as many failures in a row as its settings say",
     "A restart that comes early cuts off requests of an instance that was only slow.",

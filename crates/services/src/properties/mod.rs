@@ -29,7 +29,7 @@ mod verdicts;
 
 use super::message::{Alarm, Msg};
 use super::places::Ticket;
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Share};
 use faultlab_core::sim::World;
 use std::fmt;
@@ -53,7 +53,7 @@ impl<'a> Event<'a> {
     }
 
     fn timers(&self) -> impl Iterator<Item = Alarm> {
-        self.world.alarms(self.node).map(|(timer, _)| timer)
+        self.world.timers(self.node).map(|(timer, _)| timer)
     }
 
     fn is_armed(&self, timer: Alarm) -> bool {
@@ -61,7 +61,7 @@ impl<'a> Event<'a> {
     }
 
     #[cold]
-    fn violates(&mut self, claim: &Claim, seen: fmt::Arguments) {
+    fn violates(&mut self, claim: &Property, seen: fmt::Arguments) {
         self.findings.violated(claim, format!("{} {seen}", self.name(self.node)));
     }
 }

@@ -19,7 +19,7 @@ use super::phases::{self, Phases};
 use super::recovery::{ANSWERED, RECOVERS, Recovery};
 use super::requests::{self, Requests};
 use super::{Event, callers, demand};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
@@ -122,7 +122,7 @@ impl Nodes {
 }
 
 impl Monitor<Msg> for Nodes {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let instances = [requests::CLAIMS, &[RECOVERS, ANSWERED], answers::CLAIMS, phases::CLAIMS].concat();
         let controllers = [self.operations.claims(), self.healing.claims(), self.automation.claims()].concat();
         [&instances, attempts::CLAIMS, callers::CLAIMS, &[AVOIDS], &controllers, control::CLAIMS].concat()

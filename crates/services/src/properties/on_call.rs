@@ -20,7 +20,7 @@ use super::super::context::Served;
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::{Msg, Status};
-use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::trace::Outcome;
@@ -28,7 +28,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use std::cmp::Reverse;
 
-const FOUND: Claim = Claim::at_end(
+const FOUND: Property = Property::at_end(
     "the-cause-is-found-in-time",
     "After an incident began, the service at fault is found within the time that the scenario gives",
     "Most of the length of an incident is the search for its cause, and not the repair.",
@@ -250,7 +250,7 @@ fn follow(attempts: &[Attempt], end: Time) -> Vec<usize> {
 }
 
 impl Monitor<Msg> for OnCall {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![FOUND]
     }
 

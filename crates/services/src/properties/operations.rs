@@ -4,27 +4,27 @@ use super::super::controller::{Controller, Known};
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::Msg;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 
-const ENOUGH: Claim = Claim::always(
+const ENOUGH: Property = Property::always(
     "enough-instances-stay",
     "A controller stops an instance only if as many others are ready as the release demands",
     "A release that stops too many instances at once is an overload of those that are left.",
 );
-const BOUNDED: Claim = Claim::always(
+const BOUNDED: Property = Property::always(
     "not-too-many-instances",
     "A controller runs no more instances than are needed, plus those that a release may add",
     "Each costs money, and connections that a database may not have.",
 );
-const GONE: Claim = Claim::always(
+const GONE: Property = Property::always(
     "replaced-when-gone",
     "A controller starts another version only in a place that was reported as free",
     "Otherwise the start ends the program that was still serving there, and cuts off its requests.",
 );
-const TRAFFIC: Claim = Claim::always(
+const TRAFFIC: Property = Property::always(
     "a-canary-served-requests",
     "The other instances follow a canary only after it has answered requests",
     "A canary without requests has no failures, and so looks healthy.",
@@ -37,7 +37,7 @@ pub(super) struct Operations {
 }
 
 impl Monitor<Msg> for Operations {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ENOUGH, BOUNDED, GONE, TRAFFIC]
     }
 

@@ -6,21 +6,21 @@ use super::super::instance::Instance;
 use super::super::instance::Phase::{self, Absent, Draining, Finishing, Ready, Starting};
 use super::super::message::{Alarm, Installed, Msg, Status, Version};
 use super::{Event, demand};
-use faultlab_check::{Claim, Fork};
+use faultlab_check::{Fork, Property};
 use faultlab_core::actor::Actor;
 use faultlab_core::engine::{LocalTime, Span};
 
-const OBEYS: Claim = Claim::always(
+const OBEYS: Property = Property::always(
     "instances-follow-orders",
     "An instance starts, drains and stops when it is told to, also across a crash, and takes requests only while it serves",
     "An instance that skips its drain cuts off requests, and one that does not stop blocks a release.",
 );
-pub(super) const REPORTS: Claim = Claim::always(
+pub(super) const REPORTS: Property = Property::always(
     "instances-report-truly",
     "An instance reports when it is ready or gone, and answers probes and questions with its true state",
     "Health checks, autoscalers and canaries know nothing else.",
 );
-pub(super) const CLAIMS: &[Claim] = &[OBEYS, REPORTS];
+pub(super) const CLAIMS: &[Property] = &[OBEYS, REPORTS];
 
 /// The life of an instance.
 #[derive(Default)]

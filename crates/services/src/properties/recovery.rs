@@ -4,19 +4,19 @@
 //! begin in a tenth of the run. Otherwise a service whose callers all wait for ever would seem to work.
 
 use super::super::message::Msg;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 
-pub(super) const RECOVERS: Claim = Claim {
+pub(super) const RECOVERS: Property = Property {
     name: "it-recovers",
     claim: "In the last tenth of the run, nine of ten operations are answered well",
     why: "A failure must end with its cause. If retries keep a service overloaded, it stays down after the cause is gone.",
     kind: Kind::Settles,
 };
 
-pub(super) const ANSWERED: Claim = Claim::sometimes(
+pub(super) const ANSWERED: Property = Property::sometimes(
     "an-operation-succeeds",
     "An operation is answered well",
     "A run in which nothing succeeds proves nothing.",

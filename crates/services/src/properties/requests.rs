@@ -7,31 +7,31 @@ use super::super::instance::Instance;
 use super::super::message::{Msg, Status};
 use super::phases::REPORTS;
 use super::{Event, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
-const ADDS_UP: Claim = Claim::always(
+const ADDS_UP: Property = Property::always(
     "requests-add-up",
     "Each request that came to an instance was answered, waits, or is worked on",
     "A request in none of these places is lost, and its caller waits for nothing.",
 );
-const LITTLE: Claim = Claim::always(
+const LITTLE: Property = Property::always(
     "littles-law",
     "The number of requests at an instance, added up over time, is the time that all of them have spent there",
     "Little's law without averages. It holds to the nanosecond, unless a worker is busy with a request that has left.",
 );
-const LIMITED: Claim = Claim::always(
+const LIMITED: Property = Property::always(
     "a-limit-holds",
     "In any interval an instance accepts no more requests than its limit allows: the burst, and the rate times the length",
     "Otherwise the limit does not protect what is behind it, and least at the moment when all clients come at once.",
 );
-const ADMITS: Claim = Claim::always(
+const ADMITS: Property = Property::always(
     "a-refusal-has-a-cause",
     "An instance that serves turns a request away only because of a limit or its load",
     "A limit that is stricter than its setting is an outage that no dashboard of load explains.",
 );
-pub(super) const CLAIMS: &[Claim] = &[ADDS_UP, LITTLE, LIMITED, ADMITS];
+pub(super) const CLAIMS: &[Property] = &[ADDS_UP, LITTLE, LIMITED, ADMITS];
 
 /// A limit on a rate, by the generic cell rate algorithm: when it would be free again if requests came evenly.
 #[derive(Clone, Copy, Default)]

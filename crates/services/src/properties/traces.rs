@@ -10,7 +10,7 @@ use super::super::context::Served;
 use super::super::deeds::Deed;
 use super::super::instance::Instance;
 use super::super::message::Msg;
-use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -19,7 +19,7 @@ use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 use faultlab_core::sim::World;
 use faultlab_policy::tracing::{Adaptive, Guaranteed, RateLimited, Ratio, Tail};
 
-const KEPT: Claim = Claim::always(
+const KEPT: Property = Property::always(
     "bad-requests-leave-traces",
     "Of each request that fails or is slow the whole trace is kept",
     "These are the requests that engineers look for. If one trace in a hundred is kept, 99 of 100 failures have none.",
@@ -214,7 +214,7 @@ fn trace_of(operation: u64) -> u128 {
 }
 
 impl Monitor<Msg> for Traces {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![KEPT]
     }
 

@@ -5,10 +5,10 @@ use super::super::deeds::Deed;
 use super::super::message::{Alarm, Msg};
 use super::control::CONVERGES;
 use super::{Event, demand};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::Share;
 
-pub(super) const EVIDENCE: Claim = Claim::always(
+pub(super) const EVIDENCE: Property = Property::always(
     "a-release-follows-its-checks",
     "A new version gets more instances or requests only after a check that it passes, and goes back after those that it fails",
     "A check that counts the answers of the old version, or comes early, passes a bad version.",

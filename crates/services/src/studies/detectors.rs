@@ -17,8 +17,8 @@ pub(super) const RUN_LENGTHS: Model = Model::new(
         (0..8).map(case).collect()
     },
     |values, case, seed| {
-        let mut chance = Stream::new(seed, Domain::Node, case as u64);
-        (0..RUNS).map(|_| ratio(run(values, case, &mut chance), 1)).collect()
+        let mut rng = Stream::new(seed, Domain::Node, case as u64);
+        (0..RUNS).map(|_| ratio(run(values, case, &mut rng), 1)).collect()
     },
 )
 .with_source(
@@ -54,7 +54,7 @@ fn shift(values: &Values, case: usize) -> f64 {
 }
 
 /// The samples until the first alarm.
-fn run(values: &Values, case: usize, chance: &mut Stream) -> u64 {
+fn run(values: &Values, case: usize, rng: &mut Stream) -> u64 {
     let normal = Normal::new(0, DEVIATION as u64);
     let parts = |name| values.parts(name) as u32;
     let three_sigma = ThreeSigma::new(normal).with_limit(parts("sigmas"));
@@ -67,13 +67,13 @@ fn run(values: &Values, case: usize, chance: &mut Stream) -> u64 {
         1 => ewma.observe(sample),
         _ => cusum.observe(sample),
     };
-    let alarms = (1..).find(|_| alarm(libm::round((gauss(chance) + shift) * DEVIATION) as i64));
+    let alarms = (1..).find(|_| alarm(libm::round((gauss(rng) + shift) * DEVIATION) as i64));
     alarms.expect("an alarm comes some day")
 }
 
 /// A number from the standard normal distribution, by Box and Muller.
-fn gauss(chance: &mut Stream) -> f64 {
-    let mut uniform = || ((chance.bits() >> 11) as f64 + 0.5) / (1_u64 << 53) as f64;
+fn gauss(rng: &mut Stream) -> f64 {
+    let mut uniform = || ((rng.bits() >> 11) as f64 + 0.5) / (1_u64 << 53) as f64;
     let (length, angle) = (libm::sqrt(-2.0 * libm::log(uniform())), uniform());
     length * libm::cos(std::f64::consts::TAU * angle)
 }

@@ -10,7 +10,7 @@ use crate::config::{Config, Load};
 use crate::instance::Instance;
 use crate::message::{Msg, Visit};
 use crate::topology::Topology;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
 use faultlab_core::sim::workload::{Asking, Load as Asked};
@@ -46,8 +46,8 @@ pub(super) fn world(config: &Config, balancer: Option<&Balancer>, operations: Ve
     }
     let last = operations.last().map_or(Span::ZERO, |last| last.since(Time::ZERO));
     let mut setup = Setup::new(cluster, seed, last + Span::from_secs(3_600));
-    setup.network.latency = Law::Constant(Span::ZERO);
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(Span::ZERO);
+    setup.sync = Distribution::Constant(Span::ZERO);
     setup.limits = Limits { events: u64::MAX, in_flight: u32::MAX, inbox: u32::MAX };
     let (workload, pace) = <Services as Pattern>::load(config, &load);
     setup.load = Some(Asked { workload, pace, from: Time::ZERO, until: Time::MAX });
@@ -76,17 +76,17 @@ fn balanced(cluster: Cluster<Msg>, balancer: &Balancer) -> Cluster<Msg> {
 
 /// So many moments with gaps that remember nothing.
 pub(super) fn moments(gap: Span, count: u64, seed: u64) -> Vec<Time> {
-    let law = Law::memoryless(gap);
-    let mut chance = Stream::new(seed, Domain::Client, u64::MAX);
+    let law = Distribution::memoryless(gap);
+    let mut rng = Stream::new(seed, Domain::Client, u64::MAX);
     let next = |now: &mut Time, _| {
-        *now += law.draw(chance.bits());
+        *now += law.draw(rng.bits());
         Some(*now)
     };
     (0..count).scan(Time::ZERO, next).collect()
 }
 
 /// The mean of a law, and of its square, in nanoseconds: what a table of quantiles says, and not what it stands for.
-pub(super) fn mean_and_square(law: &Law) -> (f64, f64) {
+pub(super) fn mean_and_square(law: &Distribution) -> (f64, f64) {
     const DRAWS: u64 = 1 << 18;
     let draws = (0..DRAWS).map(|n| law.draw((2 * n + 1) << 45).as_nanos() as f64);
     let (sum, squares) = draws.fold((0.0, 0.0), |(sum, squares), drawn| (sum + drawn, squares + drawn * drawn));

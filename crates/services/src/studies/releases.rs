@@ -123,9 +123,9 @@ pub(super) const CANARY_POWER: Model = Model::new(
     |values, case, seed| {
         let errors = values.share(if case == 0 { "good" } else { "bad" });
         let requests = u64::from(values.count("requests"));
-        let mut chance = Stream::new(seed, Domain::Plan, case as u64);
+        let mut rng = Stream::new(seed, Domain::Plan, case as u64);
         let turned_back = |_: &u32| {
-            let failed = (0..requests).filter(|_| chance.happens(errors)).count() as u64;
+            let failed = (0..requests).filter(|_| rng.happens(errors)).count() as u64;
             Canary::new(values.share("limit"), requests).check(requests, failed) == Verdict::RollBack
         };
         vec![ratio((0..CHECKS).filter(turned_back).count() as u64, CHECKS.into())]

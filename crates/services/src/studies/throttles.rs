@@ -87,23 +87,25 @@ fn sent(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let capacity = values.parts("capacity");
     let per_second: Rate = format!("{}.{:03}/s", capacity / 1_000, capacity % 1_000).parse().expect("a rate was read");
     let mut service = TokenBucket::new(per_second, (capacity / 1_000).max(1));
-    let mut chance = Stream::new(seed, Domain::Node, case as u64);
-    let gaps = faultlab_core::engine::law::Law::memoryless(Span::from_nanos(1_000_000_000_000 / values.parts("rate")));
+    let mut rng = Stream::new(seed, Domain::Node, case as u64);
+    let gaps = faultlab_core::engine::distribution::Distribution::memoryless(Span::from_nanos(
+        1_000_000_000_000 / values.parts("rate"),
+    ));
     let (mut now, mut sent) = (LocalTime::default(), 0);
     let end = LocalTime::default() + WINDOW.times(WINDOWS);
     let begin = LocalTime::default() + WINDOW.times(WINDOWS / 10);
     while now < end {
-        now = now + gaps.draw(chance.bits());
+        now = now + gaps.draw(rng.bits());
         let admitted =
-            if case.is_multiple_of(2) { google.admits(now, &mut chance) } else { go_zero.admits(now, &mut chance) };
+            if case.is_multiple_of(2) { google.admits(now, &mut rng) } else { go_zero.admits(now, &mut rng) };
         if !admitted {
             continue;
         }
         sent += u64::from(now >= begin);
-        let ok = if case < 2 { chance.happens(values.share("accepted")) } else { service.take(now) };
+        let ok = if case < 2 { rng.happens(values.share("accepted")) } else { service.take(now) };
         match case % 2 {
-            0 => google.heard(now, ok),
-            _ => go_zero.heard(now, ok),
+            0 => google.record(now, ok),
+            _ => go_zero.record(now, ok),
         }
     }
     vec![ratio(sent, WINDOWS - WINDOWS / 10)]
@@ -127,7 +129,7 @@ pub(super) const RETRY_THROTTLE: Model = Model::new(
             let mut throttle = full;
             let failures = (0..).take_while(|_| {
                 let admits = throttle.admits();
-                throttle.heard(false);
+                throttle.record(false);
                 admits
             });
             return vec![ratio(failures.count() as u64, 1)];
@@ -156,7 +158,7 @@ fn goes_on(mut throttle: RetryThrottle, share: u64, tokens: u64) -> bool {
     let mut failures = 0;
     for _ in 0..20_000 * tokens.min(100) {
         failures += share;
-        throttle.heard(failures < 1_000_000);
+        throttle.record(failures < 1_000_000);
         failures %= 1_000_000;
     }
     throttle.admits()
@@ -179,7 +181,7 @@ pub(super) const OUTLIERS: Model = Model::new(
         rules.deviations = values.count("deviations");
         let found = |servers: &usize| {
             let mut outliers = Outliers::new(*servers, rules);
-            (0..*servers).for_each(|server| outliers.heard(LocalTime::default(), server, server >= bad));
+            (0..*servers).for_each(|server| outliers.record(LocalTime::default(), server, server >= bad));
             outliers.usable(LocalTime::default() + rules.every);
             (0..bad).all(|server| outliers.is_out(server))
         };

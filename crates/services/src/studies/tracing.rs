@@ -46,15 +46,15 @@ const TRIALS: u32 = 20;
 
 fn kept(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let sampler = Ratio::new(values.share("share"));
-    let mut chance = Stream::new(seed, Domain::Node, case as u64);
+    let mut rng = Stream::new(seed, Domain::Node, case as u64);
     let (mut all, mut some, mut whole) = (0, 0, 0);
     let spans = u64::from(values.count("spans"));
     for _ in 0..values.count("traces") {
-        let trace = u128::from(chance.bits());
+        let trace = u128::from(rng.bits());
         // A sampler that decides for single spans looks at the identifier of the span.
         let kept = match case {
             0 | 1 => (0..spans).filter(|_| sampler.keeps(trace)).count() as u64,
-            _ => (0..spans).filter(|_| sampler.keeps(chance.bits().into())).count() as u64,
+            _ => (0..spans).filter(|_| sampler.keeps(rng.bits().into())).count() as u64,
         };
         all += u64::from(case != 1 || kept > 0);
         some += u64::from(kept > 0);

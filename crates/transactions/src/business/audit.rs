@@ -10,7 +10,7 @@
 use super::deal::Party;
 use super::ledger::{Ledger, Totals};
 use super::setting::Business;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 
 /// No money appears or vanishes.
 pub const MONEY: &str = "money-is-conserved";
@@ -20,21 +20,21 @@ pub const COVERED: &str = "nothing-is-overdrawn";
 pub const ORDERS: &str = "orders-add-up";
 
 /// The claims that an [`Audit`] speaks about, for a pattern that promises them at these moments.
-pub fn claims(kind: Kind) -> Vec<Claim> {
+pub fn claims(kind: Kind) -> Vec<Property> {
     vec![
-        Claim {
+        Property {
             name: MONEY,
             claim: "Every account shows what its deals leave, and the sum of all accounts, including decided transfers that are not yet booked, never changes",
             why: "A lost half of a transfer destroys money. A half that is booked twice creates it.",
             kind,
         },
-        Claim {
+        Property {
             name: COVERED,
             claim: "No account is overdrawn, no product oversold, no hour of the courier overbooked",
             why: "Two transactions may pass the same check. So the amount must stay reserved from the check to the end.",
             kind,
         },
-        Claim {
+        Property {
             name: ORDERS,
             claim: "The number of items that left the warehouse equals the number paid for and the number of deliveries booked",
             why: "An order is completed as a whole or not at all: no customer pays for items that are not delivered.",

@@ -11,7 +11,7 @@ use super::audit::{MONEY, ORDERS};
 use super::deal::{Amount, Deal, DealId, Item, Party};
 use super::ledger::Ledger;
 use super::setting::Business;
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::NodeId;
@@ -21,7 +21,7 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
 
 /// No deal takes effect twice.
-pub const TWICE: Claim = Claim::always(
+pub const TWICE: Property = Property::always(
     "each-deal-takes-effect-once",
     "A deal that a client has asked for once takes effect at most once",
     "Clients repeat requests that are not answered. A transfer that is carried out twice keeps the sum of all accounts and is wrong.",
@@ -52,8 +52,8 @@ struct Look {
 pub struct Receipts {
     business: Business,
     /// The pattern's claims that what clients are told is true, and that what they were promised takes effect.
-    told: &'static Claim,
-    promised: &'static Claim,
+    told: &'static Property,
+    promised: &'static Property,
     /// Operations to which no client has given a number.
     wanted: OrderedMap<OpId, Deal>,
     /// Those that have one and wait for their answer.
@@ -89,7 +89,7 @@ fn changes(deal: &Deal, price: u32, mut change: impl FnMut(Item, Amount)) {
 impl Receipts {
     /// Nothing was asked for yet. A refused deal that takes effect breaks the claim `told`, and one that was reported as done and never
     /// takes effect breaks `promised`.
-    pub fn new(business: &Business, told: &'static Claim, promised: &'static Claim) -> Self {
+    pub fn new(business: &Business, told: &'static Property, promised: &'static Property) -> Self {
         Self {
             business: business.clone(),
             told,

@@ -3,12 +3,12 @@
 //! A call that stays due is either never repeated, or repeated at every scan. This shows only while the receiver does not answer, so no
 //! property of the calm can see it.
 
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const PUT_OFF: Claim = Claim::always(
+const PUT_OFF: Property = Property::always(
     "retries-keep-their-interval",
     "A scan leaves no call due: the next repetition waits for its interval",
     "A server that repeats all calls at every scan floods a receiver that is already in trouble.",
@@ -46,14 +46,14 @@ impl<P: Protocol> Scans<P> {
     fn overdue(&self, world: &World<P>, node: NodeId) -> Option<(Overdue, Time)> {
         let clock = world.local_clock(node);
         let due = (self.earliest)(world, node).filter(|due| *due <= clock)?;
-        let (_, scan) = world.alarms(node).find(|(timer, _)| *timer == self.timer)?;
+        let (_, scan) = world.timers(node).find(|(timer, _)| *timer == self.timer)?;
         let offset = clock.as_nanos().wrapping_sub(world.now().as_nanos());
         Some((Overdue { node, due, incarnation: world.incarnation(node), offset }, scan?))
     }
 }
 
 impl<P: Protocol> Monitor<P> for Scans<P> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![PUT_OFF]
     }
 

@@ -77,40 +77,40 @@ impl DealMix {
 
 impl Traffic {
     /// The next deal of the workload. Settings without [problems](Self::problems) give only possible deals.
-    pub fn draw(&self, business: &Business, chance: &mut Stream) -> Deal {
-        let kind = chance.below(self.mix.total());
+    pub fn draw(&self, business: &Business, rng: &mut Stream) -> Deal {
+        let kind = rng.below(self.mix.total());
         let (transfer, order) = (u64::from(self.mix.transfer), u64::from(self.mix.order));
         if kind < transfer {
-            return self.transfer(business, chance);
+            return self.transfer(business, rng);
         }
         if kind < transfer + order {
-            let below = |chance: &mut Stream, most: u32| 1 + chance.below(most.into()) as u32;
-            let (product, hour) = (below(chance, business.products), below(chance, business.hours));
-            return Deal::Order { product, by: below(chance, business.all_accounts()), hour };
+            let below = |rng: &mut Stream, most: u32| 1 + rng.below(most.into()) as u32;
+            let (product, hour) = (below(rng, business.products), below(rng, business.hours));
+            return Deal::Order { product, by: below(rng, business.all_accounts()), hour };
         }
-        let mut accounts = banks(business, self.spread, chance).map(|bank| account(business, bank, chance));
+        let mut accounts = banks(business, self.spread, rng).map(|bank| account(business, bank, rng));
         accounts.sort_unstable();
         Deal::Look { accounts: accounts.into() }
     }
 
-    fn transfer(&self, business: &Business, chance: &mut Stream) -> Deal {
-        let amount = 1 + chance.below(self.most.into()) as u32;
-        let hot = chance.happens(self.hot);
-        let local = chance.happens(self.local) && business.accounts > 1;
-        let surety = chance.happens(self.surety);
+    fn transfer(&self, business: &Business, rng: &mut Stream) -> Deal {
+        let amount = 1 + rng.below(self.most.into()) as u32;
+        let hot = rng.happens(self.hot);
+        let local = rng.happens(self.local) && business.accounts > 1;
+        let surety = rng.happens(self.surety);
         let (spread, extra) = (if local { 1 } else { self.spread }, u32::from(surety));
         let first = hot.then_some(0);
-        let banks = Banks::draw(business, spread + extra, first, chance);
-        let from = if hot { 1 } else { account(business, banks.0[0], chance) };
+        let banks = Banks::draw(business, spread + extra, first, rng);
+        let from = if hot { 1 } else { account(business, banks.0[0], rng) };
         let to = if spread == 1 {
             let others = u64::from(business.accounts) - 1;
             let place = (from - 1) / business.banks;
-            let step = 1 + chance.below(others) as u32;
+            let step = 1 + rng.below(others) as u32;
             vec![(place + step) % business.accounts * business.banks + banks.0[0] + 1]
         } else {
-            banks.0[1..spread as usize].iter().map(|bank| account(business, *bank, chance)).collect()
+            banks.0[1..spread as usize].iter().map(|bank| account(business, *bank, rng)).collect()
         };
-        let surety = banks.0.get(spread as usize).map(|bank| account(business, *bank, chance));
+        let surety = banks.0.get(spread as usize).map(|bank| account(business, *bank, rng));
         Deal::Transfer { amount, from, to: to.into(), surety }
     }
 
@@ -163,8 +163,8 @@ pub(crate) struct Deals<A> {
 }
 
 impl<P: Protocol<Op = Deal>> Workload<P> for Deals<P::Ret> {
-    fn next(&mut self, _client: usize, _number: u64, chance: &mut Stream) -> Option<Deal> {
-        Some(self.traffic.draw(&self.business, chance))
+    fn next(&mut self, _client: usize, _number: u64, rng: &mut Stream) -> Option<Deal> {
+        Some(self.traffic.draw(&self.business, rng))
     }
 
     fn outcome(&self, answer: &P::Ret) -> Outcome {
@@ -176,7 +176,7 @@ impl<P: Protocol<Op = Deal>> Workload<P> for Deals<P::Ret> {
 struct Banks(Vec<u32>);
 
 impl Banks {
-    fn draw(business: &Business, count: u32, first: Option<u32>, chance: &mut Stream) -> Self {
+    fn draw(business: &Business, count: u32, first: Option<u32>, rng: &mut Stream) -> Self {
         let mut drawn = Vec::with_capacity(count as usize);
         drawn.extend(first);
         // The same in ascending order.
@@ -184,7 +184,7 @@ impl Banks {
         taken.extend(first);
         while drawn.len() < count as usize {
             // One of those that are left, counted past those that are taken.
-            let mut bank = chance.below(u64::from(business.banks) - drawn.len() as u64) as u32;
+            let mut bank = rng.below(u64::from(business.banks) - drawn.len() as u64) as u32;
             let mut place = 0;
             while taken.get(place).is_some_and(|other| bank >= *other) {
                 (bank, place) = (bank + 1, place + 1);
@@ -200,11 +200,11 @@ impl Banks {
     }
 }
 
-fn banks(business: &Business, count: u32, chance: &mut Stream) -> Banks {
-    Banks::draw(business, count, None, chance)
+fn banks(business: &Business, count: u32, rng: &mut Stream) -> Banks {
+    Banks::draw(business, count, None, rng)
 }
 
 /// An account of a bank.
-fn account(business: &Business, bank: u32, chance: &mut Stream) -> u32 {
-    chance.below(business.accounts.into()) as u32 * business.banks + bank + 1
+fn account(business: &Business, bank: u32, rng: &mut Stream) -> u32 {
+    rng.below(business.accounts.into()) as u32 * business.banks + bank + 1
 }

@@ -66,12 +66,12 @@ impl Pattern for Outbox {
         }
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        vary::load(config, load, class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        vary::load(config, load, class, rng);
     }
 
     /// At rest nothing waits to be published or delivered.

@@ -11,38 +11,38 @@ use super::message::{Answer, Event, EventId, Msg};
 use super::words::Id;
 use crate::business::receipts::TWICE;
 use crate::business::{self, Audit, DealId, Party, Receipts, Totals};
-use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const LOST: Claim = Claim::always(
+const LOST: Property = Property::always(
     "no-event-is-lost",
     "Every event of a committed change is at the broker or waiting to be published",
     "Otherwise the money has left one account and never reaches the other, and no node can detect it.",
 );
-const PHANTOM: Claim = Claim::always(
+const PHANTOM: Property = Property::always(
     "no-event-without-its-change",
     "The broker has no event of a change that was not committed",
     "Otherwise consumers act on a change that never happened.",
 );
-const ONCE: Claim = Claim::always(
+const ONCE: Property = Property::always(
     "each-event-takes-effect-once",
     "Each event takes effect once at its consumer",
     "Brokers deliver at least once, and relays publish at least once.",
 );
-const DONE: Claim = Claim::always(
+const DONE: Property = Property::always(
     "what-is-acknowledged-is-done",
     "An event that its consumer has acknowledged has taken effect",
     "The broker deletes acknowledged events.",
 );
-const TOLD: Claim = Claim::always(
+const TOLD: Property = Property::always(
     "clients-are-told-what-is-committed",
     "Applications receive success only for transfers that are committed, and a refusal only for others",
     "An application ships goods when it receives this answer.",
 );
-const HAPPENED: Claim = Claim::sometimes(
+const HAPPENED: Property = Property::sometimes(
     "an-event-takes-effect",
     "An event takes effect",
     "A bank that publishes nothing would satisfy all other properties.",
@@ -194,7 +194,7 @@ fn bit((_, place): EventId) -> u128 {
 }
 
 impl Monitor<Msg> for Promises {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let own = [LOST, PHANTOM, ONCE, DONE, TOLD, HAPPENED];
         own.into_iter().chain(business::claims(Kind::Always)).chain([TWICE]).collect()
     }

@@ -5,10 +5,10 @@ use super::config::{Config, Load, Publishing};
 use super::message::Msg;
 use super::pattern::Outbox;
 use crate::business::Business;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::workload::{Asking, Load as Asked};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -100,14 +100,14 @@ fn setup(config: &Config, seed: u64) -> Setup<Msg> {
     let load = Load { clients: 1, ..Load::default() };
     let client = NodeId(config.business.parties() + 1);
     let mut setup = Setup::new(Outbox::cluster(config, &load), seed, Span::from_secs(5));
-    setup.network.latency = Law::Constant(millis(10));
-    setup.sync = Law::Constant(millis(10));
+    setup.network.latency = Distribution::Constant(millis(10));
+    setup.sync = Distribution::Constant(millis(10));
     let (workload, pace) = <Outbox as Pattern>::load(config, &load);
     setup.load = Some(Asked { workload, pace, from: Time::ZERO, until: Time::MAX });
     let op = Outbox::read_op("transfer 30 a1 -> a2").expect("it is a deal");
     setup.operations.push(Asking { at: Time::ZERO + Span::from_secs(1), client, op });
     let moment = Stream::new(seed, Domain::Fault, u64::MAX).span(SpanRange::new(millis(1_000), millis(1_100)));
-    let action = Action::Crash(Who::Named(vec!["bank1".into()]));
+    let action = Action::Crash(Targets::Named(vec!["bank1".into()]));
     setup.faults.push(Fault { at: Time::ZERO + moment, lasts: Some(Span::from_secs(1)), action });
     setup
 }

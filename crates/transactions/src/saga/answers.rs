@@ -6,11 +6,11 @@
 use super::application::Application;
 use super::message::Msg;
 use crate::business::DealId;
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const HEARD: Claim = Claim::always(
+const HEARD: Property = Property::always(
     "requests-are-heard",
     "While nothing goes wrong, a repeated request begins its saga, or is answered if the saga has ended",
     "Otherwise one lost message leaves an application without an outcome.",
@@ -47,7 +47,7 @@ fn wait_of(client: NodeId, world: &World<Msg>) -> Option<Wait> {
 }
 
 impl Monitor<Msg> for Answers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![HEARD]
     }
 
@@ -67,7 +67,7 @@ impl Monitor<Msg> for Answers {
         self.look_at = now + self.timeout.times(2);
         let known = std::mem::take(&mut self.waits);
         let ready = |id| world.is_up(id) && world.waiting(id) == 0;
-        let Some(calm) = world.calm_since().filter(|_| world.ids().all(ready)) else { return };
+        let Some(calm) = world.fault_free_since().filter(|_| world.ids().all(ready)) else { return };
         for wait @ (client, deal, ended) in world.ids().filter_map(|id| wait_of(id, world)) {
             let clock = world.steady_clock(client);
             let first = known.iter().find(|(old, since, _)| *old == wait && calm < *since);

@@ -6,10 +6,10 @@
 use super::CALLS_FAILED;
 use super::config::Config;
 use crate::business::Part;
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::sim::Stats;
 
-pub(super) const ODDS: Claim = Claim::always(
+pub(super) const ODDS: Property = Property::always(
     "calls-fail-by-their-odds",
     "Among many steps and compensations some fail and some succeed, as `refuse` and `stumble` say",
     "A scenario in which no call fails says nothing about compensations.",

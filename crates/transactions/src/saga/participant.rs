@@ -63,7 +63,7 @@ impl Participant {
                 true
             }
             (Phase::Forward, Entry::First) if self.fails(&call, ctx) => false,
-            (Phase::Back, Entry::First) if chance(self.config.stumble, ctx) => false,
+            (Phase::Back, Entry::First) if rng(self.config.stumble, ctx) => false,
             (_, Entry::First) => {
                 self.write(call, true, ctx);
                 true
@@ -89,7 +89,7 @@ impl Participant {
             let pending = books.ledger.balance(refusal.item).promised;
             !(self.config.has(Bug::PendingIsSpendable) && refusal.free + pending >= refusal.needed.into())
         });
-        let fails = uncovered || chance(self.config.refuse, ctx);
+        let fails = uncovered || rng(self.config.refuse, ctx);
         if fails && !retriable {
             ctx.write(Write::Fail { deal });
         }
@@ -98,7 +98,7 @@ impl Participant {
 }
 
 /// Whether something happens that happens with this chance.
-fn chance(share: Share, ctx: &mut Context<Msg>) -> bool {
+fn rng(share: Share, ctx: &mut Context<Msg>) -> bool {
     share != Share::NEVER && ctx.choose(1_000_000) < u64::from(share.as_ppm())
 }
 

@@ -10,30 +10,30 @@ use super::odds::{ODDS, Odds};
 use super::slip::Slip;
 use crate::barrier::Phase;
 use crate::business::DealId;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::table::Table;
 use faultlab_core::sim::World;
-use faultlab_core::sim::ailment::Ailment;
 use faultlab_core::sim::fault::Action;
+use faultlab_core::sim::node_fault::NodeFault;
 
-const REASON: Claim = Claim::always(
+const REASON: Property = Property::always(
     "sagas-turn-back-for-a-reason",
     "Before its pivot, a saga turns back when a step has failed or was repeated `retry_limit` times, and only then",
     "Turning back early refuses a good order. Turning back late keeps its money pending.",
 );
-const FINAL: Claim = Claim::always(
+const FINAL: Property = Property::always(
     "a-failure-is-final",
     "A step that has failed permanently is never taken, and no step after the pivot fails permanently",
     "A failed step may get no compensation, and a saga that is past its pivot cannot turn back.",
 );
-const NEEDED: Claim = Claim::always(
+const NEEDED: Property = Property::always(
     "calls-follow-the-settings",
     "The orchestrator settles steps only under a semantic lock, and compensates a failed step only with `compensate_failed`",
     "Participants are written for the calls that the settings announce.",
 );
-const LOGGED: Claim = Claim::always(
+const LOGGED: Property = Property::always(
     "progress-is-logged-once",
     "Each answer, and each handover in a choreography, is logged once, however many copies arrive",
     "Without the record a lost message stops the saga. A second record sends all that follows again.",
@@ -55,7 +55,7 @@ struct Course {
 }
 
 /// A property, and what was seen of a server that broke it.
-type Breach = Option<(&'static Claim, String)>;
+type Breach = Option<(&'static Property, String)>;
 
 impl Course {
     fn new(slip: &Slip, config: &Config) -> Self {
@@ -183,7 +183,7 @@ impl Policies {
 }
 
 impl Monitor<Msg> for Policies {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![REASON, FINAL, NEEDED, LOGGED, ODDS]
     }
 
@@ -226,5 +226,5 @@ fn never_crashed(node: NodeId, world: &World<Msg>) -> bool {
 
 /// A server that has lost its disk rightly does its work again.
 fn wipes_disks(world: &World<Msg>) -> bool {
-    world.faults().iter().any(|fault| matches!(fault.action, Action::Node(_, Ailment::Crash { wipe: true, .. })))
+    world.faults().iter().any(|fault| matches!(fault.action, Action::Node(_, NodeFault::Crash { wipe: true, .. })))
 }

@@ -10,59 +10,59 @@ use super::message::{Answer, Msg};
 use crate::barrier::Phase;
 use crate::business::receipts::TWICE;
 use crate::business::{self, Audit, DealId, Party, Receipts, Totals};
-use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::Journal;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::table::Table;
 use faultlab_core::sim::World;
 
-const RECORD: Claim = Claim::always(
+const RECORD: Property = Property::always(
     "no-step-without-a-record",
     "A step is taken only if its saga is in the orchestrator's log",
     "Without the log entry the saga could be neither continued nor compensated after a crash.",
 );
-const ONCE: Claim = Claim::always(
+const ONCE: Property = Property::always(
     "each-call-takes-effect-once",
     "A participant takes, settles and compensates a step at most once each",
     "Calls are repeated until they are answered. A refund that is paid twice is the classic mistake.",
 );
-const FOLLOWS: Claim = Claim::always(
+const FOLLOWS: Property = Property::always(
     "a-compensation-follows-its-step",
     "A participant compensates only what it has taken",
     "Otherwise it would refund money that was never paid.",
 );
-const OUTLIVES: Claim = Claim::always(
+const OUTLIVES: Property = Property::always(
     "nothing-outlives-its-saga",
     "No step is taken after its saga has ended",
     "Such a step is never compensated.",
 );
-const WHOLE: Claim = Claim::always(
+const WHOLE: Property = Property::always(
     "all-done-or-all-compensated",
     "When a saga ends, all its steps are done, or every completed step is compensated",
     "T1 .. Tn, or T1 .. Tj Cj .. C1: the guarantee of Garcia-Molina and Salem (1987), section 2.",
 );
-const ORDER: Claim = Claim::always(
+const ORDER: Property = Property::always(
     "steps-go-in-order",
     "In a sequential saga no step is taken before the one before it",
     "A step may rely on what the ones before it have done.",
 );
-const REVERSE: Claim = Claim::always(
+const REVERSE: Property = Property::always(
     "compensations-go-in-reverse",
     "In a sequential saga no step is compensated before those after it",
     "A later step may depend on an earlier one, so it must be undone first.",
 );
-const PIVOT: Claim = Claim::always(
+const PIVOT: Property = Property::always(
     "no-way-back-past-the-pivot",
     "A saga whose pivot is done does not turn back",
     "Steps after the pivot cannot fail permanently, and steps before it can no longer be undone.",
 );
-const TOLD: Claim = Claim::always(
+const TOLD: Property = Property::always(
     "clients-are-told-the-end",
     "Applications receive the outcome that is in the log, and it is carried out",
     "An application ships goods when it receives this answer.",
 );
-const HAPPENED: Claim = Claim::sometimes(
+const HAPPENED: Property = Property::sometimes(
     "a-saga-is-done",
     "A saga is done",
     "An orchestrator that compensates every saga would satisfy all other properties.",
@@ -266,7 +266,7 @@ impl Promises {
 }
 
 impl Monitor<Msg> for Promises {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let own = [RECORD, ONCE, FOLLOWS, OUTLIVES, WHOLE, ORDER, REVERSE, PIVOT, TOLD, HAPPENED];
         own.into_iter().chain(business::claims(Kind::Always)).chain([TWICE]).collect()
     }

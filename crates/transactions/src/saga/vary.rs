@@ -11,23 +11,23 @@ use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.
-pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
+pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     let millis = Span::from_millis;
     let percent = |percent: u32| Share::from_ppm(percent * 10_000);
     let turns_back_late = turns_back_late(config);
-    config.request_timeout = millis(chance.one_of(&[50, 200]));
-    config.retry_interval = millis(chance.one_of(&[50, 200]));
-    config.scan_interval = SpanRange::new(millis(20), millis(chance.one_of(&[30, 200])));
-    config.business.balance = chance.one_of(&[30, 200, 1_000]);
-    config.refuse = percent(chance.one_of(&[0, 5, 20]));
-    config.stumble = percent(chance.one_of(&[0, 20]));
-    config.retry_limit = chance.one_of(&[None, Some(0), Some(1)]);
+    config.request_timeout = millis(rng.one_of(&[50, 200]));
+    config.retry_interval = millis(rng.one_of(&[50, 200]));
+    config.scan_interval = SpanRange::new(millis(20), millis(rng.one_of(&[30, 200])));
+    config.business.balance = rng.one_of(&[30, 200, 1_000]);
+    config.refuse = percent(rng.one_of(&[0, 5, 20]));
+    config.stumble = percent(rng.one_of(&[0, 20]));
+    config.retry_limit = rng.one_of(&[None, Some(0), Some(1)]);
     if class < Class::Swarm {
         return;
     }
-    config.business.banks = chance.one_of(&[3, 5]);
-    config.business.accounts = chance.one_of(&[2, 10]);
-    match chance.below(6) {
+    config.business.banks = rng.one_of(&[3, 5]);
+    config.business.accounts = rng.one_of(&[2, 10]);
+    match rng.below(6) {
         0 => config.concurrency = Concurrency::Parallel,
         1 => config.pivot = true,
         2 => config.compensate_failed = true,
@@ -39,14 +39,14 @@ pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
     if config.pivot {
         config.concurrency = Concurrency::Sequential;
     }
-    if chance.below(3) == 0 {
+    if rng.below(3) == 0 {
         config.coordination = Coordination::Choreographed;
         config.concurrency = Concurrency::Sequential;
         (config.pivot, config.compensate_failed, config.retry_limit) = (false, false, None);
     }
     // A saga whose calls fail for the moment may take longer than this without any fault.
     if config.stumble == Share::NEVER && !config.pivot {
-        config.give_up = chance.one_of(&[config.give_up, config.give_up, millis(500)]);
+        config.give_up = rng.one_of(&[config.give_up, config.give_up, millis(500)]);
     }
 }
 
@@ -59,12 +59,12 @@ fn turns_back_late(config: &Config) -> bool {
 }
 
 /// Draws another load.
-pub(super) fn load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-    load.deals.spread = chance.one_of(&[2, 3]);
+pub(super) fn load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+    load.deals.spread = rng.one_of(&[2, 3]);
     if class < Class::Swarm {
         return;
     }
-    load.deals.spread = chance.one_of(&[2, 3, config.business.banks]);
-    load.clients = chance.one_of(&[1, 3, 8]);
-    load.pace = Pace::closed(Span::ZERO..=Span::from_millis(chance.one_of(&[2, 20, 100])));
+    load.deals.spread = rng.one_of(&[2, 3, config.business.banks]);
+    load.clients = rng.one_of(&[1, 3, 8]);
+    load.pace = Pace::closed(Span::ZERO..=Span::from_millis(rng.one_of(&[2, 20, 100])));
 }

@@ -9,11 +9,11 @@ use super::disk::Write;
 use super::message::{Msg, Timer};
 use crate::barrier::Phase;
 use crate::business::DealId;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const ON_TIME: Claim = Claim::always(
+const ON_TIME: Property = Property::always(
     "reservations-expire-on-time",
     "A participant keeps scanning, and asks the manager about exactly those reservations that are older than `expiry`",
     "If it asks late, money stays reserved until the manager's next call. If it asks early, it loads the manager for nothing.",
@@ -48,7 +48,7 @@ impl Expiry {
 impl Seen {
     /// Follows the participant's timer, and tells whether this step was a whole scan.
     fn has_scanned(&mut self, node: NodeId, world: &World<Msg>) -> bool {
-        let alarm = world.alarms(node).find(|(timer, _)| *timer == Timer::Scan);
+        let alarm = world.timers(node).find(|(timer, _)| *timer == Timer::Scan);
         self.unplanned = (alarm.is_none() && world.is_up(node)).then(|| self.unplanned.unwrap_or(world.now()));
         let set = world.local_clock(node).as_nanos().wrapping_sub(world.steady_clock(node).as_nanos());
         let epoch = (world.incarnation(node), set);
@@ -71,7 +71,7 @@ impl Seen {
 }
 
 impl Monitor<Msg> for Expiry {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ON_TIME]
     }
 
@@ -84,7 +84,7 @@ impl Monitor<Msg> for Expiry {
         // A busy participant counts and sets its timer when its work is done, in a step that need not list it as changed.
         let before = std::mem::replace(&mut self.counted, world.stats().note(EXPIRIES.name));
         for (node, seen) in world.ids().zip(&mut self.participants) {
-            seen.unplanned.take_if(|_| world.alarms(node).next().is_some());
+            seen.unplanned.take_if(|_| world.timers(node).next().is_some());
         }
         for &node in world.changed() {
             let Some(seen) = self.participants.get_mut(node.index()) else { continue };
@@ -103,7 +103,7 @@ impl Monitor<Msg> for Expiry {
                 findings.violated(&ON_TIME, text);
             }
             if let Some(since) = seen.unplanned.filter(|_| !seen.reserved.is_empty() && world.waiting(node) == 0)
-                && let Some(calm) = world.calm_since()
+                && let Some(calm) = world.fault_free_since()
                 && world.now() > since.max(calm) + expiry + world.slowest().times(10)
             {
                 findings

@@ -10,53 +10,53 @@ use super::message::{Answer, Msg};
 use crate::barrier::Phase;
 use crate::business::receipts::TWICE;
 use crate::business::{self, Audit, Business, DealId, Party, Receipts, Totals};
-use faultlab_check::{Claim, Findings, Kind, Memory, Monitor};
+use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
 
-const EMPTY: Claim = Claim::always(
+const EMPTY: Property = Property::always(
     "an-empty-cancel-changes-nothing",
     "A cancel without a preceding try changes nothing",
     "Otherwise it would release money that was never reserved.",
 );
-const FOLLOWS: Claim = Claim::always(
+const FOLLOWS: Property = Property::always(
     "a-confirm-follows-its-try",
     "A participant confirms only what it has reserved",
     "Without a reservation there was no check, and the account may be empty.",
 );
-const ONCE: Claim = Claim::always(
+const ONCE: Property = Property::always(
     "each-call-takes-effect-once",
     "A participant reserves, confirms and cancels a transaction at most once each",
     "Calls are repeated until they are answered, so any call may arrive twice.",
 );
-const ATOMIC: Claim = Claim::always(
+const ATOMIC: Property = Property::always(
     "confirmed-everywhere-or-nowhere",
     "No transaction is confirmed by one participant and cancelled by another",
     "This is atomicity.",
 );
-const RELEASED: Claim = Claim::always(
+const RELEASED: Property = Property::always(
     "no-reservation-outlives-its-transaction",
     "After a transaction has ended, nothing is reserved for it, now or later",
     "No later call releases the reservation, so the money would stay reserved for ever.",
 );
-const STANDS: Claim = Claim::always(
+const STANDS: Property = Property::always(
     "a-decision-stands",
     "The manager never changes a decision",
     "Participants act on a decision as soon as they receive it.",
 );
-const TOLD: Claim = Claim::always(
+const TOLD: Property = Property::always(
     "clients-are-told-the-decision",
     "Applications receive the outcome that is in the manager's log, and it is carried out",
     "An application ships goods when it receives this answer.",
 );
-const TAKEN_UP: Claim = Claim::always(
+const TAKEN_UP: Property = Property::always(
     "overdue-transactions-are-taken-up",
     "Each scan of the manager processes every transaction that is due",
     "The scan is the only recovery mechanism. A transaction that it skips stays open for ever.",
 );
-const HAPPENED: Claim = Claim::sometimes(
+const HAPPENED: Property = Property::sometimes(
     "a-transaction-is-confirmed",
     "A transaction is confirmed",
     "A manager that cancels every transaction would satisfy all other properties.",
@@ -245,7 +245,7 @@ impl Promises {
 }
 
 impl Monitor<Msg> for Promises {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let own = [EMPTY, FOLLOWS, ONCE, ATOMIC, RELEASED, STANDS, TOLD, TAKEN_UP, HAPPENED];
         own.into_iter().chain(business::claims(Kind::Always)).chain([TWICE]).collect()
     }

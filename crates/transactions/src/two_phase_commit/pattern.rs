@@ -71,12 +71,12 @@ impl Pattern for TwoPhaseCommit {
         op.check(&config.business)
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        vary::load(config, load, class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        vary::load(config, load, class, rng);
     }
 
     /// Participants of the core that are in doubt are blocked: they hold what others want, and wait for who does not come.

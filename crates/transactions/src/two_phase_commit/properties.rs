@@ -14,7 +14,7 @@ use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::txn::{Decision, Serial, Txn, Why};
 use crate::business::{Audit, DealId, Party, Receipts, Totals};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::table::Table;
@@ -354,7 +354,7 @@ fn gave_up(world: &World<Msg>, parties: u32, txn: Txn) -> bool {
 }
 
 impl Monitor<Msg> for Promises {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         claims::all()
     }
 

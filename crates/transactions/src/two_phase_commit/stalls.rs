@@ -9,18 +9,18 @@ use super::message::{Alarm, Answer, Msg};
 use super::participant::Participant;
 use super::txn::{Txn, Why};
 use super::{GIVEN_UP, IDLE_ABORTS, INQUIRIES, RESENDS};
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const MOVES: Claim = Claim::always(
+const MOVES: Property = Property::always(
     "no-stall-in-the-calm",
     "While nothing goes wrong, a transaction waits only for locks that others hold, and every wait has a timeout",
     "A transaction that stalls keeps its locks until a timeout aborts it.",
 );
-const CAUSE: Claim = Claim::always(
+const CAUSE: Property = Property::always(
     "aborts-have-a-cause",
     "Until the first fault or timeout, no participant forgets a transaction",
     "A protocol that aborts good transactions is atomic, and of no use.",
@@ -125,13 +125,13 @@ impl Calm {
 }
 
 fn has_timer(world: &World<Msg>, node: NodeId, timer: Alarm) -> bool {
-    world.alarms(node).any(|(armed, _)| armed == timer)
+    world.timers(node).any(|(armed, _)| armed == timer)
 }
 
 impl Stalls {
     fn look(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
-        let since = world.calm_since().filter(|since| *since <= now);
+        let since = world.fault_free_since().filter(|since| *since <= now);
         if since.is_some() {
             self.slowest = self.slowest.max(world.slowest());
         }
@@ -165,13 +165,13 @@ impl Stalls {
 
 /// Whether the run has had no fault, no copy of a message and no timeout that lets a participant drop a transaction.
 fn is_undisturbed(world: &World<Msg>) -> bool {
-    world.calm_since() == Some(Time::ZERO)
+    world.fault_free_since() == Some(Time::ZERO)
         && [IDLE_ABORTS, INQUIRIES, RESENDS, GIVEN_UP].iter().all(|counter| world.stats().note(counter.name) == 0)
         && world.stats().kinds().values().all(|counts| counts.duplicated == 0)
 }
 
 impl Monitor<Msg> for Stalls {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![MOVES, CAUSE]
     }
 

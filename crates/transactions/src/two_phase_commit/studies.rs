@@ -7,11 +7,11 @@ use super::participant::Participant;
 use super::pattern::TwoPhaseCommit;
 use crate::business::{Business, Deal};
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::workload::{self, Asking, Pace, Workload};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -90,18 +90,18 @@ fn priced(case: usize, seed: u64) -> World<Msg> {
     let (_, banks, deal, phases, ..) = PRICES[case];
     let business = Business { banks, accounts: 1, ..Business::default() };
     let config = Config { business, phases, ..Config::default() };
-    let latency = Law::Uniform(SpanRange::new(Span::from_millis(5), Span::from_millis(10)));
+    let latency = Distribution::Uniform(SpanRange::new(Span::from_millis(5), Span::from_millis(10)));
     let mut world = World::new(asked(&config, deal, latency, Span::from_millis(1), seed, Span::from_secs(3)));
     while world.step().is_some() {}
     world
 }
 
 /// A run in which one client asks for one deal, a second after its beginning.
-fn asked(config: &Config, deal: &str, latency: Law, sync: Span, seed: u64, duration: Span) -> Setup<Msg> {
+fn asked(config: &Config, deal: &str, latency: Distribution, sync: Span, seed: u64, duration: Span) -> Setup<Msg> {
     let load = Load { clients: 1, ..Load::default() };
     let mut setup = Setup::new(TwoPhaseCommit::cluster(config, &load), seed, duration);
     setup.network.latency = latency;
-    setup.sync = Law::Constant(sync);
+    setup.sync = Distribution::Constant(sync);
     let (workload, pace) = <TwoPhaseCommit as Pattern>::load(config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
     let client = NodeId(config.business.parties() + config.coordinators);
@@ -160,10 +160,10 @@ fn asks_for_votes(latency: u64) -> Time {
 fn blocked(case: usize, seed: u64) -> Option<Span> {
     let (latency, sync, between) = WINDOWS[case];
     let config = Config { business: Business { banks: 2, accounts: 1, ..Business::default() }, ..Config::default() };
-    let law = Law::Constant(Span::from_millis(latency));
+    let law = Distribution::Constant(Span::from_millis(latency));
     let mut setup = asked(&config, "transfer 5 a1 -> a2", law, Span::from_millis(sync), seed, Span::from_secs(3));
     let at = asks_for_votes(latency) + exponential(Span::from_millis(between), case, seed);
-    setup.faults = vec![Fault { at, lasts: None, action: Action::Crash(Who::Named(vec!["coordinator".into()])) }];
+    setup.faults = vec![Fault { at, lasts: None, action: Action::Crash(Targets::Named(vec!["coordinator".into()])) }];
     let mut world = World::new(setup);
     while world.step().is_some() {}
     let in_doubt = |node| world.actor::<Participant>(NodeId(node)).is_some_and(|bank| !bank.doubts.is_empty());
@@ -213,12 +213,12 @@ fn repaired(repair: u64) -> Case {
 fn blocked_time(case: usize, seed: u64) -> Option<Span> {
     let business = Business { banks: 2, accounts: 1, ..Business::default() };
     let config = Config { business, inquire: Span::from_millis(50), ..Config::default() };
-    let law = Law::Constant(Span::from_millis(10));
+    let law = Distribution::Constant(Span::from_millis(10));
     let mut setup = asked(&config, "transfer 5 a1 -> a2", law, Span::from_millis(2), seed, Span::from_secs(3_600));
     // In the middle of the window: the votes are on their way.
     let at = asks_for_votes(10) + Span::from_millis(15);
     let lasts = Some(exponential(Span::from_millis(REPAIRS[case]), case, seed));
-    setup.faults = vec![Fault { at, lasts, action: Action::Crash(Who::Named(vec!["coordinator".into()])) }];
+    setup.faults = vec![Fault { at, lasts, action: Action::Crash(Targets::Named(vec!["coordinator".into()])) }];
     let mut world = World::new(setup);
     while let Some(step) = world.step() {
         let free = |node| world.actor::<Participant>(NodeId(node)).is_some_and(|bank| bank.doubts.is_empty());
@@ -291,8 +291,8 @@ fn between_two(case: usize, seed: u64) -> Option<Span> {
     };
     let load = Load { clients, ..Load::default() };
     let mut setup = Setup::new(TwoPhaseCommit::cluster(&config, &load), seed, Span::from_secs(30));
-    setup.network.latency = Law::Constant(Span::from_millis(latency));
-    setup.sync = Law::Constant(Span::from_millis(sync));
+    setup.network.latency = Distribution::Constant(Span::from_millis(latency));
+    setup.sync = Distribution::Constant(Span::from_millis(sync));
     let think = SpanRange::new(Span::ZERO, Span::from_millis(1));
     let (workload, pace) = (Box::new(OneAccount), Pace::Closed { think });
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });

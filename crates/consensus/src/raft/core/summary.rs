@@ -4,7 +4,7 @@
 use super::disk::RaftDisk;
 use super::log::Content;
 use super::{Core, Role, StateMachine};
-use faultlab_core::actor::Sheet;
+use faultlab_core::actor::StateLines;
 use faultlab_core::actor::line::Words;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
@@ -13,23 +13,23 @@ use faultlab_core::engine::digest::Digest;
 const ENTRIES: usize = 4;
 
 /// Tells the lines of a server with this core and this disk.
-pub(crate) fn standing<S: StateMachine>(core: &Core<S>, disk: &RaftDisk<S>, sheet: &mut Sheet) {
+pub(crate) fn standing<S: StateMachine>(core: &Core<S>, disk: &RaftDisk<S>, lines: &mut StateLines) {
     let log = (disk.start().index, disk.last_index());
-    sheet.number("term", disk.term);
-    sheet.line("voted for", disk.vote, |words| somebody(disk.vote, words));
-    sheet.number("commit", core.commit());
-    sheet.number("applied", core.applied);
-    sheet.line("log", log, |words| length(disk, words));
-    sheet.line("its end", (log, disk.fingerprint(log.1)), |words| end(disk, words));
+    lines.number("term", disk.term);
+    lines.line("voted for", disk.vote, |words| somebody(disk.vote, words));
+    lines.number("commit", core.commit());
+    lines.number("applied", core.applied);
+    lines.line("log", log, |words| length(disk, words));
+    lines.line("its end", (log, disk.fingerprint(log.1)), |words| end(disk, words));
     match &core.role {
-        Role::Follower { leader, .. } => sheet.line("follows", leader, |words| somebody(*leader, words)),
+        Role::Follower { leader, .. } => lines.line("follows", leader, |words| somebody(*leader, words)),
         Role::PreCandidate { votes } | Role::Candidate { votes, .. } => {
-            sheet.number("votes so far", votes.count() as u64);
+            lines.number("votes so far", votes.count() as u64);
         }
         Role::Leader(leader) => {
             let mut matched = Digest::default();
             leader.progress.iter().for_each(|progress| matched.word(progress.matched));
-            sheet.line("logs known to agree up to", matched.value(), |words| {
+            lines.line("logs known to agree up to", matched.value(), |words| {
                 let known = core.members.iter().zip(&leader.progress).enumerate();
                 known.fold(words, |words, (place, (node, progress))| {
                     words.text(if place > 0 { ", " } else { "" }).node(*node).text(" ").number(progress.matched)

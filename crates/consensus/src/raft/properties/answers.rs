@@ -13,7 +13,7 @@ use super::tail::Tail;
 use super::watch::{Look, Watcher};
 use crate::raft::disk::{Index, RaftDisk};
 use crate::raft::{Answer, Command, Core, Key, Msg, Op, Output, Store, Value};
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
@@ -201,21 +201,21 @@ impl Answers {
 }
 
 impl Watcher<Msg, Store> for Answers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
-            Claim {
+            Property {
                 name: FRESH,
                 claim: "A read never returns a state older than one that any client had seen before the read began",
                 why: "One client may tell another about a write. The second client must then see it too.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: RIGHT,
                 claim: "Every answer equals the result of replaying the log, and every command takes effect once",
                 why: "This detects wrong answers and commands that were executed twice.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: COMPLETED,
                 claim: "An operation completes",
                 why: "A service that never answers would satisfy all other properties.",

@@ -88,7 +88,7 @@ fn wishes(world: &World<Msg>, leader: NodeId, core: &Core<Store>, patience: Span
         });
     }
     let waits = |(timer, at): (Timer, Option<Time>)| timer == Timer::Raft(CoreTimer::Transfer) && at.is_some();
-    if let Some(op) = core.transfer_under_way().filter(|_| !world.alarms(leader).any(waits)) {
+    if let Some(op) = core.transfer_under_way().filter(|_| !world.timers(leader).any(waits)) {
         tasks.push(Task::new(leader, format!("has not finished the transfer {op}")));
     }
     tasks

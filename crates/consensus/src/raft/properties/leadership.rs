@@ -8,17 +8,17 @@ use super::quiescence::leader;
 use crate::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
 use crate::raft::disk::Term;
 use crate::raft::{Config, Msg};
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Counter;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const STAYS: Claim = Claim::always(
+const STAYS: Property = Property::always(
     "leaders-stay-in-the-calm",
     "While nothing goes wrong, no election replaces a leader that all servers follow",
     "Each election interrupts the service.",
 );
-const RETURNS: Claim = Claim::always(
+const RETURNS: Property = Property::always(
     "leaders-return-in-the-calm",
     "While nothing goes wrong and a majority is up, a leader is elected within a bound",
     "A cluster without a leader answers no request.",
@@ -64,7 +64,7 @@ impl Leadership {
 
     fn look(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let (now, delay) = (world.now(), world.slowest());
-        let calm = world.calm_since().unwrap_or(now);
+        let calm = world.fault_free_since().unwrap_or(now);
         let Some((node, _, disk)) = leader(world) else {
             let up = world.ids().take(self.voters).filter(|node| world.is_up(*node)).count();
             let alone = now.since(calm.max(self.led));
@@ -96,7 +96,7 @@ impl Leadership {
 }
 
 impl Monitor<Msg> for Leadership {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![STAYS, RETURNS]
     }
 

@@ -6,7 +6,7 @@
 use super::watch::{Look, Watcher};
 use crate::raft::StateMachine;
 use crate::raft::disk::{Content, Index, Term};
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span};
@@ -117,33 +117,33 @@ impl Members {
 }
 
 impl<P: Protocol, S: StateMachine> Watcher<P, S> for Members {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
-            Claim {
+            Property {
                 name: ONE_AT_A_TIME,
                 claim: "A leader starts a membership change only after the previous one is committed",
                 why: "Majorities of two memberships that are two changes apart need not share a server.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: OWN_FIRST,
                 claim: "A leader starts a membership change only after it has committed an entry of its own term",
                 why: "Until then a change of its predecessor may still take effect, and the two majorities need not share a server.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: UNDISTURBED,
                 claim: "With `check_quorum`, a member that has always been a follower and has just heard from its leader does not abandon it for a removed server",
                 why: "A removed server may not know that it was removed, and keeps starting elections.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: CONTENT,
                 claim: "With `check_quorum`, and until the members change, a server that has always been a follower and has just heard from its leader takes part in no election that the leader did not call",
                 why: "Otherwise one server that lost contact interrupts the service for all others, and leases are void.",
                 kind: Kind::Always,
             },
-            Claim {
+            Property {
                 name: COMPLETED,
                 claim: "Once a joint membership is committed, its leader appends the next one; once a leader's removal is committed, it leads no more",
                 why: "A joint membership needs two majorities for everything. A leader that was removed does not count itself, and may be switched off.",

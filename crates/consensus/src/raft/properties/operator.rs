@@ -8,12 +8,12 @@ use crate::raft::disk::{Content, Index};
 use crate::raft::membership::Membership;
 use crate::raft::server::core_of;
 use crate::raft::{Config, Msg};
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
-const TOLD: Claim = Claim::always(
+const TOLD: Property = Property::always(
     "the-operator-is-told-the-truth",
     "What the operator is told to be so was so at some moment since it asked",
     "An operator switches off a server that has left, and relies on one that was added.",
@@ -76,7 +76,7 @@ impl Operator {
 }
 
 impl Monitor<Msg> for Operator {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![TOLD]
     }
 

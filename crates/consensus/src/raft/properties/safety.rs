@@ -14,7 +14,7 @@ use super::tail::Tail;
 use super::watch::{Look, Watcher};
 use crate::raft::disk::{Index, RaftDisk, Term};
 use crate::raft::{Core, StateMachine};
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -210,8 +210,8 @@ fn look_at_retreat<S: StateMachine>(name: &str, server: &mut Seen, core: &Core<S
 }
 
 impl<P: Protocol, S: StateMachine> Watcher<P, S> for Safety {
-    fn claims(&self) -> Vec<Claim> {
-        let always = |name, claim, why| Claim { name, claim, why, kind: Kind::Always };
+    fn claims(&self) -> Vec<Property> {
+        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
         vec![
             always(
                 ELECTION_SAFETY,
@@ -248,7 +248,7 @@ impl<P: Protocol, S: StateMachine> Watcher<P, S> for Safety {
                 "The commit index and the applied index of a running server never decrease",
                 "Clients have received answers that depend on these entries.",
             ),
-            Claim {
+            Property {
                 name: ELECTED,
                 claim: "A leader is elected",
                 why: "A cluster without a leader would satisfy all properties above.",

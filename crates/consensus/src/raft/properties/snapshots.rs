@@ -11,7 +11,7 @@ use crate::raft::StateMachine;
 use crate::raft::disk::{Content, Entry, Index};
 use crate::raft::membership::Membership;
 use crate::raft::snapshot::Snapshot;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -107,14 +107,14 @@ impl<S: StateMachine> Snapshots<S> {
 }
 
 impl<P: Protocol, S: StateMachine> Watcher<P, S> for Snapshots<S> {
-    fn claims(&self) -> Vec<Claim> {
-        let right = Claim {
+    fn claims(&self) -> Vec<Property> {
+        let right = Property {
             name: TRUE_TO_LOG,
             claim: "A snapshot equals the state after applying the log up to its last entry, including sessions and members",
             why: "It replaces these entries, which are removed from the log.",
             kind: Kind::Always,
         };
-        let short = Claim {
+        let short = Property {
             name: SHORT,
             claim: "A server takes a snapshot when `snapshot_after` entries were applied since the last one, and keeps `snapshot_keep` entries before it",
             why: "A log that is never cut off fills every disk.",

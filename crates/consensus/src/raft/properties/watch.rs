@@ -5,7 +5,7 @@
 
 use crate::raft::disk::{Index, RaftDisk};
 use crate::raft::{Core, StateMachine};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
@@ -48,7 +48,7 @@ impl<'a, P: Protocol, S: StateMachine> Look<'a, P, S> {
 /// Tests claims about servers.
 pub trait Watcher<P: Protocol, S: StateMachine>: Send {
     /// The claims that it tests.
-    fn claims(&self) -> Vec<Claim>;
+    fn claims(&self) -> Vec<Property>;
 
     /// Looks at a server: its disk, what it has committed or applied, or whether it leads is not what it was.
     fn look(&mut self, look: &Look<P, S>, findings: &mut Findings);
@@ -132,7 +132,7 @@ impl Servers {
 }
 
 impl<P: Protocol, S: StateMachine> Monitor<P> for Watch<P, S> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         self.watchers.iter().flat_map(|watcher| watcher.claims()).collect()
     }
 

@@ -6,7 +6,7 @@ use super::watch::{Servers, Watcher};
 use super::{Safety, Snapshots};
 use crate::raft::server::core_of;
 use crate::raft::{Config, Msg, Store};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::sim::World;
 
 /// Does what a [`Watch`](super::watch::Watch) with these four watchers does.
@@ -33,7 +33,7 @@ impl Watchers {
 }
 
 impl Monitor<Msg> for Watchers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let all: [&dyn Watcher<Msg, Store>; 4] = [&self.safety, &self.snapshots, &self.members, &self.answers];
         all.iter().flat_map(|watcher| watcher.claims()).collect()
     }

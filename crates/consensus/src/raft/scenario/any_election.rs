@@ -1,7 +1,7 @@
 //! How often votes split and how long elections take, for any cluster, timeout and latency.
 
 use super::studies::{ELECTION_TIME, SPLIT_VOTES, elected, election};
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{Span, SpanRange, Time};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
@@ -96,7 +96,7 @@ fn elected_at(values: &Values, seed: u64) -> Option<(Time, u64)> {
         values.count("servers"),
         alive(values),
         timeouts,
-        Law::Constant(values.length("latency")),
+        Distribution::Constant(values.length("latency")),
         seed,
     )))
 }

@@ -22,11 +22,11 @@ use super::workload::Load;
 use crate::raft::disk::{Content, Entries, Entry, Position, RaftWrite};
 use crate::raft::{Config, Disk, Msg, Write};
 use faultlab_core::actor::Durable as _;
-use faultlab_core::engine::law::Law;
-use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::engine::network::window::{Change, MessageFault, Selection, Which};
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Links, Who};
+use faultlab_core::sim::fault::{Action, Fault, Links, Targets};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
@@ -167,13 +167,13 @@ fn orphaned(trial: &Trial, heartbeat: Span, seed: u64) -> Setup<Msg> {
     let cluster = Raft::cluster(&config, &Load { clients: 0, ..Load::default() });
     let mut setup = Setup::new(cluster, seed, trial.patience());
     setup.disks = (1..).map(NodeId).zip(trial.logs.map(disk)).collect();
-    setup.sync = Law::Constant(Span::ZERO);
-    setup.network.latency = Law::Constant(trial.request);
+    setup.sync = Distribution::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(trial.request);
     let votes = Selection { kind: Some("vote".into()), which: Which::All };
-    let late = Treatment::Delay(SpanRange::exactly(trial.disk));
-    let everywhere = Links { from: Who::All, to: Who::All, both_ways: false };
+    let late = MessageFault::Delay(SpanRange::exactly(trial.disk));
+    let everywhere = Links { from: Targets::All, to: Targets::All, both_ways: false };
     setup.faults =
-        [Action::Crash(Who::Named(vec!["n1".into()])), Action::Window(everywhere, Change::Select(votes, late))]
+        [Action::Crash(Targets::Named(vec!["n1".into()])), Action::Window(everywhere, Change::Select(votes, late))]
             .into_iter()
             .map(|action| Fault { at: Time::ZERO, lasts: None, action })
             .collect();

@@ -91,12 +91,12 @@ impl Pattern for Raft {
     // The others come and go too quickly, or are too few, to be aimed at.
     const AIMS: &'static [&'static str] = &["leader", "leader", "leader", "candidate", "follower"];
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        vary::load(config, load, class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        vary::load(config, load, class, rng);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

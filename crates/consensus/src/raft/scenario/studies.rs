@@ -4,9 +4,9 @@ use super::Raft;
 use super::figure_16::FIGURE_16;
 use super::workload::Load;
 use crate::raft::{Config, Core, Msg, Server};
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
@@ -53,7 +53,7 @@ fn split_vote(case: usize, seed: u64) -> Option<Span> {
     let (servers, alive, latency, _) = SPLITS[case];
     // The range is a second wide, so that a hundredth of it is ten milliseconds.
     let timeouts = SpanRange::new(Span::from_secs(1), Span::from_secs(2));
-    let latency = Law::Constant(Span::from_millis(10 * latency));
+    let latency = Distribution::Constant(Span::from_millis(10 * latency));
     let mut world = World::new(election(servers, alive, timeouts, latency, seed));
     let (_, term) = elected(&mut world)?;
     Some(Span::from_nanos(u64::from(term > 1)))
@@ -110,7 +110,8 @@ fn availability() -> Vec<Case> {
 
 fn election_time(case: usize, seed: u64) -> Option<Span> {
     let range = |min, max| SpanRange::new(Span::from_millis(min), Span::from_millis(max));
-    let mut world = World::new(election(5, 5 - case as u32, range(300, 600), Law::Uniform(range(30, 40)), seed));
+    let mut world =
+        World::new(election(5, 5 - case as u32, range(300, 600), Distribution::Uniform(range(30, 40)), seed));
     elected(&mut world).map(|(at, _)| at.since(Time::ZERO))
 }
 
@@ -118,15 +119,21 @@ fn election_time(case: usize, seed: u64) -> Option<Span> {
 const PATIENCE: Span = Span::from_secs(120);
 
 /// Servers whose timers start together, `alive` of them; the others are down from the beginning.
-pub(super) fn election(servers: u32, alive: u32, election_timeout: SpanRange, latency: Law, seed: u64) -> Setup<Msg> {
+pub(super) fn election(
+    servers: u32,
+    alive: u32,
+    election_timeout: SpanRange,
+    latency: Distribution,
+    seed: u64,
+) -> Setup<Msg> {
     let config = Config { nodes: servers, election_timeout, pre_vote: false, check_quorum: false, ..Config::default() };
     let cluster = Raft::cluster(&config, &Load { clients: 0, ..Load::default() });
     let mut setup = Setup::new(cluster, seed, PATIENCE);
     setup.network.latency = latency;
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.sync = Distribution::Constant(Span::ZERO);
     let down = (alive..servers).map(|id| format!("n{}", id + 1)).collect::<Vec<_>>();
     if !down.is_empty() {
-        setup.faults.push(Fault { at: Time::ZERO, lasts: None, action: Action::Crash(Who::Named(down)) });
+        setup.faults.push(Fault { at: Time::ZERO, lasts: None, action: Action::Crash(Targets::Named(down)) });
     }
     setup
 }

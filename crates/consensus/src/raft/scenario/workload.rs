@@ -110,9 +110,9 @@ impl Questions {
 }
 
 impl Workload<Msg> for Questions {
-    fn next(&mut self, _client: usize, _number: u64, chance: &mut Stream) -> Option<Op> {
-        let key = Key(chance.below(u64::from(self.keys)) as u32);
-        let mut left = chance.below(self.mix.total());
+    fn next(&mut self, _client: usize, _number: u64, rng: &mut Stream) -> Option<Op> {
+        let key = Key(rng.below(u64::from(self.keys)) as u32);
+        let mut left = rng.below(self.mix.total());
         let mut falls = |share: u32| {
             let hit = left < u64::from(share);
             left = left.saturating_sub(u64::from(share));

@@ -13,7 +13,7 @@ use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer, Write};
 use crate::raft::Reads;
 use crate::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
-use faultlab_core::actor::{Actor, Context, Input, OpId, Sheet, Transcript};
+use faultlab_core::actor::{Actor, Context, Input, OpId, StateLines, Transcript};
 use faultlab_core::engine::{NodeId, Span, SpanRange};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -234,18 +234,18 @@ impl Actor<Msg> for Client {
         "client"
     }
 
-    fn tell(&self, disk: &Disk, sheet: &mut Sheet) {
+    fn describe(&self, disk: &Disk, lines: &mut StateLines) {
         let asked = self.servers[self.target];
-        sheet.number("starts so far", disk.boots.into());
-        sheet.line("asks", asked, |words| words.node(asked));
+        lines.number("starts so far", disk.boots.into());
+        lines.line("asks", asked, |words| words.node(asked));
         if let Some(Current { id, op, serial, hints }) = &self.current {
-            sheet.line("carries out", (id, op, serial), |words| {
+            lines.line("carries out", (id, op, serial), |words| {
                 words.shown(op).text(", ").text(&id.to_string()).text(", as ").shown(serial)
             });
-            sheet.number("hints followed", (*hints).into());
+            lines.number("hints followed", (*hints).into());
         }
         if !self.waiting.is_empty() {
-            sheet.number("operations waiting", self.waiting.len() as u64);
+            lines.number("operations waiting", self.waiting.len() as u64);
         }
     }
 }

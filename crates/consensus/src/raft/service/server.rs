@@ -11,7 +11,7 @@ use crate::raft::core::summary::standing;
 use crate::raft::disk::{Index, RaftDisk, RaftWrite};
 use crate::raft::membership::Refusal;
 use crate::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use faultlab_core::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, Sheet, Transcript};
+use faultlab_core::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, StateLines, Transcript};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
@@ -313,8 +313,8 @@ impl Actor<Msg> for Server {
         self.core.role()
     }
 
-    fn tell(&self, disk: &Disk, sheet: &mut Sheet) {
-        standing(&self.core, &disk.raft, sheet);
+    fn describe(&self, disk: &Disk, lines: &mut StateLines) {
+        standing(&self.core, &disk.raft, lines);
     }
 }
 

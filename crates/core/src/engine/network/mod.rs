@@ -18,10 +18,10 @@ pub mod reach;
 pub mod window;
 
 use super::NodeId;
-use super::law::Law;
+use super::distribution::Distribution;
 use super::random::Fate;
 use super::time::{Span, SpanRange, Time};
-use super::trace::Passage;
+use super::trace::Delivery;
 use super::units::Share;
 use links::Links;
 use order::Order;
@@ -33,7 +33,7 @@ use window::{Change, Scope, Treated, WindowId, Windows};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkSettings {
     /// How long a message travels.
-    pub latency: Law,
+    pub latency: Distribution,
     /// The share of messages that vanish.
     pub loss: Share,
     /// The share of messages that arrive twice.
@@ -60,7 +60,7 @@ pub struct Parcel {
 impl Default for LinkSettings {
     fn default() -> Self {
         Self {
-            latency: Law::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(10))),
+            latency: Distribution::Uniform(SpanRange::new(Span::from_millis(1), Span::from_millis(10))),
             loss: Share::NEVER,
             duplicate: Share::NEVER,
             reorder: Share::NEVER,
@@ -179,14 +179,14 @@ impl Network {
     /// [`arrived`](Self::arrived), and so must a clogged message when it arrives after all.
     // Each pattern has its own copy: every message comes by here.
     #[inline(always)]
-    pub fn send(&mut self, now: Time, from: NodeId, to: NodeId, parcel: Parcel) -> Passage {
+    pub fn send(&mut self, now: Time, from: NodeId, to: NodeId, parcel: Parcel) -> Delivery {
         let in_flight = self.in_flight[from.index()];
         if from == to {
             if in_flight >= self.max_in_flight {
-                return Passage::Capped;
+                return Delivery::Capped;
             }
             self.in_flight[from.index()] = in_flight + 1;
-            return Passage::Arrives { at: now };
+            return Delivery::Arrives { at: now };
         }
         if self.odd {
             return self.send_oddly(now, (from, to), parcel);
@@ -194,67 +194,67 @@ impl Network {
         let settings = &self.settings[self.class(from, to)];
         let (place, fate) = self.links.next(from, to);
         if fate.happens(question::LOSS, settings.loss) {
-            return Passage::Lost;
+            return Delivery::Lost;
         }
         if in_flight >= self.max_in_flight {
-            return Passage::Capped;
+            return Delivery::Capped;
         }
         let at = arrival(settings, fate, &mut self.links, place, now);
         if fate.happens(question::DUPLICATE, settings.duplicate) && in_flight + 1 < self.max_in_flight {
             self.in_flight[from.index()] = in_flight + 2;
-            return Passage::Duplicated { at, again: second_arrival(settings, fate, &mut self.links, place, at) };
+            return Delivery::Duplicated { at, again: second_arrival(settings, fate, &mut self.links, place, at) };
         }
         self.in_flight[from.index()] = in_flight + 1;
-        Passage::Arrives { at }
+        Delivery::Arrives { at }
     }
 
     /// The way of a message through a network in which something is cut, changed or narrow.
     #[cold]
-    fn send_oddly(&mut self, now: Time, (from, to): (NodeId, NodeId), parcel: Parcel) -> Passage {
+    fn send_oddly(&mut self, now: Time, (from, to): (NodeId, NodeId), parcel: Parcel) -> Delivery {
         if self.in_core(from, to) {
             return self.send_in_core(now, from);
         }
         let settings = self.settings[self.class(from, to)].clone();
         let (place, fate) = self.links.next(from, to);
         if self.reach.stops(from, to) {
-            return Passage::Cut;
+            return Delivery::Cut;
         }
         let treated = self.windows.treat((from, to), parcel, fate, settings);
         let Treated { settings, dropped, delay, duplicated, copy_delay, corrupted, altered, clogged } = treated;
         if dropped {
-            return Passage::Dropped;
+            return Delivery::Dropped;
         }
         if fate.happens(question::LOSS, settings.loss) {
-            return Passage::Lost;
+            return Delivery::Lost;
         }
         if corrupted {
-            return Passage::Corrupted;
+            return Delivery::Corrupted;
         }
         let in_flight = self.in_flight[from.index()];
         if in_flight >= self.max_in_flight {
-            return Passage::Capped;
+            return Delivery::Capped;
         }
         if let Some((by, place)) = clogged {
             self.in_flight[from.index()] = in_flight + 1;
-            return Passage::Clogged { by, place };
+            return Delivery::Clogged { by, place };
         }
         let leaves = settings.bandwidth.map(|bandwidth| self.pipes.enter(now, (from, to), parcel.size, bandwidth));
-        let Some(leaves) = leaves.unwrap_or(Some(now)) else { return Passage::Overflowed };
+        let Some(leaves) = leaves.unwrap_or(Some(now)) else { return Delivery::Overflowed };
         let held = self.order.as_ref().map_or(Span::ZERO, |order| {
             order.delay(self.seed, self.nodes, now, (from, to), fate.bits(question::PRIORITY))
         });
         let at = arrival(&settings, fate, &mut self.links, place, leaves + delay + held);
         self.in_flight[from.index()] = in_flight + 1;
         if let Some(by) = altered {
-            return Passage::Altered { at, by };
+            return Delivery::Altered { at, by };
         }
         let twice = duplicated || fate.happens(question::DUPLICATE, settings.duplicate);
         if twice && in_flight + 1 < self.max_in_flight {
             self.in_flight[from.index()] = in_flight + 2;
             let again = second_arrival(&settings, fate, &mut self.links, place, at + copy_delay);
-            return Passage::Duplicated { at, again };
+            return Delivery::Duplicated { at, again };
         }
-        Passage::Arrives { at }
+        Delivery::Arrives { at }
     }
 
     /// From now on messages between these nodes take a millisecond and none is lost; other links stay as they are.
@@ -269,12 +269,12 @@ impl Network {
         within(from) && within(to)
     }
 
-    fn send_in_core(&mut self, now: Time, from: NodeId) -> Passage {
+    fn send_in_core(&mut self, now: Time, from: NodeId) -> Delivery {
         if self.in_flight[from.index()] >= self.max_in_flight {
-            return Passage::Capped;
+            return Delivery::Capped;
         }
         self.in_flight[from.index()] += 1;
-        Passage::Arrives { at: now + CORE_LATENCY }
+        Delivery::Arrives { at: now + CORE_LATENCY }
     }
 
     /// A message of this sender is no longer in flight.
@@ -341,7 +341,7 @@ impl Network {
 fn arrival(settings: &LinkSettings, fate: Fate, links: &mut Links, place: usize, leaves: Time) -> Time {
     let mut delay = settings.latency.draw(fate.bits(question::LATENCY));
     if fate.happens(question::REORDER, settings.reorder) {
-        delay = delay + Law::from(settings.reorder_delay).draw(fate.bits(question::REORDER_DELAY));
+        delay = delay + Distribution::from(settings.reorder_delay).draw(fate.bits(question::REORDER_DELAY));
     }
     let mut at = leaves + delay;
     if settings.fifo {
@@ -396,7 +396,7 @@ mod tests {
             let mut held = 0;
             for millis in 0..500 {
                 let now = Time::ZERO + Span::from_millis(millis);
-                let [Passage::Arrives { at }, Passage::Arrives { at: later }] =
+                let [Delivery::Arrives { at }, Delivery::Arrives { at: later }] =
                     [&mut plain, &mut orderly].map(|network| network.send(now, A, B, PARCEL))
                 else {
                     panic!("nothing is lost here")
@@ -406,7 +406,7 @@ mod tests {
             }
             assert!(held > 400, "{policy:?} held back {held} of 500");
             orderly.settle(&[A, B]);
-            assert_eq!(orderly.send(Time::ZERO, A, B, PARCEL), Passage::Arrives { at: Time::ZERO + CORE_LATENCY });
+            assert_eq!(orderly.send(Time::ZERO, A, B, PARCEL), Delivery::Arrives { at: Time::ZERO + CORE_LATENCY });
         }
     }
 
@@ -417,7 +417,7 @@ mod tests {
             let mut last = Time::ZERO;
             (0..100).any(|millis| {
                 let now = Time::ZERO + Span::from_millis(millis);
-                let Passage::Arrives { at } = network.send(now, A, B, PARCEL) else { panic!("nothing is lost here") };
+                let Delivery::Arrives { at } = network.send(now, A, B, PARCEL) else { panic!("nothing is lost here") };
                 let overtakes = at < last;
                 last = at;
                 overtakes
@@ -432,9 +432,9 @@ mod tests {
         let mut network = Network::new(7, 3, LinkSettings::default(), 2);
         network.send(Time::ZERO, A, B, PARCEL);
         network.send(Time::ZERO, A, NodeId(2), PARCEL);
-        assert_eq!(network.send(Time::ZERO, A, B, PARCEL), Passage::Capped);
+        assert_eq!(network.send(Time::ZERO, A, B, PARCEL), Delivery::Capped);
         network.arrived(A);
-        assert_ne!(network.send(Time::ZERO, A, B, PARCEL), Passage::Capped);
+        assert_ne!(network.send(Time::ZERO, A, B, PARCEL), Delivery::Capped);
     }
 
     #[test]
@@ -446,7 +446,7 @@ mod tests {
             let now = Time::ZERO + Span::from_millis(millis);
             let to = NodeId(millis as u32 % 4_999 + 1);
             many.send(now, A, to, PARCEL);
-            let Passage::Arrives { at } = many.send(now, B, NodeId(4_999), PARCEL) else {
+            let Delivery::Arrives { at } = many.send(now, B, NodeId(4_999), PARCEL) else {
                 panic!("nothing is lost here")
             };
             assert!(at >= last);

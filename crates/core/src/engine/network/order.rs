@@ -19,7 +19,7 @@
 //! The delay of a message is a pure function of seed, link, ordinal (POS) or moment (PCT), as all that becomes of it is.
 
 use crate::engine::NodeId;
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::random::{Domain, Fate, scale};
 use crate::engine::time::{Span, Time};
 
@@ -46,7 +46,7 @@ pub struct Order {
     policy: Policy,
     within: Span,
     /// The law of single messages' delays.
-    law: Law,
+    law: Distribution,
 }
 
 /// How many times the mean delay of a single message fits the longest.
@@ -55,7 +55,7 @@ const MEANS: u64 = 4;
 impl Order {
     /// Messages are put in order by `policy`, and travel longer by `within` at most.
     pub fn new(policy: Policy, within: Span) -> Self {
-        Self { policy, within, law: Law::exponential(Span::from_nanos(within.as_nanos() / MEANS)) }
+        Self { policy, within, law: Distribution::exponential(Span::from_nanos(within.as_nanos() / MEANS)) }
     }
 
     /// The most that a message is held back.

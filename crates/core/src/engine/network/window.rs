@@ -10,11 +10,14 @@
 use super::pipe::Bandwidth;
 use super::{LinkSettings, Parcel};
 use crate::engine::NodeId;
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::ordered::OrderedMap;
 use crate::engine::random::Fate;
 use crate::engine::time::{Span, SpanRange};
 use crate::engine::units::Share;
+
+#[doc(hidden)]
+pub use crate::old_names::Treatment;
 
 /// What a window changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,7 +29,7 @@ pub enum Change {
     /// Links are narrower. Where several limits apply, the lowest rate counts.
     Narrow(Bandwidth),
     /// Single messages are picked out.
-    Select(Selection, Treatment),
+    Select(Selection, MessageFault),
     /// Messages are changed on the way.
     Corrupt {
         /// How many of them.
@@ -40,7 +43,7 @@ pub enum Change {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Degraded {
     /// How long a message travels.
-    pub latency: Option<Law>,
+    pub latency: Option<Distribution>,
     /// The share of messages that vanish.
     pub loss: Option<Share>,
     /// The share of messages that arrive twice.
@@ -86,7 +89,7 @@ pub enum Which {
 
 /// What becomes of a message that was picked out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Treatment {
+pub enum MessageFault {
     /// It vanishes.
     Drop,
     /// It takes longer by so much.
@@ -204,11 +207,13 @@ impl Window {
                 self.met += u64::from(picked || matches!(which, Which::Share(_)));
                 match treatment {
                     _ if !picked => {}
-                    Treatment::Drop => treated.dropped = true,
-                    Treatment::Delay(range) => treated.delay = treated.delay + Law::from(*range).draw(detail),
-                    Treatment::Duplicate => {
+                    MessageFault::Drop => treated.dropped = true,
+                    MessageFault::Delay(range) => {
+                        treated.delay = treated.delay + Distribution::from(*range).draw(detail)
+                    }
+                    MessageFault::Duplicate => {
                         treated.duplicated = true;
-                        let late = self.copies.map_or(Span::ZERO, |by| Law::from(by).draw(detail));
+                        let late = self.copies.map_or(Span::ZERO, |by| Distribution::from(by).draw(detail));
                         treated.copy_delay = treated.copy_delay.max(late);
                     }
                 }

@@ -458,7 +458,7 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for OrderedMap<K, V> {
 mod tests {
     use super::*;
     use crate::engine::digest::Digest;
-    use crate::engine::ordered::chance;
+    use crate::engine::ordered::rng;
     use std::collections::BTreeMap;
 
     #[test]
@@ -474,11 +474,11 @@ mod tests {
 
     #[test]
     fn a_map_does_what_the_standard_one_does() {
-        let mut chance = chance(1);
+        let mut rng = rng(1);
         let (mut map, mut standard) = (OrderedMap::new(), BTreeMap::new());
         for step in 0..6_000_u64 {
             // It grows, and then it shrinks.
-            let (key, doing) = (chance.below(700), chance.below(if step < 3_000 { 6 } else { 20 }));
+            let (key, doing) = (rng.below(700), rng.below(if step < 3_000 { 6 } else { 20 }));
             match doing {
                 0..4 => assert_eq!(map.insert(key, step), standard.insert(key, step)),
                 4 => *map.entry(key).or_insert(9) += 1,
@@ -492,7 +492,7 @@ mod tests {
             assert_eq!((map.len(), map.get(&key)), (standard.len(), standard.get(&key)));
             if step % 50 == 0 {
                 assert!(map.iter().eq(&standard) && map.iter().rev().eq(standard.iter().rev()));
-                let (from, to) = (chance.below(700), chance.below(700));
+                let (from, to) = (rng.below(700), rng.below(700));
                 let (from, to) = (from.min(to), from.max(to));
                 assert!(map.range(from..to).eq(standard.range(from..to)));
                 assert!(map.range(from..=to).rev().eq(standard.range(from..=to).rev()));

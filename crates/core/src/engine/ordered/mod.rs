@@ -16,6 +16,6 @@ pub use set::OrderedSet;
 pub use sorting::Sorting;
 
 #[cfg(test)]
-fn chance(seed: u64) -> super::random::Stream {
+fn rng(seed: u64) -> super::random::Stream {
     super::random::Stream::new(seed, super::random::Domain::Client, 0)
 }

@@ -197,13 +197,13 @@ impl<T: fmt::Debug> fmt::Debug for OrderedSet<T> {
 mod tests {
     use super::*;
     use crate::engine::digest::Digest;
-    use crate::engine::ordered::chance;
+    use crate::engine::ordered::rng;
     use std::collections::BTreeSet;
 
     #[test]
     fn a_set_does_what_the_standard_one_does() {
-        let mut chance = chance(2);
-        let numbers: Vec<u64> = (0..400).map(|_| chance.below(300)).collect();
+        let mut rng = rng(2);
+        let numbers: Vec<u64> = (0..400).map(|_| rng.below(300)).collect();
         let (set, standard): (OrderedSet<_>, BTreeSet<_>) =
             (numbers.iter().copied().collect(), numbers.iter().copied().collect());
         assert!(set.iter().eq(&standard) && (0..300).all(|number| set.contains(&number) == standard.contains(&number)));

@@ -38,13 +38,13 @@ fn swaps(len: usize, order: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<(us
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::ordered::chance;
+    use crate::engine::ordered::rng;
 
     #[test]
     fn sorting_keeps_equal_ones_in_their_order() {
-        let mut chance = chance(3);
+        let mut rng = rng(3);
         for len in 0..60 {
-            let mut list: Vec<(u64, usize)> = (0..len).map(|place| (chance.below(9), place)).collect();
+            let mut list: Vec<(u64, usize)> = (0..len).map(|place| (rng.below(9), place)).collect();
             let mut standard = list.clone();
             list.order_by_key(|(number, _)| *number);
             standard.sort_by_key(|(number, _)| *number);

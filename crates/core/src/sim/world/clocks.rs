@@ -3,17 +3,17 @@
 use super::World;
 use crate::actor::Protocol;
 use crate::engine::clock::Clock;
-use crate::engine::trace::{RecordId, What};
+use crate::engine::trace::{RecordId, RecordKind};
 use crate::engine::{Drift, NodeId, SignedSpan, Span, Time};
-use crate::sim::ailment::Ailment;
 use crate::sim::fault::Action;
+use crate::sim::node_fault::NodeFault;
 
 impl<P: Protocol> World<P> {
     /// Sets all clocks before the run begins, to a reading from which no step of the scenario leads below zero.
     pub(super) fn set_clocks(&mut self, clocks: &[(NodeId, SignedSpan, Drift)]) {
         let offset = clocks.iter().map(|(_, offset, _)| offset.behind()).max().unwrap_or(Span::ZERO);
         let steps = self.faults.iter().map(|fault| match &fault.action {
-            Action::Node(_, Ailment::ClockStep(by)) => by.behind(),
+            Action::Node(_, NodeFault::ClockStep(by)) => by.behind(),
             _ => Span::ZERO,
         });
         let epoch = steps.fold(offset, |sum, step| sum + step);
@@ -32,7 +32,7 @@ impl<P: Protocol> World<P> {
     /// Sets a node's clock forwards or backwards. Its timers follow the steady reading and stay where they are.
     pub(super) fn step_clock(&mut self, node: NodeId, by: SignedSpan, cause: RecordId) {
         self.hosts[node.index()].machine.clock.step(by);
-        self.trace(Some(cause), Some(node), || What::ClockStep { by });
+        self.trace(Some(cause), Some(node), || RecordKind::ClockStep { by });
     }
 
     /// A node's clock runs differently from now on, and with it the timers that are set. Work goes on as before.

@@ -4,7 +4,7 @@ use super::handle::code;
 use super::{Event, World};
 use crate::actor::{Effect, Protocol};
 use crate::engine::NodeId;
-use crate::engine::trace::{Impairment, What};
+use crate::engine::trace::{Impairment, RecordKind};
 
 impl<P: Protocol> World<P> {
     /// Begins a sync if there is something to sync and none is under way.
@@ -14,7 +14,7 @@ impl<P: Protocol> World<P> {
             if host.odd_disk {
                 return self.begin_odd_sync(node, span);
             }
-            self.calm.ends(self.now, self.now + span);
+            self.fault_free.ends(self.now, self.now + span);
             host.disk.sync = Some(self.queue.push(self.now + span, Event::Synced(node)));
         }
     }
@@ -28,7 +28,7 @@ impl<P: Protocol> World<P> {
             return self.disk_failed(node, Impairment::DiskError, cause);
         }
         let writes = host.end_sync();
-        self.trace(Some(cause), Some(node), || What::Sync { writes });
+        self.trace(Some(cause), Some(node), || RecordKind::Sync { writes });
         self.digest_event(node, code::SYNC);
         self.changed.push(node);
         self.only_synced = true;

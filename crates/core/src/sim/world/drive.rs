@@ -49,13 +49,13 @@ use crate::actor::{OpId, Protocol};
 use crate::engine::network::window::{Change, Release};
 use crate::engine::ordered::OrderedSet;
 use crate::engine::{NodeId, Span, Time};
-use crate::sim::fault::{Action, Fault, Links, Who};
+use crate::sim::fault::{Action, Fault, Links, Targets};
 use crate::sim::steered::Steering;
 use std::collections::VecDeque;
 
 /// A fault that a test has begun and not ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Inflicted(usize);
+pub struct Injected(usize);
 
 /// Something that a test does.
 #[derive(Clone, Debug)]
@@ -135,15 +135,15 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Something goes wrong now, and until [`relieve`](Self::relieve) or the end of the run.
+    /// Something goes wrong now, and until [`clear`](Self::clear) or the end of the run.
     ///
     /// # Panics
     /// If the run is over.
     #[track_caller]
-    pub fn inflict(&mut self, action: Action) -> Inflicted {
+    pub fn inject(&mut self, action: Action) -> Injected {
         let fault = self.faults.len();
         self.act(Act::Begin(action));
-        Inflicted(fault)
+        Injected(fault)
     }
 
     /// Ends a fault that the test has begun. If it has ended already, nothing happens.
@@ -151,7 +151,7 @@ impl<P: Protocol> World<P> {
     /// # Panics
     /// If the run is over.
     #[track_caller]
-    pub fn relieve(&mut self, Inflicted(fault): Inflicted) {
+    pub fn clear(&mut self, Injected(fault): Injected) {
         if self.driven.faults.contains(&fault) {
             self.act(Act::End(fault));
         }
@@ -159,56 +159,56 @@ impl<P: Protocol> World<P> {
 
     /// Ends the faults of the test that this is true of.
     #[track_caller]
-    fn relieve_all(&mut self, which: impl Fn(&Action) -> bool) {
+    fn clear_all(&mut self, which: impl Fn(&Action) -> bool) {
         let open = self.driven.faults.iter().copied().filter(|fault| which(&self.faults[*fault].action));
         for fault in open.collect::<Vec<_>>() {
-            self.relieve(Inflicted(fault));
+            self.clear(Injected(fault));
         }
     }
 
     /// The node loses its memory and all writes that were not durable, and stays down.
     #[track_caller]
-    pub fn crash(&mut self, node: NodeId) -> Inflicted {
-        self.inflict(Action::Crash(self.named(&[node])))
+    pub fn crash(&mut self, node: NodeId) -> Injected {
+        self.inject(Action::Crash(self.named(&[node])))
     }
 
     /// A node that the test has crashed starts again with the next event.
     #[track_caller]
     pub fn restart(&mut self, node: NodeId) {
         let crash = Action::Crash(self.named(&[node]));
-        self.relieve_all(|action| *action == crash);
+        self.clear_all(|action| *action == crash);
     }
 
     /// The node handles nothing; its clock goes on.
     #[track_caller]
-    pub fn pause(&mut self, node: NodeId) -> Inflicted {
-        self.inflict(Action::Pause(self.named(&[node])))
+    pub fn pause(&mut self, node: NodeId) -> Injected {
+        self.inject(Action::Pause(self.named(&[node])))
     }
 
     /// A node that the test has paused goes on.
     #[track_caller]
     pub fn unpause(&mut self, node: NodeId) {
         let pause = Action::Pause(self.named(&[node]));
-        self.relieve_all(|action| *action == pause);
+        self.clear_all(|action| *action == pause);
     }
 
     /// These groups of nodes cannot reach each other. Nodes in no group reach all others.
     #[track_caller]
-    pub fn partition(&mut self, groups: &[&[NodeId]]) -> Inflicted {
-        self.inflict(Action::Partition(groups.iter().map(|group| self.named(group)).collect()))
+    pub fn partition(&mut self, groups: &[&[NodeId]]) -> Injected {
+        self.inject(Action::Partition(groups.iter().map(|group| self.named(group)).collect()))
     }
 
     /// All partitions end that the test has begun.
     #[track_caller]
     pub fn heal(&mut self) {
-        self.relieve_all(|action| matches!(action, Action::Partition(_)));
+        self.clear_all(|action| matches!(action, Action::Partition(_)));
     }
 
-    /// Messages that `from` sends to `to` from now on are held, until [`relieve`](Self::relieve) lets them go in their order.
+    /// Messages that `from` sends to `to` from now on are held, until [`clear`](Self::clear) lets them go in their order.
     #[track_caller]
-    pub fn hold(&mut self, from: NodeId, to: NodeId) -> Inflicted {
+    pub fn hold(&mut self, from: NodeId, to: NodeId) -> Injected {
         let links = Links { from: self.named(&[from]), to: self.named(&[to]), both_ways: false };
-        self.inflict(Action::Window(links, Change::Clog(Release::InOrder)))
+        self.inject(Action::Window(links, Change::Clog(Release::InOrder)))
     }
 
     /// Asks a client for an operation now, beside those of the workload; `None` if the client is down.
@@ -307,7 +307,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    fn named(&self, nodes: &[NodeId]) -> Who {
-        Who::Named(nodes.iter().map(|node| self.info(*node).name.clone()).collect())
+    fn named(&self, nodes: &[NodeId]) -> Targets {
+        Targets::Named(nodes.iter().map(|node| self.info(*node).name.clone()).collect())
     }
 }

@@ -5,11 +5,11 @@ use super::{Event, World};
 use crate::actor::{Input, Protocol};
 use crate::engine::network::reach::CutId;
 use crate::engine::random::{Domain, Stream};
-use crate::engine::trace::{Outcome, RecordId, What};
+use crate::engine::trace::{Outcome, RecordId, RecordKind};
 use crate::engine::{NodeId, Span};
-use crate::sim::ailment::Ailment;
 use crate::sim::fault::Action;
 use crate::sim::host::Host;
+use crate::sim::node_fault::NodeFault;
 use crate::sim::targets;
 
 /// Whom a fault has struck, to be undone when it ends.
@@ -40,10 +40,10 @@ impl<P: Protocol> World<P> {
         }
         let fault = self.faults[index].clone();
         let (surge, candidates) = (fault.action.as_surge(), self.hosts.iter().map(Host::candidate).collect::<Vec<_>>());
-        let chance = &mut Stream::new(self.seed, Domain::Fault, self.fault_keys[index]);
+        let rng = &mut Stream::new(self.seed, Domain::Fault, self.fault_keys[index]);
         let groups = match surge {
             Some(_) => vec![self.paced_clients()],
-            None => targets::choose(&fault.action, &candidates, chance),
+            None => targets::choose(&fault.action, &candidates, rng),
         };
         self.struck_groups[index].clone_from(&groups);
         let shown = self.sink.is_some().then(|| {
@@ -55,8 +55,8 @@ impl<P: Protocol> World<P> {
         self.struck[index].record = record;
         self.strikes[index] = Strike { begun: true, met: targets::meets(&fault.action, &groups) };
         match outlasts(&fault.action) {
-            true => self.calm.begin(self.now),
-            false => self.calm.disturb(self.now),
+            true => self.fault_free.begin(self.now),
+            false => self.fault_free.disturb(self.now),
         }
         match fault.action {
             _ if surge.is_some() => self.surge(index, surge),
@@ -76,12 +76,12 @@ impl<P: Protocol> World<P> {
                         continue;
                     }
                     self.hosts[node.index()].pauses += 1;
-                    self.trace(Some(record), Some(node), || What::Pause);
+                    self.trace(Some(record), Some(node), || RecordKind::Pause);
                     self.struck[index].nodes.push((node, self.hosts[node.index()].incarnation));
                 }
             }
-            Action::Node(_, ailment) => {
-                self.begin_ailment(index, &ailment, &groups[0], record);
+            Action::Node(_, node_fault) => {
+                self.begin_node_fault(index, &node_fault, &groups[0], record);
             }
         }
         if let Some(lasts) = fault.lasts {
@@ -96,11 +96,11 @@ impl<P: Protocol> World<P> {
             return;
         }
         let struck = std::mem::take(&mut self.struck[index]);
-        let cause = self.trace(Some(struck.record), None, || What::FaultEnd { fault: index as u32 });
+        let cause = self.trace(Some(struck.record), None, || RecordKind::FaultEnd { fault: index as u32 });
         self.digest_event(NodeId(index as u32), code::FAULT_END);
         match outlasts(&self.faults[index].action) {
-            true => self.calm.end(self.now),
-            false => self.calm.disturb(self.now),
+            true => self.fault_free.end(self.now),
+            false => self.fault_free.disturb(self.now),
         }
         if let Some(cut) = struck.cut {
             self.network.heal(cut);
@@ -111,9 +111,9 @@ impl<P: Protocol> World<P> {
         if let Action::Window(..) = &self.faults[index].action {
             return self.close_window(index);
         }
-        if let Action::Node(_, ailment) = &self.faults[index].action {
-            let ailment = ailment.clone();
-            return self.end_ailment(index, &ailment, &struck.nodes, cause);
+        if let Action::Node(_, node_fault) = &self.faults[index].action {
+            let node_fault = node_fault.clone();
+            return self.end_node_fault(index, &node_fault, &struck.nodes, cause);
         }
         let crashed = matches!(self.faults[index].action, Action::Crash(_));
         for (node, incarnation) in struck.nodes {
@@ -153,7 +153,7 @@ impl<P: Protocol> World<P> {
         host.up = false;
         host.pauses = 0;
         host.incarnation += 1;
-        self.calm.disturb(self.now);
+        self.fault_free.disturb(self.now);
         host.held.clear();
         host.deferred.clear();
         let events = host.timers.drain().filter_map(|armed| armed.event);
@@ -166,7 +166,7 @@ impl<P: Protocol> World<P> {
             }
         }
         let open = host.ops.clone();
-        self.trace(Some(cause), Some(node), || What::Crash { lost_writes });
+        self.trace(Some(cause), Some(node), || RecordKind::Crash { lost_writes });
         self.digest_event(node, code::CRASH);
         for op in open.iter() {
             self.end_op(node, op.id, None, Outcome::Unknown, op.record);
@@ -178,7 +178,7 @@ impl<P: Protocol> World<P> {
         let host = &mut self.hosts[node.index()];
         host.pauses -= 1;
         if host.pauses == 0 {
-            self.trace(Some(cause), Some(node), || What::Resume);
+            self.trace(Some(cause), Some(node), || RecordKind::Resume);
             self.release_held(node);
             self.wake_if_waiting(node);
         }
@@ -187,5 +187,5 @@ impl<P: Protocol> World<P> {
 
 /// Whether a fault disturbs the nodes for as long as it lasts. A node that is down does so when it stops and when it starts.
 fn outlasts(action: &Action) -> bool {
-    !matches!(action, Action::Crash(_) | Action::Node(_, Ailment::Crash { .. }))
+    !matches!(action, Action::Crash(_) | Action::Node(_, NodeFault::Crash { .. }))
 }

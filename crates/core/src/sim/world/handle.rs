@@ -4,10 +4,10 @@ use super::links::Parted;
 use super::{Event, Panic, World};
 use crate::actor::{Effect, Input, Protocol};
 use crate::engine::network::Parcel;
-use crate::engine::trace::{DropReason, Passage, RecordId, What};
+use crate::engine::trace::{Delivery, DropReason, RecordId, RecordKind};
 use crate::engine::{NodeId, Span};
 use crate::sim::host::{Held, Waiting};
-use crate::sim::moment::Deed;
+use crate::sim::moment::NodeEvent;
 use crate::sim::timers::Armed;
 use std::any::Any;
 use std::hash::Hash;
@@ -43,14 +43,14 @@ impl<P: Protocol> World<P> {
             return;
         }
         host.up = true;
-        self.calm.disturb(self.now);
+        self.fault_free.disturb(self.now);
         let incarnation = host.incarnation;
         let torn = std::mem::take(&mut host.machine.torn);
-        let id = self.trace(cause, Some(node), || What::Start { incarnation });
+        let id = self.trace(cause, Some(node), || RecordKind::Start { incarnation });
         self.digest_event(node, code::START);
         if torn {
             self.stats.writes_torn += 1;
-            self.trace(Some(id), Some(node), || What::TornWrite);
+            self.trace(Some(id), Some(node), || RecordKind::TornWrite);
         }
         self.run_handler(node, Input::Start, id);
         if let Some(client) = self.driver.as_mut().and_then(|driver| driver.take_missed(node)) {
@@ -74,10 +74,10 @@ impl<P: Protocol> World<P> {
         self.stats.kind(kind).dropped += 1;
         if up {
             self.stats.inbox_overflows += 1;
-            self.calm.disturb(self.now);
+            self.fault_free.disturb(self.now);
         }
         let reason = if up { DropReason::InboxFull } else { DropReason::Down };
-        self.trace(Some(cause), Some(to), || What::Drop { from: Some(from), kind, reason });
+        self.trace(Some(cause), Some(to), || RecordKind::Drop { from: Some(from), kind, reason });
     }
 
     /// Few messages wait in an inbox, so their way is kept out of `wake`.
@@ -88,7 +88,7 @@ impl<P: Protocol> World<P> {
 
     #[inline(always)]
     fn deliver(&mut self, to: NodeId, from: NodeId, message: P, cause: RecordId, waited: Span) {
-        let id = self.trace(Some(cause), Some(to), || What::Deliver {
+        let id = self.trace(Some(cause), Some(to), || RecordKind::Deliver {
             from,
             kind: message.kind(),
             text: format!("{message:?}"),
@@ -97,13 +97,13 @@ impl<P: Protocol> World<P> {
         self.digest_event(to, code::MESSAGE);
         message.hash(&mut self.digest);
         if self.moments.are_awaited() {
-            self.noticed(to, Deed::Receives, message.kind());
+            self.noticed(to, NodeEvent::Receives, message.kind());
         }
         self.run_handler(to, Input::Message { from, message }, id);
     }
 
     #[inline(never)]
-    pub(super) fn ring(&mut self, node: NodeId, timer: P::Timer) {
+    pub(super) fn fire(&mut self, node: NodeId, timer: P::Timer) {
         let host = &mut self.hosts[node.index()];
         if host.is_ready() {
             let armed = host.timers.remove(timer).expect("a timer that fires was set");
@@ -116,7 +116,7 @@ impl<P: Protocol> World<P> {
     }
 
     fn handle_timer(&mut self, node: NodeId, timer: P::Timer, cause: RecordId, waited: Span) {
-        let id = self.trace(Some(cause), Some(node), || What::Timer { name: format!("{timer:?}"), waited });
+        let id = self.trace(Some(cause), Some(node), || RecordKind::Timer { name: format!("{timer:?}"), waited });
         self.digest_event(node, code::TIMER);
         timer.hash(&mut self.digest);
         self.run_handler(node, Input::Timer(timer), id);
@@ -143,7 +143,7 @@ impl<P: Protocol> World<P> {
             }
         } else if let Some(Waiting { input, cause, since, serial }) = host.inbox.pop_front() {
             let waited = self.now.since(since);
-            self.calm.waited(since, self.now);
+            self.fault_free.waited(since, self.now);
             match input {
                 Input::Message { from, message } => self.deliver_late(node, from, message, cause, waited),
                 // Unless it was stopped or set anew while it waited.
@@ -209,7 +209,7 @@ impl<P: Protocol> World<P> {
         let host = &mut self.hosts[node.index()];
         if role != host.role && host.up {
             host.role = role;
-            self.trace(Some(id), Some(node), || What::Role { role });
+            self.trace(Some(id), Some(node), || RecordKind::Role { role });
         }
     }
 
@@ -217,7 +217,7 @@ impl<P: Protocol> World<P> {
     #[cold]
     fn fail(&mut self, node: NodeId, text: String, id: RecordId) {
         self.hosts[node.index()].up = false;
-        self.trace(Some(id), Some(node), || What::Panic { text: text.clone() });
+        self.trace(Some(id), Some(node), || RecordKind::Panic { text: text.clone() });
         self.panic = Some(Panic { node, text });
     }
 
@@ -241,9 +241,9 @@ impl<P: Protocol> World<P> {
                 Effect::Disarm(timer) => self.disarm(node, timer),
                 Effect::Write { write, lazily } => {
                     let text = || if lazily { format!("{write:?} (lazily)") } else { format!("{write:?}") };
-                    let id = self.trace(Some(cause), Some(node), || What::Write { text: text() });
+                    let id = self.trace(Some(cause), Some(node), || RecordKind::Write { text: text() });
                     if self.moments.are_awaited() {
-                        self.noticed(node, Deed::Writes, "");
+                        self.noticed(node, NodeEvent::Writes, "");
                     }
                     let host = &mut self.hosts[node.index()];
                     host.disk.cause = id;
@@ -260,7 +260,7 @@ impl<P: Protocol> World<P> {
                 Effect::Reply { op, ret } => self.complete(node, op, ret, cause),
                 Effect::Note { name, amount } => {
                     self.stats.count_note(name, amount);
-                    self.trace(Some(cause), Some(node), || What::Note { name, amount });
+                    self.trace(Some(cause), Some(node), || RecordKind::Note { name, amount });
                 }
                 Effect::Work(span) => {
                     let host = &mut self.hosts[node.index()];
@@ -283,14 +283,14 @@ impl<P: Protocol> World<P> {
         }
         let (kind, size) = (message.kind(), message.size());
         if self.moments.are_awaited() {
-            self.noticed(from, Deed::Sends, kind);
+            self.noticed(from, NodeEvent::Sends, kind);
         }
         let passage = self.network.send(self.now, from, to, Parcel { kind, size });
         match passage {
-            Passage::Arrives { at } if self.sink.is_none() => {
+            Delivery::Arrives { at } if self.sink.is_none() => {
                 self.stats.count_message(kind, size);
                 let cause = self.number_record();
-                self.calm.ends(self.now, at);
+                self.fault_free.ends(self.now, at);
                 self.queue.push_with(at, || Event::Arrive { to, from, cause, message });
             }
             _ => self.pass(passage, Parted { from, to, cause, message }),
@@ -299,29 +299,29 @@ impl<P: Protocol> World<P> {
 
     /// The way of a message that is traced, or that does not simply arrive.
     #[cold]
-    fn pass(&mut self, passage: Passage, Parted { from, to, cause, message }: Parted<P>) {
+    fn pass(&mut self, passage: Delivery, Parted { from, to, cause, message }: Parted<P>) {
         let (kind, size) = (message.kind(), message.size());
-        if let Passage::Altered { at, by } = passage {
+        if let Delivery::Altered { at, by } = passage {
             return self.send_altered(at, by, Parted { from, to, cause, message });
         }
         self.stats.count_send(kind, size, &passage);
-        let text = || What::Send { to, kind, text: format!("{message:?}"), passage };
+        let text = || RecordKind::Send { to, kind, text: format!("{message:?}"), passage };
         let cause = self.trace(Some(cause), Some(from), text);
         match passage {
-            Passage::Arrives { at } => {
-                self.calm.ends(self.now, at);
+            Delivery::Arrives { at } => {
+                self.fault_free.ends(self.now, at);
                 self.queue.push(at, Event::Arrive { to, from, cause, message });
             }
-            Passage::Duplicated { at, again } => {
-                self.calm.ends(self.now, at);
-                self.calm.lingers(again);
+            Delivery::Duplicated { at, again } => {
+                self.fault_free.ends(self.now, at);
+                self.fault_free.lingers(again);
                 self.queue.push(at, Event::Arrive { to, from, cause, message: message.clone() });
                 self.queue.push(again, Event::Arrive { to, from, cause, message });
             }
-            Passage::Lost | Passage::Cut | Passage::Capped => self.calm.disturb(self.now),
-            Passage::Dropped | Passage::Corrupted | Passage::Overflowed => self.calm.disturb(self.now),
-            Passage::Clogged { by, place } => self.hold_up(by, place, Parted { from, to, cause, message }),
-            Passage::Altered { .. } => unreachable!("it was sent above"),
+            Delivery::Lost | Delivery::Cut | Delivery::Capped => self.fault_free.disturb(self.now),
+            Delivery::Dropped | Delivery::Corrupted | Delivery::Overflowed => self.fault_free.disturb(self.now),
+            Delivery::Clogged { by, place } => self.hold_up(by, place, Parted { from, to, cause, message }),
+            Delivery::Altered { .. } => unreachable!("it was sent above"),
         }
     }
 

@@ -5,7 +5,7 @@ use crate::actor::Protocol;
 use crate::engine::network::window::Change;
 use crate::engine::ordered::Sorting;
 use crate::engine::random::{Domain, Stream};
-use crate::engine::trace::{Passage, RecordId, What};
+use crate::engine::trace::{Delivery, RecordId, RecordKind};
 use crate::engine::{NodeId, Time};
 use crate::sim::fault::Action;
 use crate::sim::targets::scope;
@@ -82,9 +82,9 @@ impl<P: Protocol> World<P> {
         let Parted { from, to, cause, mut message } = parted;
         let (kind, size, text) = (message.kind(), message.size(), format!("{message:?}"));
         let altered = message.corrupt(&mut Stream::new(self.seed, Domain::Corruption, by));
-        let passage = if altered { Passage::Altered { at, by } } else { Passage::Arrives { at } };
+        let passage = if altered { Delivery::Altered { at, by } } else { Delivery::Arrives { at } };
         self.stats.count_send(kind, size, &passage);
-        let cause = self.trace(Some(cause), Some(from), || What::Send { to, kind, text, passage });
+        let cause = self.trace(Some(cause), Some(from), || RecordKind::Send { to, kind, text, passage });
         self.go_on(at, Parted { from, to, cause, message });
     }
 

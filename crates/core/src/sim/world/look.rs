@@ -148,13 +148,13 @@ impl<P: Protocol> World<P> {
     /// Since when nothing has gone wrong around the nodes: no fault began or ended, no message was lost, and no node stopped or started.
     /// `None` while a fault lasts. This lies in the future while a message or a sync is under way that began before then.
     /// A node that stays down is no longer news: [`is_up`](Self::is_up) tells.
-    pub fn calm_since(&self) -> Option<Time> {
-        self.calm.since()
+    pub fn fault_free_since(&self) -> Option<Time> {
+        self.fault_free.since()
     }
 
     /// The longest that a message, a sync, or an input at a busy node has taken since something last went wrong.
     pub fn slowest(&self) -> Span {
-        self.calm.slowest()
+        self.fault_free.slowest()
     }
 
     /// How many events are pending: a run's appetite for memory.
@@ -163,7 +163,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// The node's timers and when they fire; `None` for a timer that has fired and waits in the inbox.
-    pub fn alarms(&self, id: NodeId) -> impl Iterator<Item = (P::Timer, Option<Time>)> {
+    pub fn timers(&self, id: NodeId) -> impl Iterator<Item = (P::Timer, Option<Time>)> {
         let due = |event| self.queue.time_of(event);
         let steered = self.driven.steering.nodes.get(id.index()).map_or(&[][..], |pending| &pending.timers);
         let queued = self.hosts[id.index()].timers.armed().map(move |armed| (armed.timer, armed.event.and_then(due)));

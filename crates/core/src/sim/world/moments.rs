@@ -7,7 +7,7 @@ use crate::engine::ordered::OrderedMap;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::{NodeId, Span, SpanRange, Time};
 use crate::sim::host::Host;
-use crate::sim::moment::{Deed, Moment, aim};
+use crate::sim::moment::{Moment, NodeEvent, aim};
 use std::hash::{Hash as _, Hasher as _};
 
 /// The moments of a run.
@@ -23,7 +23,7 @@ pub(super) struct Moments {
 #[derive(Debug)]
 struct Awaited {
     fault: usize,
-    deed: Deed,
+    deed: NodeEvent,
     kind: Option<String>,
     /// By node, whether it counts.
     on: Vec<bool>,
@@ -60,9 +60,9 @@ impl<P: Protocol> World<P> {
         let mut key = Digest::default();
         key.word(self.now.as_nanos());
         moment.on.hash(&mut key);
-        let mut chance = Stream::new(self.seed, Domain::Fault, key.finish());
+        let mut rng = Stream::new(self.seed, Domain::Fault, key.finish());
         let mut on = vec![false; candidates.len()];
-        moment.on.choose(&candidates, &mut chance).into_iter().for_each(|node| on[node.index()] = true);
+        moment.on.choose(&candidates, &mut rng).into_iter().for_each(|node| on[node.index()] = true);
         let Moment { deed, kind, nth, after, within, .. } = moment;
         let until = within.map(|within| self.now + within);
         self.moments.awaited.push(Awaited { fault, deed, kind, on, left: nth.max(1), after, until });
@@ -73,7 +73,7 @@ impl<P: Protocol> World<P> {
 
     /// A node does something that faults may wait for.
     #[cold]
-    pub(super) fn noticed(&mut self, node: NodeId, deed: Deed, kind: &str) {
+    pub(super) fn noticed(&mut self, node: NodeId, deed: NodeEvent, kind: &str) {
         let now = self.now;
         self.moments.awaited.retain(|awaited| awaited.until.is_none_or(|until| now <= until));
         let mut come = Vec::new();

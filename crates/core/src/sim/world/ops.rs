@@ -5,7 +5,7 @@ use super::{Event, World};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Input, OpId, Protocol};
 use crate::engine::NodeId;
-use crate::engine::trace::{DropReason, Outcome, RecordId, What};
+use crate::engine::trace::{DropReason, Outcome, RecordId, RecordKind};
 use crate::sim::host::Waiting;
 use crate::sim::operations::OpenOp;
 use std::hash::Hash;
@@ -38,7 +38,7 @@ impl<P: Protocol> World<P> {
         self.ops += 1;
         let id = OpId(self.ops);
         self.stats.count_invoke(self.now);
-        let record = self.trace(None, Some(node), || What::Invoke { op: id.0, text: format!("{op:?}") });
+        let record = self.trace(None, Some(node), || RecordKind::Invoke { op: id.0, text: format!("{op:?}") });
         self.history.push(HistoryEvent::Invoke { id, client: node, op: op.clone(), time: self.now });
         let host = &mut self.hosts[node.index()];
         host.ops.begin(OpenOp { id, invoked: self.now, record });
@@ -48,7 +48,7 @@ impl<P: Protocol> World<P> {
             host.inbox.push_back(Waiting { input: Input::Op { id, op }, cause: record, since: self.now, serial: 0 });
         } else {
             self.stats.inbox_overflows += 1;
-            self.trace(Some(record), Some(node), || What::Drop {
+            self.trace(Some(record), Some(node), || RecordKind::Drop {
                 from: None,
                 kind: "op",
                 reason: DropReason::InboxFull,
@@ -76,7 +76,7 @@ impl<P: Protocol> World<P> {
             Some(ret) => format!("{ret:?}"),
             None => "no answer".into(),
         };
-        self.trace(Some(cause), Some(node), || What::Return { op: id.0, text: text(), outcome });
+        self.trace(Some(cause), Some(node), || RecordKind::Return { op: id.0, text: text(), outcome });
         self.digest_event(node, code::RETURN);
         (id, &ret, outcome as u64).hash(&mut self.digest);
         self.stats.count_return(outcome, self.now.since(invoked), self.now);

@@ -14,8 +14,8 @@ use super::{Event, Settled, World};
 use crate::actor::Protocol;
 use crate::engine::NodeId;
 use crate::engine::random::{Domain, Stream};
-use crate::engine::trace::{Impairment, RecordId, What};
-use crate::sim::fault::{Candidate, Who};
+use crate::engine::trace::{Impairment, RecordId, RecordKind};
+use crate::sim::fault::{Candidate, Targets};
 use crate::sim::host::Host;
 
 impl<P: Protocol> World<P> {
@@ -25,7 +25,7 @@ impl<P: Protocol> World<P> {
         let Some(settle) = &self.settle else { return };
         let candidates: Vec<_> = self.hosts.iter().map(Host::candidate).collect();
         let (core, healed, text) = choose(&settle.core, &candidates, self.seed);
-        let cause = self.trace(None, None, || What::Settle { text, core: core.clone() });
+        let cause = self.trace(None, None, || RecordKind::Settle { text, core: core.clone() });
         self.digest_event(NodeId(core.len() as u32), code::SETTLE);
         self.network.settle(&healed);
         self.let_go_within(&healed);
@@ -58,13 +58,13 @@ impl<P: Protocol> World<P> {
         }
         self.hosts[node.index()].look_at_machine();
         for of in wrong {
-            self.trace(Some(cause), Some(node), || What::Mended { of });
+            self.trace(Some(cause), Some(node), || RecordKind::Mended { of });
         }
     }
 }
 
 /// The servers of the core, the same with all clients, and the text for the trace.
-fn choose(who: &Who, nodes: &[Candidate], seed: u64) -> (Vec<NodeId>, Vec<NodeId>, String) {
+fn choose(who: &Targets, nodes: &[Candidate], seed: u64) -> (Vec<NodeId>, Vec<NodeId>, String) {
     let mut core = who.choose(nodes, &mut Stream::new(seed, Domain::Settle, 0));
     core.retain(|node| !nodes[node.index()].info.client);
     let names: Vec<&str> = core.iter().map(|node| nodes[node.index()].info.name.as_str()).collect();

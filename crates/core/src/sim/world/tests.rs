@@ -1,12 +1,12 @@
 //! What single machines go through, seen with the eyes of a small actor: each test names what a user would miss.
 
 use crate::actor::{Actor, Context, Durable, Protocol};
-use crate::engine::law::Law;
+use crate::engine::distribution::Distribution;
 use crate::engine::survival::OnCrash;
-use crate::engine::trace::{DropReason, Impairment, Record, Recorder, What};
+use crate::engine::trace::{DropReason, Impairment, Record, RecordKind, Recorder};
 use crate::engine::{Drift, LocalTime, NodeId, SignedSpan, Span, SpanRange, Time};
-use crate::sim::ailment::{Ailment, Slowness};
-use crate::sim::fault::{Action, Fault, Who};
+use crate::sim::fault::{Action, Fault, Targets};
+use crate::sim::node_fault::{NodeFault, Slowness};
 use crate::sim::{Cluster, Setup, World};
 
 mod driven;
@@ -97,18 +97,18 @@ fn setup(duration: u64) -> Setup<Saved> {
     cluster.server("writer", Writer { listener: LISTENER, ticks: Vec::new(), lazy: Vec::new() });
     cluster.server("listener", Listener::default());
     let mut setup = Setup::new(cluster, 7, millis(duration));
-    setup.network.latency = Law::Constant(millis(1));
+    setup.network.latency = Distribution::Constant(millis(1));
     setup
 }
 
-fn fault(setup: &mut Setup<Saved>, from: u64, lasts: u64, ailment: Ailment) {
-    let action = Action::Node(Who::Named(vec!["writer".into()]), ailment);
+fn fault(setup: &mut Setup<Saved>, from: u64, lasts: u64, node_fault: NodeFault) {
+    let action = Action::Node(Targets::Named(vec!["writer".into()]), node_fault);
     setup.faults.push(Fault { at: at(from), lasts: (lasts > 0).then(|| millis(lasts)), action });
 }
 
 fn crash(setup: &mut Setup<Saved>, from: u64, lasts: u64) {
     let delay = SpanRange::exactly(Span::ZERO);
-    fault(setup, from, lasts, Ailment::Crash { wipe: false, restart_delay: delay });
+    fault(setup, from, lasts, NodeFault::Crash { wipe: false, restart_delay: delay });
 }
 
 fn run(setup: Setup<Saved>) -> World<Saved> {
@@ -124,7 +124,7 @@ fn records(world: &mut World<Saved>) -> Vec<Record> {
 }
 
 /// When records of this sort were made, in milliseconds.
-fn when(world: &mut World<Saved>, wanted: impl Fn(&What) -> bool) -> Vec<u64> {
+fn when(world: &mut World<Saved>, wanted: impl Fn(&RecordKind) -> bool) -> Vec<u64> {
     let records = records(world);
     records.iter().filter(|record| wanted(&record.what)).map(|record| record.time.as_nanos() / 1_000_000).collect()
 }
@@ -145,7 +145,7 @@ fn lazy_writer(duration: u64) -> Setup<Saved> {
     cluster.server("listener", Listener::default());
     let mut setup = setup(duration);
     setup.cluster = cluster;
-    setup.sync = Law::Constant(millis(4));
+    setup.sync = Distribution::Constant(millis(4));
     setup
 }
 
@@ -169,11 +169,11 @@ fn a_crash_takes_a_lazy_write_back_although_others_heard_of_it() {
 fn a_wiped_node_starts_again_as_if_it_were_new() {
     let mut wiped = setup(100);
     let delay = SpanRange::exactly(millis(3));
-    fault(&mut wiped, 35, 10, Ailment::Crash { wipe: true, restart_delay: delay });
+    fault(&mut wiped, 35, 10, NodeFault::Crash { wipe: true, restart_delay: delay });
     let mut world = run(wiped);
     assert_eq!(world.synced(WRITER).0, [1, 2, 3, 4, 5], "it counts from one again");
     assert_eq!(heard(&world), [1, 2, 3, 1, 2, 3, 4, 5], "and says again what it had said");
-    let starts = when(&mut world, |what| matches!(what, What::Start { incarnation: 1 }));
+    let starts = when(&mut world, |what| matches!(what, RecordKind::Start { incarnation: 1 }));
     assert_eq!(starts, [48], "3 ms after the fault's end");
 }
 
@@ -182,7 +182,7 @@ fn a_node_may_find_something_on_its_disk_when_it_first_starts() {
     let mut found = setup(100);
     found.disks = vec![(WRITER, Numbers(vec![5, 6]))];
     crash(&mut found, 35, 10);
-    fault(&mut found, 75, 10, Ailment::Crash { wipe: true, restart_delay: SpanRange::exactly(Span::ZERO) });
+    fault(&mut found, 75, 10, NodeFault::Crash { wipe: true, restart_delay: SpanRange::exactly(Span::ZERO) });
     let world = run(found);
     assert_eq!(heard(&world), [7, 8, 9, 10, 11, 1], "a crash keeps it, a wipe does not");
 }
@@ -191,11 +191,11 @@ fn a_node_may_find_something_on_its_disk_when_it_first_starts() {
 fn after_a_power_cut_nodes_start_again_one_by_one() {
     let mut setup = setup(3_000);
     let restart_delay = SpanRange::new(Span::ZERO, Span::from_secs(1));
-    let action = Action::Node(Who::All, Ailment::Crash { wipe: false, restart_delay });
+    let action = Action::Node(Targets::All, NodeFault::Crash { wipe: false, restart_delay });
     for round in 0..2 {
         setup.faults.push(Fault { at: at(100 + round * 1_400), lasts: Some(millis(100)), action: action.clone() });
     }
-    let starts = when(&mut run(setup), |what| matches!(what, What::Start { incarnation } if *incarnation > 0));
+    let starts = when(&mut run(setup), |what| matches!(what, RecordKind::Start { incarnation } if *incarnation > 0));
     assert_eq!(starts.len(), 4);
     assert!(starts[..2].iter().all(|start| (200..=1_200).contains(start)), "{starts:?}");
     assert_ne!(starts[1] - starts[0], starts[3] - starts[2], "each restart draws anew");
@@ -214,7 +214,7 @@ fn a_crash_for_good_is_for_good() {
 fn crash_with_writes_under_way(policy: OnCrash, seed: u64) -> World<Saved> {
     let mut slow = setup(60);
     slow.seed = seed;
-    slow.sync = Law::Constant(millis(40));
+    slow.sync = Distribution::Constant(millis(40));
     slow.nodes.on_crash = policy;
     crash(&mut slow, 45, 5);
     run(slow)
@@ -246,9 +246,9 @@ fn what_a_crash_leaves_is_what_the_policy_allows() {
 fn observers_see_every_write_that_becomes_durable_once() {
     for (sync, policy) in [(0, OnCrash::Lose), (4, OnCrash::Lose), (40, OnCrash::Subset)] {
         let mut crashing = setup(200);
-        crashing.sync = Law::Constant(millis(sync));
+        crashing.sync = Distribution::Constant(millis(sync));
         crashing.nodes.on_crash = policy;
-        fault(&mut crashing, 95, 30, Ailment::LyingSync);
+        fault(&mut crashing, 95, 30, NodeFault::LyingSync);
         crash(&mut crashing, 45, 5);
         let (mut world, mut seen) = (World::new(crashing), Vec::<u64>::new());
         while world.step().is_some() {
@@ -262,16 +262,16 @@ fn observers_see_every_write_that_becomes_durable_once() {
 #[test]
 fn a_torn_record_is_found_when_the_node_starts_again() {
     let mut world = crash_with_writes_under_way(OnCrash::Torn, 7);
-    assert_eq!(when(&mut world, |what| *what == What::TornWrite), [50]);
+    assert_eq!(when(&mut world, |what| *what == RecordKind::TornWrite), [50]);
     assert_eq!(world.stats().writes_torn, 1);
     let mut world = crash_with_writes_under_way(OnCrash::Prefix, 7);
-    assert!(when(&mut world, |what| *what == What::TornWrite).is_empty());
+    assert!(when(&mut world, |what| *what == RecordKind::TornWrite).is_empty());
 }
 
 #[test]
 fn a_lying_sync_is_believed_and_a_crash_takes_back_what_was_said() {
     let mut lying = setup(100);
-    fault(&mut lying, 25, 30, Ailment::LyingSync);
+    fault(&mut lying, 25, 30, NodeFault::LyingSync);
     crash(&mut lying, 45, 5);
     let world = run(lying);
     assert_eq!(heard(&world)[..5], [1, 2, 3, 4, 3], "3 and 4 were said, lost, and said again");
@@ -281,8 +281,8 @@ fn a_lying_sync_is_believed_and_a_crash_takes_back_what_was_said() {
 fn the_next_honest_sync_makes_up_for_the_lies() {
     for sync in [Span::ZERO, millis(1)] {
         let mut lying = setup(100);
-        lying.sync = Law::Constant(sync);
-        fault(&mut lying, 15, 30, Ailment::LyingSync);
+        lying.sync = Distribution::Constant(sync);
+        fault(&mut lying, 15, 30, NodeFault::LyingSync);
         crash(&mut lying, 55, 5);
         let world = run(lying);
         assert_eq!(heard(&world)[..6], [1, 2, 3, 4, 5, 6], "the sync at 50 ms was honest");
@@ -296,11 +296,11 @@ fn the_next_honest_sync_makes_up_for_the_lies() {
 #[test]
 fn a_stalled_disk_holds_back_what_the_node_wants_to_say() {
     let mut stalled = setup(100);
-    stalled.sync = Law::Constant(millis(4));
+    stalled.sync = Distribution::Constant(millis(4));
     // Strikes in the middle of a sync, which has 2 ms to go when the disk moves again.
-    fault(&mut stalled, 12, 30, Ailment::Stall);
+    fault(&mut stalled, 12, 30, NodeFault::Stall);
     let mut world = run(stalled);
-    let syncs = when(&mut world, |what| matches!(what, What::Sync { .. }));
+    let syncs = when(&mut world, |what| matches!(what, RecordKind::Sync { .. }));
     assert_eq!(syncs[..3], [44, 48, 54], "{syncs:?}");
     assert_eq!(world.stats().kinds()["message"].sent, 9);
     assert_eq!(heard(&world), [1, 2, 3, 4, 5, 6, 7, 8, 9], "late, but in order");
@@ -309,7 +309,7 @@ fn a_stalled_disk_holds_back_what_the_node_wants_to_say() {
 #[test]
 fn a_crash_during_a_stall_forgets_the_sync() {
     let mut stalled = setup(100);
-    fault(&mut stalled, 5, 40, Ailment::Stall);
+    fault(&mut stalled, 5, 40, NodeFault::Stall);
     crash(&mut stalled, 15, 5);
     let world = run(stalled);
     assert_eq!(world.synced(WRITER).0, heard(&world));
@@ -318,14 +318,14 @@ fn a_crash_during_a_stall_forgets_the_sync() {
 #[test]
 fn a_full_disk_stops_the_node_until_there_is_room() {
     let mut full = setup(100);
-    fault(&mut full, 25, 30, Ailment::DiskFull);
+    fault(&mut full, 25, 30, NodeFault::DiskFull);
     let mut world = run(full);
     assert_eq!(heard(&world), [1, 2, 3, 4, 5, 6], "nothing durable is lost");
     assert_eq!(world.stats().disk_failures, 1);
     let records = records(&mut world);
-    let failed = records.iter().find(|r| r.what == What::DiskFailed { by: Impairment::DiskFull }).unwrap();
-    let crash = records.iter().find(|r| matches!(r.what, What::Crash { .. })).unwrap();
-    let start = records.iter().find(|r| r.what == What::Start { incarnation: 1 }).unwrap();
+    let failed = records.iter().find(|r| r.what == RecordKind::DiskFailed { by: Impairment::DiskFull }).unwrap();
+    let crash = records.iter().find(|r| matches!(r.what, RecordKind::Crash { .. })).unwrap();
+    let start = records.iter().find(|r| r.what == RecordKind::Start { incarnation: 1 }).unwrap();
     assert_eq!((failed.time, crash.time, start.time), (at(30), at(30), at(55)));
     assert_eq!(crash.cause, Some(failed.id), "the trace says why it crashed");
 }
@@ -334,12 +334,12 @@ fn a_full_disk_stops_the_node_until_there_is_room() {
 fn a_failed_sync_stops_the_node_before_it_says_anything() {
     for sync in [millis(1), Span::ZERO] {
         let mut error = setup(100);
-        error.sync = Law::Constant(sync);
-        fault(&mut error, 25, 30, Ailment::DiskError);
-        fault(&mut error, 28, 40, Ailment::DiskFull);
+        error.sync = Distribution::Constant(sync);
+        fault(&mut error, 25, 30, NodeFault::DiskError);
+        fault(&mut error, 28, 40, NodeFault::DiskFull);
         let mut world = run(error);
         assert_eq!(heard(&world), [1, 2, 3, 4, 5], "the third was lost with the sync, and written again");
-        let starts = when(&mut world, |what| matches!(what, What::Start { incarnation: 1 }));
+        let starts = when(&mut world, |what| matches!(what, RecordKind::Start { incarnation: 1 }));
         assert_eq!(starts, [68], "it starts when nothing is wrong any more");
     }
 }
@@ -348,8 +348,8 @@ fn a_failed_sync_stops_the_node_before_it_says_anything() {
 fn observers_see_each_change_once_and_at_once() {
     for work in [Span::ZERO, millis(2)] {
         let mut instant = setup(100);
-        (instant.sync, instant.nodes.work) = (Law::Constant(Span::ZERO), work);
-        fault(&mut instant, 25, 30, Ailment::DiskFull);
+        (instant.sync, instant.nodes.work) = (Distribution::Constant(Span::ZERO), work);
+        fault(&mut instant, 25, 30, NodeFault::DiskFull);
         let mut world = World::new(instant);
         while world.step().is_some() {
             assert!(world.changed().len() <= 1, "{:?}", world.changed());
@@ -362,7 +362,7 @@ fn observers_see_each_change_once_and_at_once() {
 #[test]
 fn without_the_barrier_a_crash_takes_back_what_was_said() {
     let mut off = setup(60);
-    off.sync = Law::Constant(millis(40));
+    off.sync = Distribution::Constant(millis(40));
     off.nodes.barrier = false;
     crash(&mut off, 45, 1);
     let world = run(off);
@@ -373,10 +373,10 @@ fn without_the_barrier_a_crash_takes_back_what_was_said() {
 fn handling_takes_time_and_a_slow_node_takes_longer() {
     let mut busy = setup(100);
     busy.nodes.work = millis(2);
-    fault(&mut busy, 45, 20, Ailment::Slow(Slowness { work: 3, disk: 5 }));
+    fault(&mut busy, 45, 20, NodeFault::Slow(Slowness { work: 3, disk: 5 }));
     let mut world = run(busy);
     // The first timer is set when starting is done, at 2 ms; each next one when handling is done.
-    let syncs = when(&mut world, |what| matches!(what, What::Sync { .. }));
+    let syncs = when(&mut world, |what| matches!(what, RecordKind::Sync { .. }));
     assert_eq!(syncs[..3], [15, 27, 39], "12 + 2 of work + 1 of sync");
     assert_eq!(syncs[3], 59, "48 + 6 of work + 5 of sync");
 }
@@ -390,7 +390,8 @@ fn what_a_full_inbox_cannot_take_is_dropped_and_counted() {
         busy.cluster.server(format!("w{number}"), Writer { listener: LISTENER, ticks: Vec::new(), lazy: Vec::new() });
     }
     let mut world = run(busy);
-    let full = when(&mut world, |what| matches!(what, What::Drop { reason: DropReason::InboxFull, .. })).len() as u64;
+    let full =
+        when(&mut world, |what| matches!(what, RecordKind::Drop { reason: DropReason::InboxFull, .. })).len() as u64;
     assert!(full > 0);
     assert_eq!(world.stats().inbox_overflows, full);
     assert!(heard(&world).len() <= 1_000 / 50, "a node handles no more than it has time for");
@@ -410,11 +411,11 @@ fn alarms_follow_the_rate_of_the_clock() {
 fn a_window_of_drift_moves_the_alarms_that_are_set_already() {
     let mut drifting = setup(100);
     // The timer for 20 ms has 5 ms to go when the clock begins to run twice as fast; the one at 22.5 + 5 ms likewise.
-    fault(&mut drifting, 15, 10, Ailment::ClockDrift(Drift::FASTEST));
+    fault(&mut drifting, 15, 10, NodeFault::ClockDrift(Drift::FASTEST));
     let mut world = run(drifting);
     let fired: Vec<u64> = records(&mut world)
         .iter()
-        .filter(|record| matches!(record.what, What::Timer { .. }))
+        .filter(|record| matches!(record.what, RecordKind::Timer { .. }))
         .map(|record| record.time.as_nanos() / 100_000)
         .collect();
     assert_eq!(fired[..4], [100, 175, 225, 300], "in tenths of a millisecond");
@@ -424,11 +425,11 @@ fn a_window_of_drift_moves_the_alarms_that_are_set_already() {
 #[test]
 fn a_step_moves_what_the_clock_shows_and_no_alarm() {
     let mut stepped = setup(100);
-    fault(&mut stepped, 25, 20, Ailment::ClockStep("-1s".parse().unwrap()));
+    fault(&mut stepped, 25, 20, NodeFault::ClockStep("-1s".parse().unwrap()));
     let mut world = run(stepped);
     let ticks = ticks(&world);
     assert_eq!(ticks[..6], [1_010, 1_020, 30, 40, 1_050, 1_060], "back by a second, and right again");
-    let steps = when(&mut world, |what| matches!(what, What::ClockStep { .. }));
+    let steps = when(&mut world, |what| matches!(what, RecordKind::ClockStep { .. }));
     assert_eq!(steps, [25, 45]);
     assert_eq!(world.stats().kinds()["message"].sent, 9, "every 10 ms all the same");
 }
@@ -446,29 +447,29 @@ fn an_offset_is_of_one_node_and_survives_a_crash() {
 /// An ailment that is over leaves no trace in the run that follows; one that never begins leaves none at all.
 #[test]
 fn what_is_wrong_with_one_node_changes_nothing_elsewhere() {
-    let untouched = |ailment: Option<Ailment>| {
+    let untouched = |node_fault: Option<NodeFault>| {
         let mut both = setup(200);
         both.cluster.server("other", Writer { listener: LISTENER, ticks: Vec::new(), lazy: Vec::new() });
-        both.sync = Law::Uniform(SpanRange::new(Span::ZERO, millis(3)));
-        if let Some(ailment) = ailment {
-            fault(&mut both, 25, 50, ailment);
+        both.sync = Distribution::Uniform(SpanRange::new(Span::ZERO, millis(3)));
+        if let Some(node_fault) = node_fault {
+            fault(&mut both, 25, 50, node_fault);
         }
         let mut world = run(both);
         when_of(&mut world, NodeId(2))
     };
-    let calm = untouched(None);
-    for ailment in [
-        Ailment::Crash { wipe: true, restart_delay: SpanRange::exactly(millis(5)) },
-        Ailment::Slow(Slowness { work: 2, disk: 7 }),
-        Ailment::Stall,
-        Ailment::DiskError,
-        Ailment::ClockDrift(Drift::SLOWEST),
+    let fault_free = untouched(None);
+    for node_fault in [
+        NodeFault::Crash { wipe: true, restart_delay: SpanRange::exactly(millis(5)) },
+        NodeFault::Slow(Slowness { work: 2, disk: 7 }),
+        NodeFault::Stall,
+        NodeFault::DiskError,
+        NodeFault::ClockDrift(Drift::SLOWEST),
     ] {
-        assert_eq!(untouched(Some(ailment.clone())), calm, "{ailment:?}");
+        assert_eq!(untouched(Some(node_fault.clone())), fault_free, "{node_fault:?}");
     }
 }
 
-fn when_of(world: &mut World<Saved>, node: NodeId) -> Vec<(Time, What)> {
+fn when_of(world: &mut World<Saved>, node: NodeId) -> Vec<(Time, RecordKind)> {
     let of_node = |record: &Record| record.node == Some(node);
     records(world).into_iter().filter(of_node).map(|record| (record.time, record.what)).collect()
 }

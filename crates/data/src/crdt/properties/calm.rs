@@ -4,11 +4,11 @@ use super::model::{Vector, lacking};
 use super::replica;
 use crate::crdt::message::Msg;
 use crate::crdt::{Config, OVERFLOWS};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const SPREADS: Claim = Claim::always(
+const SPREADS: Property = Property::always(
     "replicas-converge",
     "While nothing goes wrong, every update reaches every replica within a round of anti-entropy, or at once if it is pushed",
     "Replicas that exchange nothing satisfy all other properties.",
@@ -62,7 +62,7 @@ impl Spread {
 }
 
 impl Monitor<Msg> for Spread {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![SPREADS]
     }
 
@@ -72,7 +72,7 @@ impl Monitor<Msg> for Spread {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
-        let Some(calm) = world.calm_since().filter(|calm| *calm + PAUSE.times(5) <= now) else { return };
+        let Some(calm) = world.fault_free_since().filter(|calm| *calm + PAUSE.times(5) <= now) else { return };
         let (overflows, mut caught_up) = (|| world.stats().note(OVERFLOWS.name), false);
         if let Some(look) = self.look.as_ref().filter(|look| calm < look.at) {
             let (age, delays) = (now.since(look.at), PAUSE + world.slowest().times(STEPS));

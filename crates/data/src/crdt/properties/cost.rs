@@ -4,10 +4,10 @@ use super::replica;
 use crate::crdt::message::Msg;
 use crate::crdt::replica::JOURNAL;
 use crate::crdt::{Config, HELD_BACK, OVERFLOWS, Replication, STATES};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::sim::World;
 
-const BOUNDED: Claim = Claim::always(
+const BOUNDED: Property = Property::always(
     "overhead-is-bounded",
     "Buffers and version vectors stay within their limits, and a replica sends its whole state only if its log is too short",
     "Metadata and traffic are the price of a CRDT. A replica that wastes them still converges.",
@@ -28,7 +28,7 @@ impl Cost {
 }
 
 impl Monitor<Msg> for Cost {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![BOUNDED]
     }
 

@@ -21,46 +21,46 @@ use super::message::Msg;
 use super::replica::Replica;
 use super::types::{Document, Dot};
 use super::{Answer, Config, Op};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use model::{Event, Model};
 
-const UNIQUE: Claim = Claim::always(
+const UNIQUE: Property = Property::always(
     "dots-are-unique",
     "No two updates have the same dot",
     "Replicas that have the first update discard the second one as a duplicate.",
 );
-const CAUSAL: Claim = Claim::always(
+const CAUSAL: Property = Property::always(
     "updates-arrive-in-causal-order",
     "A replica that has an update also has all updates that its author had",
     "A removal that overtakes its addition removes nothing.",
 );
-const SPECIFIED: Claim = Claim::always(
+const SPECIFIED: Property = Property::always(
     "value-follows-from-updates",
     "After every exchange, a replica has the value that the data type specifies for its updates",
     "Replicas can agree on a wrong value.",
 );
-const CONVERGENT: Claim = Claim::always(
+const CONVERGENT: Property = Property::always(
     "same-updates-same-value",
     "After every exchange, replicas that have the same updates have the same value",
     "This is strong eventual consistency. No later message repairs such a difference.",
 );
-const TRUE: Claim = Claim::always(
+const TRUE: Property = Property::always(
     "replies-are-true",
     "A read returns a value that its replica had, an acknowledged update has its copies, and a replica applies a request once",
     "Clients see only the replies.",
 );
-const KEPT: Claim = Claim::at_end(
+const KEPT: Property = Property::at_end(
     "no-update-is-lost",
     "In the end some replica has each acknowledged update",
     "Replicas also converge if all of them lack an update.",
 );
 
 /// The property that is broken, and what was seen.
-type Broken = (&'static Claim, String);
+type Broken = (&'static Property, String);
 
 /// A replica that is up.
 fn replica(world: &World<Msg>, node: NodeId) -> Option<&Replica> {
@@ -148,7 +148,7 @@ impl Observer {
 }
 
 impl Monitor<Msg> for Observer {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         [UNIQUE, CAUSAL, SPECIFIED, CONVERGENT, TRUE].into_iter().chain(self.judges_loss.then_some(KEPT)).collect()
     }
 

@@ -9,12 +9,12 @@ use crate::replication::REFUSALS;
 use crate::replication::log::Term;
 use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
 use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
-use faultlab_check::{Backlog, Claim, Findings, GoodPath, Monitor, Service};
+use faultlab_check::{Backlog, Findings, GoodPath, Monitor, Property, Service};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 
-const FENCED: Claim = Claim::always(
+const FENCED: Property = Property::always(
     "fences-hold",
     "Epochs and fences only grow, a fenced log does not change, and with fencing a promotion follows the fences of all but `wait` servers",
     "A monitor chooses the new primary by the positions that the fenced servers have reported.",
@@ -131,7 +131,7 @@ impl Promotions {
 }
 
 impl Monitor<Msg> for Promotions {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ONE_VOTE, ELECTED, FENCED]
     }
 

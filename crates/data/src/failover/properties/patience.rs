@@ -3,12 +3,12 @@
 use crate::failover::Config;
 use crate::failover::message::Msg;
 use crate::replication::log::Term;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
 
-const WAIT: Claim = Claim::always(
+const WAIT: Property = Property::always(
     "monitors-wait-before-voting",
     "A monitor votes only after it has watched the same primary for `down_after`",
     "Otherwise a restart or a late request replaces a healthy primary.",
@@ -34,7 +34,7 @@ impl Patience {
 }
 
 impl Monitor<Msg> for Patience {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![WAIT]
     }
 

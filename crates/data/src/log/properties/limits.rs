@@ -3,7 +3,7 @@
 use crate::log::producer::Producer;
 use crate::log::protocol::Msg;
 use crate::log::{Answer, Config, Op};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
@@ -12,7 +12,7 @@ use faultlab_core::sim::fault::Action;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-const LIMITED: Claim = Claim::always(
+const LIMITED: Property = Property::always(
     "producers-keep-their-limits",
     "A producer keeps to its buffer, batch size, window and linger, answers within the delivery timeout, and gives up no sooner",
     "These settings bound the memory of a producer and the time for which an application waits.",
@@ -74,7 +74,7 @@ impl Limits {
 }
 
 impl Monitor<Msg> for Limits {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![LIMITED]
     }
 

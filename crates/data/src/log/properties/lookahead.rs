@@ -6,12 +6,12 @@ use crate::log::producer::Producer;
 use crate::log::protocol::disk::Phase;
 use crate::log::protocol::{Error, Msg, Step, Timer};
 use crate::log::{Config, Op};
-use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_check::{Fork, Lookahead, Output, Property, Ruling};
 use faultlab_core::actor::{Input, OpId};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
-const PROMPT: Claim = Claim::always(
+const PROMPT: Property = Property::always(
     "no-step-waits-for-a-timer",
     "A producer, a consumer and the coordinator take their next step when they can, and back off after an error",
     "Each step that waits for a heartbeat or a timeout adds that time to a rebalance or a transaction.",

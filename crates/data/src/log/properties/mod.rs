@@ -24,7 +24,7 @@ use super::protocol::disk::Change;
 use super::protocol::metadata::Metadata;
 use super::{Config, Load};
 pub(super) use calm::unfinished;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -114,7 +114,7 @@ impl Audit {
 }
 
 impl Monitor<Msg> for Audit {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         claims::ALL.into()
     }
 

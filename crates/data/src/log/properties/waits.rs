@@ -8,12 +8,12 @@ use crate::log::coordinator::Coordinator;
 use crate::log::producer::Producer;
 use crate::log::protocol::disk::Phase;
 use crate::log::protocol::{Msg, Timer};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use std::sync::Arc;
 
-const BOUNDED: Claim = Claim::always(
+const BOUNDED: Property = Property::always(
     "waits-have-timeouts",
     "Each live broker, in-sync follower, member of the group, rebalance and unfinished transaction has a timeout",
     "Otherwise one dead node stops a partition for ever.",
@@ -30,7 +30,7 @@ pub(super) struct Waits {
 }
 
 fn is_armed(world: &World<Msg>, node: NodeId, timer: Timer) -> bool {
-    world.alarms(node).any(|(armed, _)| armed == timer)
+    world.timers(node).any(|(armed, _)| armed == timer)
 }
 
 impl Waits {
@@ -65,7 +65,7 @@ impl Waits {
 }
 
 impl Monitor<Msg> for Waits {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![BOUNDED]
     }
 

@@ -26,9 +26,9 @@ faultlab_kit::settings! {
 }
 
 impl Workload<Msg> for Load {
-    fn next(&mut self, _: usize, _: u64, chance: &mut Stream) -> Option<Op> {
-        let (key, records) = (chance.below(self.keys.into()) as u32, self.records);
-        Some(if chance.happens(self.aborts) { Op::Abort { key, records } } else { Op::Send { key, records } })
+    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Op> {
+        let (key, records) = (rng.below(self.keys.into()) as u32, self.records);
+        Some(if rng.happens(self.aborts) { Op::Abort { key, records } } else { Op::Send { key, records } })
     }
 
     fn outcome(&self, answer: &Answer) -> Outcome {

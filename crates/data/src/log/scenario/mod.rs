@@ -103,12 +103,12 @@ impl Pattern for Log {
         problems::of_op(config, *op)
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        vary::load(config, load, class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        vary::load(config, load, class, rng);
     }
 
     /// Safety needs no clocks. The bounds of the calm allow for clocks that are wrong by 5 %.

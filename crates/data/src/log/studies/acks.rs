@@ -3,7 +3,7 @@
 use super::{acknowledged, lost, one_partition, setup};
 use crate::log::{Acks, Config, Load};
 use faultlab_core::engine::{Rate, Span, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::{World, workload};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use workload::Pace;
@@ -90,7 +90,7 @@ fn loss(values: &Values, case: usize, seed: u64) -> Vec<Span> {
         from: Time::ZERO + delay.times(4),
         until: crash,
     });
-    setup.faults = vec![Fault { at: crash, lasts: None, action: Action::Crash(Who::Named(vec!["b1".into()])) }];
+    setup.faults = vec![Fault { at: crash, lasts: None, action: Action::Crash(Targets::Named(vec!["b1".into()])) }];
     let mut world = World::new(setup);
     let written = acknowledged(&mut world, crash + config.session_timeout.times(2));
     lost(&world, &config, &written).map(|lost| ratio(lost, 1)).into_iter().collect()

@@ -4,8 +4,8 @@ use super::{acknowledged, lost, one_partition, setup};
 use crate::log::{Config, Op};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
-use faultlab_core::sim::ailment::Ailment;
-use faultlab_core::sim::fault::{Action, Who};
+use faultlab_core::sim::fault::{Action, Targets};
+use faultlab_core::sim::node_fault::NodeFault;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 const RECORDS: u32 = 10;
@@ -62,14 +62,15 @@ fn trial(values: &Values, case: usize, seed: u64) -> Vec<Span> {
             let until = world.now() + pause;
             written = acknowledged(&mut world, until);
         }
-        let who = Who::Named(vec![world.info(NodeId(broker)).name.clone()]);
+        let who = Targets::Named(vec![world.info(NodeId(broker)).name.clone()]);
         crashes.push(
-            world.inflict(Action::Node(who, Ailment::Crash { wipe: broker < wiped, restart_delay: Span::ZERO.into() })),
+            world
+                .inject(Action::Node(who, NodeFault::Crash { wipe: broker < wiped, restart_delay: Span::ZERO.into() })),
         );
         world.run_for(pause);
     }
     for crash in crashes.into_iter().rev() {
-        world.relieve(crash);
+        world.clear(crash);
         world.run_for(pause);
     }
     lost(&world, &config, &written).map(|lost| ratio(lost, 1)).into_iter().collect()

@@ -8,7 +8,7 @@ use super::protocol::Msg;
 use super::{Answer, Config, Load, Log};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::{Setup, World};
@@ -22,8 +22,8 @@ pub(super) const ALL: &[Model] =
 fn setup(config: &Config, latency: Span, seed: u64) -> Setup<Msg> {
     let mut setup =
         Setup::new(Log::cluster(config, &Load { clients: 1, ..Load::default() }), seed, Span::from_secs(86_400));
-    setup.network.latency = Law::Constant(latency);
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(latency);
+    setup.sync = Distribution::Constant(Span::ZERO);
     setup
 }
 

@@ -95,11 +95,11 @@ fn group(config: &Config, seed: u64) -> (World<Msg>, impl FnMut() -> Span + use<
         rebalance_timeout: hour,
         ..config.clone()
     };
-    let (mut chance, period) =
+    let (mut rng, period) =
         (Stream::new(seed, Domain::Fault, u64::MAX), SpanRange::new(Span::ZERO, config.group_heartbeat));
     let mut world = World::new(setup(&idle, Span::from_millis(DELAY_MILLIS.into()), seed));
     world.run_for(config.group_heartbeat);
-    (world, move || chance.span(period))
+    (world, move || rng.span(period))
 }
 
 /// How many partitions stop, how many rounds it takes, and how long a partition stops on average.

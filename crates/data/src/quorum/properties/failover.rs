@@ -4,14 +4,14 @@ use crate::keyspace::Answer;
 use crate::quorum::client::Client;
 use crate::quorum::message::{Msg, Timer};
 use crate::quorum::{Config, RETRIES};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
 
-const PERSISTS: Claim = Claim::always(
+const PERSISTS: Property = Property::always(
     "clients-fail-over",
     "A client tries until it is refused or its time is over, and after each failure it turns to another coordinator unless it is sticky",
     "A store without a leader is available only to clients that use more than one server.",
@@ -70,7 +70,7 @@ impl Failover {
         let is_early = world.steady_clock(node).since(began) < config.give_up - config.give_up / 100;
         let reads_first =
             write.is_none() && answer.is_none() && client.ops.front().is_some_and(|(_, op)| op.written().is_some());
-        let will_repeat = world.alarms(node).any(|(timer, _)| timer == Timer::Retry);
+        let will_repeat = world.timers(node).any(|(timer, _)| timer == Timer::Retry);
         let flaws = [
             (client.request.is_some() && !will_repeat, "waits for an answer without a timeout"),
             (reads_first && !config.has_vector_clocks(), "reads before a write that needs no context"),
@@ -90,7 +90,7 @@ impl Failover {
 }
 
 impl Monitor<Msg> for Failover {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![PERSISTS]
     }
 

@@ -6,10 +6,10 @@ use crate::quorum::message::{Msg, Reply, Timer};
 use crate::quorum::object::Object;
 use crate::quorum::server::Server;
 use crate::quorum::{Config, ReadRepair};
-use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_check::{Fork, Lookahead, Property, Ruling};
 use faultlab_core::engine::NodeId;
 
-const WORKS: Claim = Claim::always(
+const WORKS: Property = Property::always(
     "each-mechanism-works-alone",
     "A coordinator passes on or refuses each request, a read repairs stale replicas, and equal trees cause no traffic",
     "A timeout hides a missing refusal, and anti-entropy hides a missing read repair.",

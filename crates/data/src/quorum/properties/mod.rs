@@ -30,46 +30,46 @@ use super::object::{Dot, Object, Version};
 use super::{Config, Conflicts};
 use crate::keyspace::{Guarantee, Key, Load};
 use clients::Open;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
 use repairs::Debt;
 
-const PLACED: Claim = Claim::always(
+const PLACED: Property = Property::always(
     "keys-are-at-their-replicas",
     "Only the replicas of a key store it, and they store only writes that a client sent and that were not refused",
     "No read finds a copy on another server.",
 );
-const FORWARD: Claim = Claim::always(
+const FORWARD: Property = Property::always(
     "replicas-never-go-back",
     "A replica drops a version exactly when it gets a newer one, and keeps a tombstone for its grace period",
     "Writes, hints and repairs arrive in any order. The result must not depend on it.",
 );
-const COMPLETE: Claim = Claim::always(
+const COMPLETE: Property = Property::always(
     "quorums-are-complete",
     "An acknowledged write is on w disks, and with blocking repair the result of a read is on r disks",
     "Quorums overlap only if they have their full size.",
 );
-const DELIVERED: Claim = Claim::always(
+const DELIVERED: Property = Property::always(
     "hints-are-delivered",
     "A write that a replica has missed is kept as a hint, until that replica has stored it",
     "In a sloppy quorum, hints may be the only copies of a write.",
 );
-const REPAIRED: Claim = Claim::always(
+const REPAIRED: Property = Property::always(
     "replicas-catch-up",
     "While nothing goes wrong, hinted handoff, read repair and anti-entropy each bring replicas up to date within a bound",
     "Quorums hide a replica that is out of date, until another replica fails.",
 );
-const SEEN: Claim = Claim::at_end(
+const SEEN: Property = Property::at_end(
     "no-write-is-overwritten-unseen",
     "An acknowledged write stays readable until a client that has seen it writes the key",
     "A client cannot merge a value that it was never shown. This is how an item vanishes from a shopping cart.",
 );
 
 /// The property that is broken, and what was seen.
-type Broken = (&'static Claim, String);
+type Broken = (&'static Property, String);
 
 /// Whether a vector clock contains a write.
 fn covers(clock: &[Dot], dot: Dot) -> bool {
@@ -170,7 +170,7 @@ impl Observer {
 }
 
 impl Monitor<Msg> for Observer {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let synced = [COMPLETE, DELIVERED].into_iter().filter(|_| self.syncs());
         [PLACED, FORWARD]
             .into_iter()

@@ -43,7 +43,7 @@ impl Mechanism {
                 world.now().since(Time::ZERO).times(2) < config.hint_window && crashes(world, config) == before
             }
             Self::ReadRepair { began } => {
-                let settled = world.calm_since().is_some_and(|calm| calm < began);
+                let settled = world.fault_free_since().is_some_and(|calm| calm < began);
                 config.read_repair == ReadRepair::Background && settled && is_quick(world, config)
             }
         }
@@ -99,7 +99,7 @@ impl Observer {
         }
         self.look_at = now + LOOK_EVERY;
         self.check_hints(world, findings);
-        let Some(calm) = world.calm_since().filter(|_| all_up(world, config)) else { return };
+        let Some(calm) = world.fault_free_since().filter(|_| all_up(world, config)) else { return };
         let mut debts = std::mem::take(&mut self.debts);
         debts.retain(|&Debt { mechanism, key, version, since }| {
             let lacking = self.replicas(key).find(|replica| !self.has(*replica, key, &version));

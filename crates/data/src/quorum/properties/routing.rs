@@ -3,12 +3,12 @@
 use crate::quorum::message::{Msg, Timer};
 use crate::quorum::server::{Purpose, Round, Server};
 use crate::quorum::{Config, HINTS, Timestamps};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const ROUTED: Claim = Claim::always(
+const ROUTED: Property = Property::always(
     "requests-go-to-healthy-servers",
     "A coordinator asks the first healthy servers for a key, waits for a bounded time, and refuses exactly if they are too few",
     "A store that waits for failed servers, or refuses too soon, loses no data. It is only less available than its settings promise.",
@@ -99,7 +99,7 @@ impl Routing {
     /// A round takes one timeout, and one more for each stand-in. Only the time counts in which its timer runs, because a server may be paused.
     fn judge_age(&mut self, world: &World<Msg>, node: NodeId) -> Option<String> {
         let (number, round) = world.actor::<Server>(node)?.rounds.first_key_value()?;
-        world.alarms(node).find(|(timer, _)| *timer == Timer::Round(*number))?.1?;
+        world.timers(node).find(|(timer, _)| *timer == Timer::Round(*number))?.1?;
         let (oldest, looks) = &mut self.views[node.index()].oldest;
         (*oldest, *looks) = (*number, if oldest == number { *looks + 1 } else { 0 });
         // Clocks may run at half the speed.
@@ -109,7 +109,7 @@ impl Routing {
 }
 
 impl Monitor<Msg> for Routing {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![ROUTED]
     }
 

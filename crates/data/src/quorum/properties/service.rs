@@ -38,7 +38,7 @@ pub(crate) fn service(settings: &Config) -> Service<Msg> {
         // A client must get past a coordinator that is down, and the quorums must not need that server.
         let spare = usize::from(!config.sticky && config.r.max(config.w) < config.n);
         let down = config.servers().filter(|server| !world.is_up(*server)).count();
-        (down <= spare && is_quick(world, config)).then_some(world.calm_since()?.as_nanos())
+        (down <= spare && is_quick(world, config)).then_some(world.fault_free_since()?.as_nanos())
     };
     let within = recovery(settings) + settings.retry.times(2);
     Service::new(within, OPERATION).under(can_serve).promptly(within, OPERATION)
@@ -51,7 +51,7 @@ pub(crate) fn backlog(config: &Config) -> Backlog<Msg> {
 /// Open rounds, hints, and tombstones that are due. They are listed only if answers arrive in time, because otherwise new hints arise all the time.
 fn tasks(world: &World<Msg>) -> Vec<Task> {
     let (config, mut tasks) = (config(world), Vec::new());
-    for node in config.servers().filter(|_| world.calm_since().is_some() && is_quick(world, config)) {
+    for node in config.servers().filter(|_| world.fault_free_since().is_some() && is_quick(world, config)) {
         let (disk, now) = (world.node(node).disk(), world.local_clock(node));
         let due =
             |it: &Version| it.value.is_none() && config.tombstone_grace.is_some_and(|grace| it.timestamp + grace < now);

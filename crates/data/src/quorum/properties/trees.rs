@@ -4,11 +4,11 @@ use crate::quorum::Config;
 use crate::quorum::merkle::Branch;
 use crate::quorum::message::Msg;
 use crate::quorum::server::Server;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 
-const MATCHING: Claim = Claim::always(
+const MATCHING: Property = Property::always(
     "trees-match-the-data",
     "Two replicas have the same root hash for a range exactly if they have the same data in it",
     "Anti-entropy sees only hashes. It overlooks a difference that they hide, and pursues one that they invent in every round.",
@@ -41,7 +41,7 @@ impl Roots {
 }
 
 impl Monitor<Msg> for Roots {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![MATCHING]
     }
 

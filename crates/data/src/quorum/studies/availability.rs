@@ -36,8 +36,8 @@ fn predictions(values: &Values) -> Vec<Prediction> {
 fn trial(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let n = values.count("n");
     let mut bench = Bench::new(n, 1, quorums(n)[case].1, seed);
-    let mut chance = Stream::new(seed, Domain::Fault, u64::MAX);
-    for replica in bench.replicas.iter().filter(|_| chance.happens(values.share("down"))) {
+    let mut rng = Stream::new(seed, Domain::Fault, u64::MAX);
+    for replica in bench.replicas.iter().filter(|_| rng.happens(values.share("down"))) {
         bench.world.crash(*replica);
     }
     happened(bench.call(0, PUT) == Some(Answer::Done))

@@ -7,7 +7,7 @@ use super::message::Msg;
 use super::{Config, Quorum};
 use crate::keyspace::{Answer, Key, Load, Op, Value};
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -31,7 +31,8 @@ impl Bench {
         let config = Config { nodes: n + 2, n, r, w, anti_entropy: Span::ZERO, give_up: defaults.timeout, ..defaults };
         let load = Load { clients: config.nodes, ..Load::default() };
         let mut setup = Setup::new(Quorum::cluster(&config, &load), seed, Span::from_secs(10));
-        (setup.network.latency, setup.sync) = (Law::exponential(Span::from_millis(2)), Law::Constant(Span::ZERO));
+        (setup.network.latency, setup.sync) =
+            (Distribution::exponential(Span::from_millis(2)), Distribution::Constant(Span::ZERO));
         let mut world = World::new(setup);
         world.run_for(Span::from_millis(1));
         let mut replicas: Vec<NodeId> = config.preference_list(config.range(KEY)).collect();

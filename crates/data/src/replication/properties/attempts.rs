@@ -5,19 +5,19 @@
 use super::{Promises, STEPS, all_up};
 use crate::keyspace::{Answer, Op};
 use crate::replication::{REFUSALS, Replicated};
-use faultlab_check::{Claim, Findings, GoodPath};
+use faultlab_check::{Findings, GoodPath, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Counter, OpId};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 
-pub(super) const PERSIST: Claim = Claim::always(
+pub(super) const PERSIST: Property = Property::always(
     "clients-keep-trying",
     "A client repeats a read or a refused write until its deadline",
     "Otherwise the operation fails although the outage has ended in time.",
 );
-pub(super) const ANSWER: Claim = Claim::always(
+pub(super) const ANSWER: Property = Property::always(
     "servers-refuse-explicitly",
     "While all servers run and nothing goes wrong, a write is executed, redirected or refused",
     "A client cannot repeat a write that got no answer, because it may have been executed.",
@@ -77,7 +77,7 @@ impl Attempts {
         else {
             return;
         };
-        if world.calm_since().is_none_or(|since| since >= *invoked) {
+        if world.fault_free_since().is_none_or(|since| since >= *invoked) {
             return;
         }
         let (name, after) = (&world.info(*client).name, self.counts(world));

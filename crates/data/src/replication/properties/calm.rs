@@ -4,7 +4,7 @@ use super::{Promises, Quorums, STEPS, all_up, prevailing};
 use crate::keyspace::Key;
 use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -12,27 +12,27 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
-const SUCCEED: Claim = Claim::always(
+const SUCCEED: Property = Property::always(
     "operations-succeed-in-the-calm",
     "When enough servers run and have recovered, no operation is refused or times out",
     "A store may answer reads and still refuse all writes, or all keys of one server.",
 );
-const PROMPT: Claim = Claim::always(
+const PROMPT: Property = Property::always(
     "operations-wait-for-no-timer",
     "When all servers run and have recovered, an operation takes only the time of its messages and disk writes",
     "Heartbeats and retries hide a message that was never sent. Each operation then takes much longer.",
 );
-const STABLE: Claim = Claim::always(
+const STABLE: Property = Property::always(
     "healthy-primaries-stay",
     "While nothing goes wrong, a primary that runs is not replaced",
     "Each failover may lose writes.",
 );
-const REPLACED: Claim = Claim::always(
+const REPLACED: Property = Property::always(
     "failed-primaries-are-replaced",
     "A primary that is down is replaced within a bound, if enough other servers run",
     "Its keys cannot be read or written until then.",
 );
-const REFUSES: Claim = Claim::always(
+const REFUSES: Property = Property::always(
     "isolated-primaries-refuse",
     "A primary stops executing writes within a bound when the servers that it needs are down",
     "It cannot tell their crash from a partition, behind which it is being replaced.",
@@ -139,7 +139,7 @@ impl<Q> Calm<Q> {
 }
 
 impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Calm<Q> {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![SUCCEED, PROMPT, STABLE, REPLACED, REFUSES]
     }
 

@@ -6,7 +6,7 @@ use super::succession::{COMPLETE, Succession};
 use crate::keyspace::Op;
 use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position, Term};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
@@ -14,22 +14,22 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
 
-const MATCH: Claim = Claim::always(
+const MATCH: Property = Property::always(
     "replicas-match",
     "A log has no gaps and never goes back, and servers at the same position hold the same data",
     "A failover chooses a replica by its position, and the primary sends only what follows it.",
 );
-const COPIED: Claim = Claim::always(
+const COPIED: Property = Property::always(
     "writes-are-replicated",
     "An acknowledged write has reached the disks of its primary and of `wait` replicas",
     "This is all that semi-synchronous replication promises. The write survives only if the failover chooses one of these servers.",
 );
-const ONCE: Claim = Claim::always(
+const ONCE: Property = Property::always(
     "writes-apply-once",
     "No write is executed twice, and a write that is reported as refused is never executed",
     "A late second execution overwrites newer values.",
 );
-const SUCCEEDS: Claim = Claim::sometimes(
+const SUCCEEDS: Property = Property::sometimes(
     "an-operation-succeeds",
     "A read or a write succeeds",
     "A store that refuses everything loses nothing.",
@@ -135,7 +135,7 @@ impl Copies {
 }
 
 impl<P: Replicated> Monitor<P> for Copies {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         [MATCH, COPIED, ONCE, PERSIST, ANSWER, SUCCEEDS]
             .into_iter()
             .chain(self.successions.first().map(|_| COMPLETE))

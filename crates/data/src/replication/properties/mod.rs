@@ -71,7 +71,7 @@ impl Promises {
 
     /// For how long before `time` there was no fault; zero if there was one since, or if the network is too slow.
     pub(crate) fn calm<P: Replicated>(&self, world: &World<P>, time: Time) -> Span {
-        let since = world.calm_since().filter(|_| is_quick(world, self.timeout));
+        let since = world.fault_free_since().filter(|_| is_quick(world, self.timeout));
         since.map_or(Span::ZERO, |since| time.since(since) - world.slowest().times(STEPS / 2))
     }
 }

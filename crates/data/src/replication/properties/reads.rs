@@ -1,13 +1,13 @@
 //! Looks for traces of a client on the disks of the servers while it has only read.
 
 use crate::replication::Replicated;
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
 
-const NO_TRACE: Claim = Claim::always(
+const NO_TRACE: Property = Property::always(
     "reads-are-not-recorded",
     "A server saves no request of a client that has only read",
     "Each read would wait for a sync, and its retry would be dropped as a copy.",
@@ -19,7 +19,7 @@ pub(super) struct Reads {
 }
 
 impl<P: Replicated> Monitor<P> for Reads {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![NO_TRACE]
     }
 

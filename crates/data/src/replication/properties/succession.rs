@@ -2,10 +2,10 @@
 
 use crate::keyspace::Op;
 use crate::replication::log::{Position, Term};
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 
-pub(super) const COMPLETE: Claim = Claim::always(
+pub(super) const COMPLETE: Property = Property::always(
     "new-primaries-are-complete",
     "A new primary has every write that an earlier primary acknowledges",
     "All replicas discard what the primary lacks. Clients do not notice the loss if the key is soon written again.",

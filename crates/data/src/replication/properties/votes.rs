@@ -1,15 +1,15 @@
 //! The votes of a run, as the disks of the voters show them.
 
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 
-pub(crate) const ONE_VOTE: Claim = Claim::always(
+pub(crate) const ONE_VOTE: Property = Property::always(
     "one-vote-per-epoch",
     "Each vote of a server is in a later epoch than its previous vote",
     "Otherwise two candidates can both have a majority.",
 );
-pub(crate) const ELECTED: Claim = Claim::always(
+pub(crate) const ELECTED: Property = Property::always(
     "promotions-have-a-quorum",
     "A server becomes the primary only after a quorum has agreed in that epoch",
     "Without a quorum, each side of a partition promotes its own primary.",

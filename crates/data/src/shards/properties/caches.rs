@@ -5,7 +5,7 @@ use crate::shards::Config;
 use crate::shards::client::Client;
 use crate::shards::disk::Write;
 use crate::shards::message::Msg;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -13,7 +13,7 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
-const LEARN: Claim = Claim::always(
+const LEARN: Property = Property::always(
     "clients-learn-the-map",
     "While nothing goes wrong and the servers agree on the map, one operation is enough for a client to learn the owner of a key",
     "A client that is redirected each time doubles its latency and the load.",
@@ -44,7 +44,9 @@ impl Caches {
     /// What the client should have learnt from its last operation, and has not.
     fn mistake(&self, world: &World<Msg>, client: NodeId) -> Option<String> {
         let &(key, began, ended) = self.served.get(&client)?;
-        if began <= world.calm_since()?.max(self.changed) || world.now().since(ended) <= world.slowest().times(STEPS) {
+        if began <= world.fault_free_since()?.max(self.changed)
+            || world.now().since(ended) <= world.slowest().times(STEPS)
+        {
             return None;
         }
         let map = &world.synced(self.servers[0]).map;
@@ -58,7 +60,7 @@ impl Caches {
 }
 
 impl Monitor<Msg> for Caches {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![LEARN]
     }
 

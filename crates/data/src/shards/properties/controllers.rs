@@ -2,17 +2,17 @@
 
 use crate::shards::controller::{Command, Controller};
 use crate::shards::message::Msg;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
-const LEASES: Claim = Claim::always(
+const LEASES: Property = Property::always(
     "new-leaders-respect-leases",
     "A controller that becomes the leader replaces no primary for a node timeout",
     "The primary may hold a lease of the last leader, and still serve.",
 );
-const ADVANCES: Claim = Claim::always(
+const ADVANCES: Property = Property::always(
     "controllers-keep-the-layout",
     "A running controller never returns to an earlier layout of the slots",
     "A late request of a migration must not undo its end. Servers that missed the end would never learn of it.",
@@ -31,7 +31,7 @@ impl Controllers {
 }
 
 impl Monitor<Msg> for Controllers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![LEASES, ADVANCES]
     }
 

@@ -6,22 +6,22 @@ use crate::shards::disk::{Change, Write};
 use crate::shards::map::Shard;
 use crate::shards::message::Msg;
 use crate::shards::server::{RESTART_DELAY, Server};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
 
-const AGREED: Claim = Claim::always(
+const AGREED: Property = Property::always(
     "fail-needs-a-majority",
     "A server is marked as FAIL only after a majority of the shards has suspected it, and a primary keeps the mark for two node timeouts",
     "One bad link must not begin an election, and one late pong must not end it.",
 );
-const JUSTIFIED: Claim = Claim::always(
+const JUSTIFIED: Property = Property::always(
     "votes-need-a-failure",
     "A server votes only to replace a primary that it has marked as FAIL, and at most once in two node timeouts for each shard",
     "Each needless failover may lose writes.",
 );
-const WAITS: Claim = Claim::always(
+const WAITS: Property = Property::always(
     "restarted-primaries-wait",
     "A primary that restarts executes no write until it has had time to hear of a failover",
     "If it was replaced meanwhile, it discards these writes.",
@@ -117,7 +117,7 @@ impl Flags {
 }
 
 impl Monitor<Msg> for Flags {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![AGREED, JUSTIFIED, WAITS]
     }
 

@@ -2,10 +2,10 @@
 
 use crate::shards::message::{Gossip, Msg, Timer};
 use crate::shards::server::{Candidacy, Server};
-use faultlab_check::{Claim, Fork, Lookahead, Ruling};
+use faultlab_check::{Fork, Lookahead, Property, Ruling};
 use faultlab_core::engine::NodeId;
 
-const REPEATED: Claim = Claim::always(
+const REPEATED: Property = Property::always(
     "failed-elections-are-repeated",
     "A server keeps the latest epoch that it has heard of, and a replica that gets no votes asks again in a later one",
     "Primaries vote once in each epoch. A replica that asks in an old one leaves its shard without a primary.",

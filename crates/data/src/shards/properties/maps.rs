@@ -6,23 +6,23 @@ use crate::shards::Config;
 use crate::shards::disk::Write;
 use crate::shards::map::{Layout, Map, Migration, SLOTS, Shard};
 use crate::shards::message::Msg;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use std::sync::Arc;
 
-const ADVANCE: Claim = Claim::always(
+const ADVANCE: Property = Property::always(
     "maps-only-advance",
     "A server never returns to an earlier primary of a shard or an earlier layout of the slots, and saves only maps that are newer",
     "Messages with old maps arrive at any time. They must not undo a failover or a migration.",
 );
-const ONE_OWNER: Claim = Claim::always(
+const ONE_OWNER: Property = Property::always(
     "one-owner-per-slot",
     "Servers with the same version of the layout agree on the owner of each slot, and only the slots of a requested migration change it",
     "Two shards that both own a slot hold different values for its keys.",
 );
-const COMMITTED: Claim = Claim::always(
+const COMMITTED: Property = Property::always(
     "maps-are-committed",
     "A server adopts a map only when a majority of the controllers has a durable log that is long enough for its changes",
     "Controllers that forget a change give its epoch or version to another one.",
@@ -114,7 +114,7 @@ fn is_partition(layout: &Layout) -> bool {
 }
 
 impl Monitor<Msg> for Maps {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let elections = [ONE_VOTE, ELECTED].into_iter().filter(|_| self.config.gossips());
         [ADVANCE, ONE_OWNER].into_iter().chain(elections).chain((!self.config.gossips()).then_some(COMMITTED)).collect()
     }

@@ -15,11 +15,11 @@ use super::{ASKED, Config, MOVED, SUSPICIONS, VOTE_REQUESTS};
 use crate::keyspace::{Audit, Guarantee, Key, Load, Value};
 use crate::replication::REFUSALS;
 use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
-use faultlab_check::{Backlog, Claim, GoodPath, Monitor, Service, Task};
+use faultlab_check::{Backlog, GoodPath, Monitor, Property, Service, Task};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
-const CONSISTENT: Claim = Claim::always(
+const CONSISTENT: Property = Property::always(
     "only-failovers-lose-data",
     "Until a replica is promoted, no read is stale and no acknowledged write is lost",
     "Resharding, restarts and maps that are out of date must not change what clients read.",

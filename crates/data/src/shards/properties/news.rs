@@ -7,27 +7,27 @@ use crate::shards::disk::Write;
 use crate::shards::map::Map;
 use crate::shards::message::Msg;
 use crate::shards::server::Server;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use std::sync::Arc;
 
-const DETECTED: Claim = Claim::always(
+const DETECTED: Property = Property::always(
     "marks-become-true",
     "In the calm, gossip marks exactly the servers that are down within a bound: as FAIL if a majority of the primaries runs",
     "A missing mark prevents a failover, and a wrong one makes servers refuse requests.",
 );
-const ANNOUNCED: Claim = Claim::always(
+const ANNOUNCED: Property = Property::always(
     "changes-are-announced",
     "In the calm, a new map or FAIL mark reaches all running servers without waiting for a timer",
     "Until then they redirect clients to the wrong server, or refuse their votes.",
 );
-const EPOCHS: Claim = Claim::always(
+const EPOCHS: Property = Property::always(
     "epochs-spread",
     "In the calm, all running servers learn the epoch of the latest election",
     "A replica that asks in an earlier epoch gets no votes.",
 );
-const BOUNDED: Claim = Claim::always(
+const BOUNDED: Property = Property::always(
     "gossip-is-bounded",
     "In a healthy cluster a server pings each other one at most twice in a node timeout, and never with controllers",
     "The number of pings grows with the square of the number of servers.",
@@ -148,7 +148,7 @@ impl News {
 }
 
 impl Monitor<Msg> for News {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         [ANNOUNCED, BOUNDED]
             .into_iter()
             .chain([DETECTED, EPOCHS].into_iter().filter(|_| self.config.gossips()))

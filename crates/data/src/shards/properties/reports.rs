@@ -4,11 +4,11 @@ use crate::replication::properties::{Promises, STEPS};
 use crate::shards::Config;
 use crate::shards::message::Msg;
 use crate::shards::server::Server;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const REPORTED: Claim = Claim::always(
+const REPORTED: Property = Property::always(
     "suspicions-are-reported",
     "In the calm, a new PFAIL mark reaches all running servers without waiting for the next round of pings",
     "A failover needs the reports of a majority. Waiting for the next round adds up to half a node timeout to each outage.",
@@ -50,7 +50,7 @@ impl Reports {
 }
 
 impl Monitor<Msg> for Reports {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![REPORTED]
     }
 

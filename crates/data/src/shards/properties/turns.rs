@@ -5,12 +5,12 @@ use crate::replication::properties::Promises;
 use crate::shards::Config;
 use crate::shards::message::Msg;
 use crate::shards::server::{Candidacy, Server};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const TURNS: Claim = Claim::always(
+const TURNS: Property = Property::always(
     "replicas-take-turns",
     "A replica asks for votes after the replicas that are ahead of it. It stops after four node timeouts, or when its shard has a primary again",
     "The voters do not compare logs, so only the order favours the best replica. A failed election must make room for the next one.",
@@ -60,7 +60,7 @@ impl Turns {
         let (now, term) = (world.steady_clock(node), world.node(node).disk().map.terms[self.config.shard_of(node)]);
         if let Some(wait) = &before {
             let (waited, slack) = (now.since(wait.began.1), world.slowest().times(2) + Span::from_millis(1));
-            let is_calm = world.calm_since().is_some_and(|since| since < wait.began.0);
+            let is_calm = world.fault_free_since().is_some_and(|since| since < wait.began.0);
             if wait.replaces != term || is_calm && now.since(wait.needed) > self.config.tick().times(2) + slack {
                 return Some("is still a candidate, although its shard has a primary".into());
             } else if has_asked && !wait.has_asked && waited + slack < wait.least {
@@ -85,7 +85,7 @@ impl Turns {
 }
 
 impl Monitor<Msg> for Turns {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![TURNS]
     }
 

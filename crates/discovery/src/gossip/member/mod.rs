@@ -23,7 +23,7 @@ mod suspicion;
 use super::config::{Config, Detector};
 use super::message::{Disk, Msg, Rumour, Timer};
 use super::view::{Record, Status, View};
-use faultlab_core::actor::{Actor, Context, Exchange, Input, Sheet, Transcript};
+use faultlab_core::actor::{Actor, Context, Exchange, Input, StateLines, Transcript};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
@@ -217,16 +217,16 @@ impl Actor<Msg> for Member {
         }
     }
 
-    fn tell(&self, _: &Disk, sheet: &mut Sheet) {
-        sheet.line("itself", self.own(), |words| words.shown(&self.own()));
-        sheet.line("view", &self.view, |words| words.shown(&self.view));
-        sheet.number("rumours to spread", self.backlog() as u64);
-        sheet.number("health score", self.health().into());
+    fn describe(&self, _: &Disk, lines: &mut StateLines) {
+        lines.line("itself", self.own(), |words| words.shown(&self.own()));
+        lines.line("view", &self.view, |words| words.shown(&self.view));
+        lines.number("rumours to spread", self.backlog() as u64);
+        lines.number("health score", self.health().into());
         if let Some(leader) = self.leader() {
-            sheet.line("leader", leader, |words| words.node(leader));
+            lines.line("leader", leader, |words| words.node(leader));
         }
         if let Some(target) = self.prober.target() {
-            sheet.line("probes", target, |words| words.node(target));
+            lines.line("probes", target, |words| words.node(target));
         }
     }
 }

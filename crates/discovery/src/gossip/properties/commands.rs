@@ -3,20 +3,20 @@
 use crate::gossip::message::{Answer, Change, Command};
 use crate::gossip::view::Name;
 use crate::gossip::{Msg, running};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const OBEYED: Claim = Claim::always(
+const OBEYED: Property = Property::always(
     "commands-stay-in-effect",
     "A member follows the last command that it has acknowledged, also after a restart",
     "A member that has left must not return because it restarts, or because an old command arrives late.",
 );
 
-const DELIVERED: Claim = Claim::always(
+const DELIVERED: Property = Property::always(
     "commands-arrive-in-the-calm",
     "The last command to a member that is up times out only after a fault, and only after the operator has repeated it",
     "An operator whose commands never arrive would satisfy all other properties.",
@@ -27,7 +27,7 @@ pub(super) const GIVE_UP: Span = Span::from_secs(1);
 
 /// Whether the operator's last attempt, a fifth of that time ago on its clock, must have been answered.
 fn is_reachable(world: &World<Msg>, node: NodeId) -> bool {
-    let is_calm = world.calm_since().is_some_and(|since| since + GIVE_UP / 2 < world.now());
+    let is_calm = world.fault_free_since().is_some_and(|since| since + GIVE_UP / 2 < world.now());
     let is_idle = world.ids().all(|node| world.waiting(node) == 0) && world.unsynced(node) == 0;
     is_calm && is_idle && world.is_up(node) && world.slowest() * 100 < GIVE_UP
 }
@@ -45,7 +45,7 @@ impl Commands {
 }
 
 impl Monitor<Msg> for Commands {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![OBEYED, DELIVERED]
     }
 

@@ -4,17 +4,17 @@ use super::longest_wait;
 use crate::gossip::member::{CATALOG, Member};
 use crate::gossip::view::Name;
 use crate::gossip::{Config, Detector, Msg, running};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const CONVERGED: Claim = Claim::always(
+const CONVERGED: Property = Property::always(
     "views-converge-in-the-calm",
     "While nothing goes wrong and a seed runs, all members list each other as alive, with the right tags, within a bound",
     "A mistake of the detector must not last, and the sides of a partition must find each other again.",
 );
 
-const REPORTED: Claim = Claim::always(
+const REPORTED: Property = Property::always(
     "catalog-catches-up",
     "While nothing goes wrong, the catalog has the tag of every member within a bound, if there is a catalog",
     "The member is the source of truth. A lost report or a restart of the catalog must not leave a wrong entry for ever.",
@@ -85,7 +85,7 @@ impl Convergence {
 }
 
 impl Monitor<Msg> for Convergence {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![CONVERGED, REPORTED]
     }
 
@@ -104,7 +104,7 @@ impl Monitor<Msg> for Convergence {
             return;
         }
         self.looked = now;
-        let Some(since) = world.calm_since() else { return };
+        let Some(since) = world.fault_free_since() else { return };
         let calm = now.since(since.max(self.commanded));
         let has_lasted = |bound: Span| calm > bound + world.slowest() * 4;
         let members = members(world, self.config.ids());

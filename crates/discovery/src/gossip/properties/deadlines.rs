@@ -7,18 +7,18 @@ use super::{digits, longest_wait};
 use crate::gossip::member::Member;
 use crate::gossip::view::{Name, Record, Status, View};
 use crate::gossip::{Config, Detector, Dissemination, Msg, ProbeOrder, running};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const COMPLETE: Claim = Claim::always(
+const COMPLETE: Property = Property::always(
     "failures-are-detected",
     "Every member suspects a stopped member within a bound, and declares it dead within another",
     "This is strong completeness. Requests go to a crashed member for as long as a view lists it.",
 );
 
-const QUIET: Claim = Claim::always(
+const QUIET: Property = Property::always(
     "rumours-end",
     "A member whose view does not change stops spreading rumours within a bound",
     "Old rumours fill the packets and delay new ones. The load must not grow with the age of the cluster.",
@@ -86,7 +86,7 @@ impl Deadlines {
     ) {
         let clock = world.steady_clock(node);
         // A late heartbeat rightly keeps a stopped member alive.
-        let is_calm = world.calm_since().is_some_and(|since| since + world.slowest() <= self.looked);
+        let is_calm = world.fault_free_since().is_some_and(|since| since + world.slowest() <= self.looked);
         let is_due = |status| {
             status == Status::Suspect || status == Status::Alive && (is_calm || self.config.detector == Detector::Swim)
         };
@@ -125,7 +125,7 @@ impl Deadlines {
 }
 
 impl Monitor<Msg> for Deadlines {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![COMPLETE, QUIET]
     }
 

@@ -2,11 +2,11 @@
 
 use crate::gossip::view::Name;
 use crate::gossip::{Msg, running};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 
-const UNIQUE: Claim = Claim::always(
+const UNIQUE: Property = Property::always(
     "one-leader-at-a-time",
     "No two members lead at the same time, if there are elections",
     "Two leaders both write. Bully and ring elections break this in a partition, because they ask no majority.",
@@ -19,7 +19,7 @@ pub(super) struct Leaders {
 }
 
 impl Monitor<Msg> for Leaders {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![UNIQUE]
     }
 

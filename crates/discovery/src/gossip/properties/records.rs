@@ -3,24 +3,24 @@
 use super::accuracy::Accuracy;
 use crate::gossip::view::{Name, Record, Status, View};
 use crate::gossip::{Config, Msg, running};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
-const MONOTONE: Claim = Claim::always(
+const MONOTONE: Property = Property::always(
     "old-news-never-wins",
     "A record never returns to an earlier incarnation, or to an earlier state of the same incarnation",
     "Rumours arrive late and in any order. If an old one can win, dead members return and live ones disappear.",
 );
 
-const AUTHENTIC: Claim = Claim::always(
+const AUTHENTIC: Property = Property::always(
     "records-come-from-their-member",
     "Every incarnation, tag and departure in a view was announced by the member that it is about",
     "A member can refute a rumour only because no other member raises its incarnation.",
 );
 
-const PATIENT: Claim = Claim::always(
+const PATIENT: Property = Property::always(
     "suspects-have-time-to-refute",
     "The first member that declares another one dead has suspected it for at least `suspicion_mult` probe intervals",
     "Without this time every short pause and every few lost packets remove a healthy member.",
@@ -100,7 +100,7 @@ impl Records {
 }
 
 impl Monitor<Msg> for Records {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![MONOTONE, AUTHENTIC, PATIENT]
     }
 

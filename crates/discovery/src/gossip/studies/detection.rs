@@ -4,7 +4,7 @@ use super::{lan, members, shortest_suspicion, started};
 use crate::gossip::{Config, DEATHS, Detector, ProbeOrder, Profile, SUSPICIONS, running};
 use faultlab_core::engine::network::window::{Change, Release};
 use faultlab_core::engine::{NodeId, Span, Time};
-use faultlab_core::sim::fault::{Action, Links, Who};
+use faultlab_core::sim::fault::{Action, Links, Targets};
 use faultlab_scenario::Counter;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
@@ -109,8 +109,8 @@ pub(super) const LIFEGUARD: Model = Model::new(
 fn wrongly_dead(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     let config = Config { members: values.count("members"), ..Config::of([Some(Profile::Swim), None][case]) };
     let mut world = started(&config, seed);
-    let links = Links { from: Who::Named(vec!["n1".into()]), to: Who::Rest, both_ways: true };
-    world.inflict(Action::Window(links, Change::Clog(Release::InOrder)));
+    let links = Links { from: Targets::Named(vec!["n1".into()]), to: Targets::Rest, both_ways: true };
+    world.inject(Action::Window(links, Change::Clog(Release::InOrder)));
     world.run_for(values.length("stall"));
     Vec::from_iter(running(&world, NodeId(0)).map(|member| ratio((config.members - member.view().live()).into(), 1)))
 }

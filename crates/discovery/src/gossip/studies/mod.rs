@@ -6,7 +6,7 @@ mod timers;
 
 use super::{Config, Gossip, Load, Msg};
 use faultlab_core::engine::Span;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{Model, Parameter, Values};
@@ -43,8 +43,8 @@ fn idle(values: &Values) -> Config {
 /// A cluster that has just started. Its messages take 0.1 ms, and none is lost.
 fn started(config: &Config, seed: u64) -> World<Msg> {
     let mut setup = Setup::new(Gossip::cluster(config, &Load::default()), seed, Span::from_secs(3_600));
-    setup.network.latency = Law::Constant(Span::from_micros(100));
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(Span::from_micros(100));
+    setup.sync = Distribution::Constant(Span::ZERO);
     let mut world = World::new(setup);
     world.run_for(Span::ZERO);
     world

@@ -52,13 +52,13 @@ fn expected_rounds(name: &str, way: Dissemination, values: &Values) -> Predictio
     if way == Dissemination::Push && fanout == 1 && members >= 100 {
         return case.mean(libm::log2(members.into()) + libm::log(members.into()) + 1.18, 0.02, By::Formula);
     }
-    let (mut chance, trials) = (Stream::new(0, Domain::Plan, 0), (50_000 / members).max(100));
-    let rounds: u32 = (0..trials).map(|_| phone_calls(members as usize, fanout as usize, way, &mut chance)).sum();
+    let (mut rng, trials) = (Stream::new(0, Domain::Plan, 0), (50_000 / members).max(100));
+    let rounds: u32 = (0..trials).map(|_| phone_calls(members as usize, fanout as usize, way, &mut rng)).sum();
     case.mean(f64::from(rounds) / f64::from(trials), 0.03, By::Simulation)
 }
 
 /// The rounds of one epidemic in the random phone call model.
-fn phone_calls(members: usize, fanout: usize, way: Dissemination, chance: &mut Stream) -> u32 {
+fn phone_calls(members: usize, fanout: usize, way: Dissemination, rng: &mut Stream) -> u32 {
     let mut knows: Vec<bool> = (0..members).map(|member| member == 0).collect();
     let (mut rounds, mut called) = (0, Vec::new());
     while knows.contains(&false) {
@@ -66,7 +66,7 @@ fn phone_calls(members: usize, fanout: usize, way: Dissemination, chance: &mut S
         for caller in 0..members {
             called.clear();
             while called.len() < fanout {
-                let callee = chance.below(members as u64) as usize;
+                let callee = rng.below(members as u64) as usize;
                 if callee != caller && !called.contains(&callee) {
                     called.push(callee);
                     knows[callee] |= knew[caller] && way != Dissemination::Pull;

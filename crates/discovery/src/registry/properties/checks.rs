@@ -4,14 +4,14 @@ use crate::registry::checker::{Checker, Finding};
 use crate::registry::config::{Checks, Config};
 use crate::registry::message::Msg;
 use crate::registry::name::Occupant;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 
 const ROW: &str = "checks-need-a-row";
 
-pub(super) const CLAIMS: &[Claim] = &[Claim {
+pub(super) const CLAIMS: &[Property] = &[Property {
     name: ROW,
     claim: "An instance becomes unhealthy after exactly `fall` failed checks in a row, and healthy after exactly `rise` successful ones",
     why: "A single lost packet is not an outage, and ten on one day are not either.",

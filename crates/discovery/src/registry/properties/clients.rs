@@ -7,7 +7,7 @@ use crate::registry::layout::Layout;
 use crate::registry::message::{Answer, Msg};
 use crate::registry::name::Occupant;
 use crate::registry::server::Server;
-use faultlab_check::{Claim, Findings, Kind, Service as Answers};
+use faultlab_check::{Findings, Kind, Property, Service as Answers};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -17,20 +17,20 @@ const NEVER_OUT: &str = "clients-never-run-out";
 const NOBODY_ELSE: &str = "nobody-else-answers";
 const SERVED: &str = "a-call-is-served";
 
-pub(super) const CLAIMS: &[Claim] = &[
-    Claim {
+pub(super) const CLAIMS: &[Property] = &[
+    Property {
         name: NEVER_OUT,
         claim: "Once a client has known an instance of its service, its list is never empty while an instance is running",
         why: "An empty list is an outage of the whole service, and almost always an error.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: NOBODY_ELSE,
         claim: "A call is served by an instance of the service that was called",
         why: "Addresses are reused, and every list is slightly outdated.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: SERVED,
         claim: "A call is served",
         why: "A registry with an empty list would satisfy all other properties.",

@@ -10,7 +10,7 @@ use crate::registry::instance::{Instance, Phase, Promise};
 use crate::registry::message::Msg;
 use crate::registry::name::{Occupant, Service};
 use crate::registry::server::Server;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
@@ -18,15 +18,15 @@ use faultlab_core::sim::World;
 const KEPT: &str = "a-renewed-lease-is-kept";
 const REASON: &str = "instances-leave-for-a-reason";
 
-pub(super) const CLAIMS: &[Claim] = &[
-    Claim {
+pub(super) const CLAIMS: &[Property] = &[
+    Property {
         name: KEPT,
         claim: "If a registry confirms a registration or a renewal, it lists the instance until its lease ends, measured from the time when \
                 the instance sent the request",
         why: "An instance that runs and renews its lease must stay reachable.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: REASON,
         claim: "An instance leaves a registry's list only after it deregistered, after a whole lease without a renewal, or when a later \
                 instance registers at its address",

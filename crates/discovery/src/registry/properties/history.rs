@@ -12,7 +12,7 @@ use crate::registry::name::{Occupant, Service};
 use crate::registry::revision::{Change, Event, Mark, Origin, Revision};
 use crate::registry::server::{Received, Server};
 use crate::registry::words::{listed, place};
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -23,21 +23,21 @@ pub(super) const FOLLOW: &str = "lists-follow-the-history";
 const FRESH: &str = "unmarked-lists-are-fresh";
 const DEPARTED: &str = "the-departed-stay-away";
 
-pub(super) const CLAIMS: &[Claim] = &[
-    Claim {
+pub(super) const CLAIMS: &[Property] = &[
+    Property {
         name: FOLLOW,
         claim: "A client's list equals the registry's list at the revision that the client claims: it applies changes in order and \
                 without gaps, or requests the whole list. Without faults, it soon drops an instance that no registry lists any more",
         why: "A watcher that misses one change keeps a wrong list, possibly for ever.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: FRESH,
         claim: "A list that a client uses without marking it as outdated is at most `stale_after` old",
         why: "An old list is better than no list, but only if the client knows that it is old.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: DEPARTED,
         claim: "An instance that has deregistered is not listed again",
         why: "A delayed copy of an old registration must not undo the later deregistration.",

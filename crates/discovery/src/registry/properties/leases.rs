@@ -9,7 +9,7 @@ use crate::registry::config::{Config, Kind as Registry};
 use crate::registry::message::{Msg, Wish};
 use crate::registry::name::Occupant;
 use crate::registry::server::Server;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::World;
@@ -17,8 +17,8 @@ use faultlab_core::sim::World;
 const BOUND: &str = "no-lease-outlives-its-bound";
 const MASS: &str = "mass-expiry-is-refused";
 
-pub(super) const CLAIMS: &[Claim] = &[
-    Claim {
+pub(super) const CLAIMS: &[Property] = &[
+    Property {
         name: BOUND,
         claim: "After each sweep, a registry lists no instance whose lease has expired. The lease is measured from the last renewal; with \
                 a log, from the leader's election at the earliest, and the expiry may take a few timeouts to be committed. \
@@ -26,7 +26,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         why: "Each call to a dead instance costs the client a timeout.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: MASS,
         claim: "A registry with self-preservation never expires more instances in one sweep than its threshold allows, and none after a \
                 period with too few renewals",

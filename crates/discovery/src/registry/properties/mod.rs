@@ -41,7 +41,7 @@ use super::server::{Received, Server};
 use super::workload::Load;
 use accounts::Account;
 use calm::Calm;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
@@ -128,7 +128,7 @@ impl Watchman {
 }
 
 impl Monitor<Msg> for Watchman {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         let claims = [
             leases::CLAIMS,
             departures::CLAIMS,

@@ -10,7 +10,7 @@ use crate::registry::message::Msg;
 use crate::registry::name::Service;
 use crate::registry::revision::Mark;
 use crate::registry::server::Server;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 
 const AT_ONCE: &str = "news-come-at-once";
 
-pub(super) const CLAIMS: &[Claim] = &[Claim {
+pub(super) const CLAIMS: &[Property] = &[Property {
     name: AT_ONCE,
     claim: "While nothing goes wrong, clients that watch or wait for changes know each change a few messages after their registry made it",
     why: "This is what a watch is for. Until then, clients call instances that are gone.",
@@ -89,7 +89,7 @@ impl News {
                 return;
             }
             self.open.pop_front();
-            if world.calm_since().is_none_or(|calm| calm + settled > at) {
+            if world.fault_free_since().is_none_or(|calm| calm + settled > at) {
                 continue;
             }
             for node in self.layout.clients().filter(|node| world.is_up(*node)) {

@@ -6,7 +6,7 @@ use crate::registry::instance::Instance;
 use crate::registry::layout::Layout;
 use crate::registry::message::Msg;
 use crate::registry::name::Service;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
@@ -14,14 +14,14 @@ use faultlab_core::sim::World;
 const FORWARD: &str = "records-never-go-back";
 const ANSWERS: &str = "records-keep-their-answers";
 
-pub(super) const CLAIMS: &[Claim] = &[
-    Claim {
+pub(super) const CLAIMS: &[Property] = &[
+    Property {
         name: FORWARD,
         claim: "If the zone compares versions, no record ever returns to an older plan",
         why: "An old plan directs callers to instances that may be gone.",
         kind: Kind::Always,
     },
-    Claim {
+    Property {
         name: ANSWERS,
         claim: "Once a record has named an instance, it is never empty while an instance of its service is running",
         why: "An endpoint without an address is unreachable, even if all its servers are healthy.",

@@ -12,14 +12,14 @@ use crate::registry::layout::Layout;
 use crate::registry::message::Msg;
 use crate::registry::name::{Occupant, Service};
 use crate::registry::server::Server;
-use faultlab_check::{Claim, Findings, Kind};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const VISIBLE: &str = "the-new-become-visible";
 
-pub(super) const CLAIMS: &[Claim] = &[Claim {
+pub(super) const CLAIMS: &[Property] = &[Property {
     name: VISIBLE,
     claim: "Without faults, every registry lists each running instance, and every client of its service knows it, within the time that \
             their ways to learn of it need",

@@ -76,12 +76,12 @@ impl Pattern for Registry {
         text.parse()
     }
 
-    fn vary(config: &mut Config, class: Class, chance: &mut Stream) {
-        vary::settings(config, class, chance);
+    fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+        vary::settings(config, class, rng);
     }
 
-    fn vary_load(config: &Config, load: &mut Load, class: Class, chance: &mut Stream) {
-        vary::load(config, load, class, chance);
+    fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
+        vary::load(config, load, class, rng);
     }
 
     /// A lease ends by two clocks, its holder's and the registry's, and none of the systems that this follows bounds how far they

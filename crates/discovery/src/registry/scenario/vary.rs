@@ -16,135 +16,135 @@ fn millis(min: u64, max: u64) -> SpanRange {
 }
 
 /// Draws other settings.
-pub(super) fn settings(config: &mut Config, class: Class, chance: &mut Stream) {
+pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     let rough = class >= Class::Swarm;
-    config.registry = chance.one_of(&[Kind::Single, Kind::Raft, Kind::Raft, Kind::Peers, Kind::Peers]);
+    config.registry = rng.one_of(&[Kind::Single, Kind::Raft, Kind::Raft, Kind::Peers, Kind::Peers]);
     config.registries = match config.registry {
         Kind::Single => 1,
-        Kind::Raft => chance.one_of(&[1, 3, 3, 5]),
-        Kind::Peers => chance.one_of(&[2, 3]),
+        Kind::Raft => rng.one_of(&[1, 3, 3, 5]),
+        Kind::Peers => rng.one_of(&[2, 3]),
     };
-    config.election_timeout = chance.one_of(&[millis(150, 300), millis(150, 300), millis(300, 1_000)]);
+    config.election_timeout = rng.one_of(&[millis(150, 300), millis(150, 300), millis(300, 1_000)]);
     config.heartbeat = Span::from_millis(40);
-    registry(config, chance);
-    instances(config, chance);
-    clients(config, chance);
+    registry(config, rng);
+    instances(config, rng);
+    clients(config, rng);
     // What a message and its answer take at worst in the network of this class.
     config.request_timeout = if rough { Span::from_millis(300) } else { Span::from_millis(60) };
     config.call_timeout = if rough { Span::from_millis(250) } else { Span::from_millis(60) };
     if class == Class::Calm {
-        return everyday_losses(config, chance);
+        return everyday_losses(config, rng);
     }
-    if chance.below(4) == 0 {
-        config.checks = Some(checks(rough, chance));
+    if rng.below(4) == 0 {
+        config.checks = Some(checks(rough, rng));
     }
-    if chance.below(4) == 0 {
-        config.automation = Some(automation(chance));
+    if rng.below(4) == 0 {
+        config.automation = Some(automation(rng));
         config.discovery = Discovery::Poll;
     }
     // A registry with a log caches no answers.
-    if config.registry != Kind::Raft && chance.below(4) == 0 {
-        config.response_cache = Span::from_millis(chance.one_of(&[50, 300]));
+    if config.registry != Kind::Raft && rng.below(4) == 0 {
+        config.response_cache = Span::from_millis(rng.one_of(&[50, 300]));
     }
-    config.patience = chance.one_of(&[config.patience, config.patience, Span::from_millis(100)]);
+    config.patience = rng.one_of(&[config.patience, config.patience, Span::from_millis(100)]);
     if let Some(automation) = &mut config.automation {
         // The timeout of the planner fires only in a long round.
-        automation.plan_every = chance.one_of(&[automation.plan_every, automation.plan_every, Span::from_millis(700)]);
-        automation.self_repair = chance.below(2) == 0;
+        automation.plan_every = rng.one_of(&[automation.plan_every, automation.plan_every, Span::from_millis(700)]);
+        automation.self_repair = rng.below(2) == 0;
     }
 }
 
 /// Many instances come and go at peers that copy to each other, and now and then a copy is lost: what is not made good shows
 /// only if nothing else happens.
-fn everyday_losses(config: &mut Config, chance: &mut Stream) {
+fn everyday_losses(config: &mut Config, rng: &mut Stream) {
     config.registry = Kind::Peers;
-    config.registries = chance.one_of(&[2, 3]);
+    config.registries = rng.one_of(&[2, 3]);
     config.lease = Span::from_secs(1);
     config.renew = Some(Span::from_millis(100));
     config.instances = config.services * 6;
     config.lifetime = Some(millis(2_000, 6_000));
-    config.discovery = chance.one_of(&[Discovery::Watch, Discovery::Poll]);
+    config.discovery = rng.one_of(&[Discovery::Watch, Discovery::Poll]);
 }
 
-fn registry(config: &mut Config, chance: &mut Stream) {
+fn registry(config: &mut Config, rng: &mut Stream) {
     // Short leases of a log end while a leader that was deposed does not know it.
     let shortest = if config.registry == Kind::Raft { 200 } else { 600 };
-    let lease = chance.one_of(&[shortest, 300, 1_000, 2_000]);
+    let lease = rng.one_of(&[shortest, 300, 1_000, 2_000]);
     config.lease = Span::from_millis(lease);
-    config.renew = chance.one_of(&[None, Some(Span::from_millis(lease / 10))]);
-    config.sweep = Span::from_millis(chance.one_of(&[20, 100, 300]));
-    config.retention = chance.one_of(&[3, 10, 1_000]);
-    if config.registry != Kind::Raft && chance.below(2) == 0 {
-        config.self_preservation = Some(Share::from_ppm(chance.one_of(&[250_000, 500_000, 850_000])));
+    config.renew = rng.one_of(&[None, Some(Span::from_millis(lease / 10))]);
+    config.sweep = Span::from_millis(rng.one_of(&[20, 100, 300]));
+    config.retention = rng.one_of(&[3, 10, 1_000]);
+    if config.registry != Kind::Raft && rng.below(2) == 0 {
+        config.self_preservation = Some(Share::from_ppm(rng.one_of(&[250_000, 500_000, 850_000])));
         // A window shorter than a lease sees a mass death before the leases end; a longer one does not.
-        config.preserve_window = Span::from_millis(chance.one_of(&[lease / 2, lease * 2]));
+        config.preserve_window = Span::from_millis(rng.one_of(&[lease / 2, lease * 2]));
     }
 }
 
-fn instances(config: &mut Config, chance: &mut Stream) {
-    config.services = chance.one_of(&[1, 1, 2, 3]);
-    config.instances = config.services * chance.one_of(&[1, 2, 2, 6]);
+fn instances(config: &mut Config, rng: &mut Stream) {
+    config.services = rng.one_of(&[1, 1, 2, 3]);
+    config.instances = config.services * rng.one_of(&[1, 2, 2, 6]);
     config.startup = millis(10, 100);
-    config.downtime = chance.one_of(&[millis(1, 20), millis(50, 500)]);
-    config.drain = Span::from_millis(chance.one_of(&[0, 100]));
+    config.downtime = rng.one_of(&[millis(1, 20), millis(50, 500)]);
+    config.drain = Span::from_millis(rng.one_of(&[0, 100]));
     // Where a partition may leave an instance alone with a leader that is deposed, there must not be many.
-    if config.registry == Kind::Raft && chance.below(2) == 0 {
-        (config.services, config.instances) = (1, chance.one_of(&[1, 2]));
+    if config.registry == Kind::Raft && rng.below(2) == 0 {
+        (config.services, config.instances) = (1, rng.one_of(&[1, 2]));
     }
-    config.reuse = config.services > 1 && chance.below(2) == 0;
-    config.lifetime = match chance.below(3) {
+    config.reuse = config.services > 1 && rng.below(2) == 0;
+    config.lifetime = match rng.below(3) {
         0 => None,
         1 => Some(millis(300, 2_000)),
         _ => Some(millis(1_000, 6_000)),
     };
-    config.say_goodbye = chance.below(4) != 0;
-    if chance.below(6) == 0 {
+    config.say_goodbye = rng.below(4) != 0;
+    if rng.below(6) == 0 {
         config.hang = Some(millis(500, 5_000));
     }
 }
 
-fn clients(config: &mut Config, chance: &mut Stream) {
+fn clients(config: &mut Config, rng: &mut Stream) {
     use Discovery::{Blocking, LongPoll, PerCall, Poll, Watch};
-    config.discovery = chance.one_of(&[Watch, Watch, Watch, Blocking, LongPoll, Poll, PerCall]);
-    config.poll_every = Span::from_millis(chance.one_of(&[100, 100, 500]));
-    config.wait = Span::from_millis(chance.one_of(&[200, 200, 1_000]));
-    config.ping_every = Span::from_millis(chance.one_of(&[100, 300]));
-    config.eject_after = chance.one_of(&[0, 0, 2]);
+    config.discovery = rng.one_of(&[Watch, Watch, Watch, Blocking, LongPoll, Poll, PerCall]);
+    config.poll_every = Span::from_millis(rng.one_of(&[100, 100, 500]));
+    config.wait = Span::from_millis(rng.one_of(&[200, 200, 1_000]));
+    config.ping_every = Span::from_millis(rng.one_of(&[100, 300]));
+    config.eject_after = rng.one_of(&[0, 0, 2]);
     config.eject_for = Span::from_secs(1);
-    config.fail_open = chance.one_of(&[Share::NEVER, Share::from_ppm(500_000)]);
+    config.fail_open = rng.one_of(&[Share::NEVER, Share::from_ppm(500_000)]);
 }
 
 /// Draws another load.
-pub(super) fn load(_: &Config, load: &mut Load, _: Class, chance: &mut Stream) {
-    load.clients = chance.one_of(&[1, 2, 3, 6]);
-    let think = chance.one_of(&[20, 100, 300]);
+pub(super) fn load(_: &Config, load: &mut Load, _: Class, rng: &mut Stream) {
+    load.clients = rng.one_of(&[1, 2, 3, 6]);
+    let think = rng.one_of(&[20, 100, 300]);
     load.pace = Pace::closed(Span::ZERO..=Span::from_millis(think));
     // Calls queue up at a client only if they come whatever happens.
-    if chance.below(6) == 0 {
+    if rng.below(6) == 0 {
         load.pace = Pace { think: None, rate: Some(Rate::per_second(15)), arrivals: None };
     }
 }
 
-fn checks(rough: bool, chance: &mut Stream) -> Checks {
+fn checks(rough: bool, rng: &mut Stream) -> Checks {
     let timeout = Span::from_millis(if rough { 300 } else { 30 });
     Checks {
-        every: Span::from_millis(if rough { 300 } else { chance.one_of(&[50, 150]) }),
+        every: Span::from_millis(if rough { 300 } else { rng.one_of(&[50, 150]) }),
         timeout,
-        rise: chance.one_of(&[1, 2]),
-        fall: chance.one_of(&[2, 3]),
-        restart_after: chance.one_of(&[0, 3]),
-        deep: chance.one_of(&[Deep::Never, Deep::Readiness, Deep::Both]),
+        rise: rng.one_of(&[1, 2]),
+        fall: rng.one_of(&[2, 3]),
+        restart_after: rng.one_of(&[0, 3]),
+        deep: rng.one_of(&[Deep::Never, Deep::Readiness, Deep::Both]),
     }
 }
 
-fn automation(chance: &mut Stream) -> Automation {
+fn automation(rng: &mut Stream) -> Automation {
     Automation {
-        enactors: chance.one_of(&[2, 3]),
-        plan_every: Span::from_millis(chance.one_of(&[100, 300])),
+        enactors: rng.one_of(&[2, 3]),
+        plan_every: Span::from_millis(rng.one_of(&[100, 300])),
         enact_every: millis(50, 300),
-        step: chance.one_of(&[millis(1, 20), millis(20, 1_000)]),
-        keep: chance.one_of(&[1, 3]),
-        version_check: chance.below(2) == 0,
+        step: rng.one_of(&[millis(1, 20), millis(20, 1_000)]),
+        keep: rng.one_of(&[1, 3]),
+        version_check: rng.below(2) == 0,
         spare_in_use: true,
         self_repair: true,
     }

@@ -86,29 +86,29 @@ pub(super) fn draw(seed: u64, workload: Workload) -> History {
         Engine::ReadUncommitted,
         Engine::StaleReads,
     ];
-    let mut chance = Stream::new(seed, Domain::Fault, 1);
+    let mut rng = Stream::new(seed, Domain::Fault, 1);
     let settings = Settings {
         seed,
-        engine: ENGINES[chance.below(6) as usize],
+        engine: ENGINES[rng.below(6) as usize],
         workload,
-        transactions: 2 + chance.below(5) as u32,
-        clients: 2 + chance.below(3) as u32,
+        transactions: 2 + rng.below(5) as u32,
+        clients: 2 + rng.below(3) as u32,
         shortest: 1,
-        longest: 2 + chance.below(3) as u32,
-        keys: 1 + chance.below(3) as u32,
+        longest: 2 + rng.below(3) as u32,
+        keys: 1 + rng.below(3) as u32,
         writes_per_key: 100,
-        aborts: 10 * chance.below(2) as u32,
-        unknowns: 10 * chance.below(2) as u32,
+        aborts: 10 * rng.below(2) as u32,
+        unknowns: 10 * rng.below(2) as u32,
     };
     let mut history = generate::history(&settings);
-    if chance.below(2) == 0 {
-        falsify(&mut history, &mut chance);
+    if rng.below(2) == 0 {
+        falsify(&mut history, &mut rng);
     }
     history
 }
 
 /// Changes what one read returned.
-fn falsify(history: &mut History, chance: &mut Stream) {
+fn falsify(history: &mut History, rng: &mut Stream) {
     let committed = history.transactions.iter_mut().filter(|transaction| transaction.status == Status::Ok);
     let mut reads: Vec<&mut Action> = committed
         .flat_map(|transaction| &mut transaction.ops)
@@ -118,22 +118,22 @@ fn falsify(history: &mut History, chance: &mut Stream) {
     if reads.is_empty() {
         return;
     }
-    let at = chance.below(reads.len() as u64) as usize;
-    let extra = 1 + chance.below(4) as i64;
+    let at = rng.below(reads.len() as u64) as usize;
+    let extra = 1 + rng.below(4) as i64;
     let changed = match &*reads[at] {
         Action::List(list) => {
             let mut list = list.clone();
-            match chance.below(3) {
+            match rng.below(3) {
                 0 => list.truncate(list.len() - 1),
                 1 => list.push(extra),
                 _ => {
-                    let other = chance.below(list.len() as u64) as usize;
+                    let other = rng.below(list.len() as u64) as usize;
                     list.swap(0, other);
                 }
             }
             if list.is_empty() { Action::Nothing } else { Action::List(list) }
         }
-        Action::Value(_) if chance.below(3) == 0 => Action::Nothing,
+        Action::Value(_) if rng.below(3) == 0 => Action::Nothing,
         Action::Value(_) => Action::Value(extra),
         _ => return,
     };

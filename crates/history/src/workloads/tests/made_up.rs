@@ -11,17 +11,17 @@ use faultlab_core::engine::random::{Domain, Stream};
 
 /// Four nodes with a set each. A node learns what others have after some time, and everything before the last reads.
 fn gossip(seed: u64, spoil: bool) -> History {
-    let mut chance = Stream::new(seed, Domain::Client, 0);
+    let mut rng = Stream::new(seed, Domain::Client, 0);
     let mut nodes = vec![Vec::new(); 4];
     let mut lines = Vec::new();
-    for element in 0..5 + chance.below(20) {
-        let node = chance.below(4) as usize;
-        let lost = chance.below(5) == 0;
+    for element in 0..5 + rng.below(20) {
+        let node = rng.below(4) as usize;
+        let lost = rng.below(5) == 0;
         lines.push(format!("{node} invoke add {element}; {node} {} add {element}", if lost { "info" } else { "ok" }));
-        if !lost || chance.below(2) == 0 {
+        if !lost || rng.below(2) == 0 {
             nodes[node].push(element);
         }
-        let [from, to, reader] = [0; 3].map(|_| chance.below(4) as usize);
+        let [from, to, reader] = [0; 3].map(|_| rng.below(4) as usize);
         let news: Vec<u64> = nodes[from].iter().filter(|element| !nodes[to].contains(element)).copied().collect();
         nodes[to].extend(news);
         lines.push(format!("{reader} invoke read nil; {reader} ok read {:?}", nodes[reader]).replace(',', ""));
@@ -30,7 +30,7 @@ fn gossip(seed: u64, spoil: bool) -> History {
     all.sort_unstable();
     all.dedup();
     if spoil {
-        all.remove(chance.below(all.len() as u64) as usize);
+        all.remove(rng.below(all.len() as u64) as usize);
     }
     lines.extend((0..4).map(|node| format!("{node} invoke read nil; {node} ok read {all:?}").replace(',', "")));
     history(&lines.join(";"))
@@ -73,13 +73,13 @@ fn a_queue_without_order_needs_no_search() {
 #[test]
 fn a_counter_that_forgets_unknown_additions_is_right() {
     for seed in 0..100 {
-        let mut chance = Stream::new(seed, Domain::Client, 0);
+        let mut rng = Stream::new(seed, Domain::Client, 0);
         let (mut sum, mut known) = (0, 0);
         let mut lines = Vec::new();
-        for process in 0..1 + chance.below(200) {
-            let number = chance.below(10) as i64 - 5;
-            let kind = ["ok", "ok", "info", "fail"][chance.below(4) as usize];
-            if kind == "ok" || kind == "info" && chance.below(2) == 0 {
+        for process in 0..1 + rng.below(200) {
+            let number = rng.below(10) as i64 - 5;
+            let kind = ["ok", "ok", "info", "fail"][rng.below(4) as usize];
+            if kind == "ok" || kind == "info" && rng.below(2) == 0 {
                 sum += number;
             }
             known += i64::from(kind == "ok") * number;
@@ -97,12 +97,12 @@ fn a_counter_that_forgets_unknown_additions_is_right() {
 #[test]
 fn a_log_is_right_until_two_messages_change_places() {
     for seed in 0..100 {
-        let mut chance = Stream::new(seed, Domain::Client, 0);
+        let mut rng = Stream::new(seed, Domain::Client, 0);
         let (mut offset, mut log, mut lines) = (0, Vec::new(), Vec::new());
-        for message in 0..4 + chance.below(20) {
-            offset += 1 + chance.below(3) * chance.below(1_000_000);
+        for message in 0..4 + rng.below(20) {
+            offset += 1 + rng.below(3) * rng.below(1_000_000);
             log.push((offset, message));
-            let sender = chance.below(2);
+            let sender = rng.below(2);
             lines.push(format!(
                 "{sender} invoke send [[:send 1 {message}]]; {sender} ok send [[:send 1 [{offset} {message}]]]"
             ));
@@ -119,9 +119,9 @@ fn a_log_is_right_until_two_messages_change_places() {
             }
             log::judge(&history(&lines.join(";"))).expect("a log").verdict
         };
-        let batch = 1 + chance.below(4) as usize;
+        let batch = 1 + rng.below(4) as usize;
         assert_eq!(judge(&log, batch), Pass, "{seed}");
-        let at = chance.below(log.len() as u64 - 1) as usize;
+        let at = rng.below(log.len() as u64 - 1) as usize;
         log.swap(at, at + 1);
         assert_eq!(judge(&log, batch), Fail, "{seed}");
         log.swap(at, at + 1);

@@ -22,7 +22,7 @@ fn is_repeated(world: &World<Msg>) -> bool {
 impl Watchman {
     /// Looks for instances that have missed a change, and for a rollout that stands still.
     pub(super) fn look_in_the_calm(&self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
+        let Some(calm) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
         let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
         // An instance whose questions time out goes from server to server, also to those that are down.
@@ -43,7 +43,7 @@ impl Watchman {
 
     /// Applies the tight bounds. They hold only while clocks keep time and no node has a backlog.
     pub(super) fn look_closely(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(calm) = world.calm_since().filter(|_| self.can_spread(world)) else { return };
+        let Some(calm) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
         if !self.clocks_keep_time(calm, world) || world.ids().any(|node| world.waiting(node) > 0) {
             return;
         }

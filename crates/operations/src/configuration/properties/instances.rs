@@ -66,7 +66,7 @@ impl Watchman {
             seen.changed = now;
         }
         if let Some(file) = seen.file.filter(|_| seen.newest == Version::default()) {
-            let alarm = world.alarms(node).find(|(timer, _)| *timer == Timer::Timeout);
+            let alarm = world.timers(node).find(|(timer, _)| *timer == Timer::Timeout);
             seen.timeout = alarm.and_then(|(_, due)| due);
             if before.timeout == Some(now) && alarm.is_none() && before.incarnation == seen.incarnation {
                 findings.violated(

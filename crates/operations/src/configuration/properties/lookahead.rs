@@ -5,15 +5,15 @@ use crate::configuration::instance::Instance;
 use crate::configuration::message::{Change, FIRST, Msg, Timer};
 use crate::configuration::release::{Quality, Version};
 use crate::configuration::{FROM_FILE, STRANDED};
-use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_check::{Fork, Lookahead, Output, Property, Ruling};
 use faultlab_core::engine::{NodeId, Span};
 
-const ASKS: Claim = Claim::always(
+const ASKS: Property = Property::always(
     "answers-belong-to-questions",
     "An instance waits as long as its settings say, ignores answers to earlier questions, and fetches what it has missed",
     "Otherwise it has several questions open, or runs old settings until its next timeout.",
 );
-const ANSWERS: Claim = Claim::always(
+const ANSWERS: Property = Property::always(
     "servers-answer-what-they-know",
     "A server says when it has no settings, tells only instances that are behind, and counts only new reports of health",
     "A report from before the end of a stage says nothing about a value that does harm later.",

@@ -18,7 +18,7 @@ use crate::configuration::config::Config;
 use crate::configuration::message::{FIRST, Msg};
 use account::Account;
 use answers::Answers;
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
 use instances::Seen;
@@ -27,67 +27,67 @@ use servers::Copied;
 use std::sync::Arc;
 use traffic::Traffic;
 
-const FORWARD: Claim = Claim::always(
+const FORWARD: Property = Property::always(
     "revisions-never-go-back",
     "From start to end an instance or a server takes over only newer revisions",
     "A server that lags behind would undo a change, and perhaps a repair.",
 );
-const WHOLE: Claim = Claim::always(
+const WHOLE: Property = Property::always(
     "revisions-are-whole",
     "An instance runs the settings of one revision, and not some of one and some of another",
     "Settings change together because they belong together, such as a host and its port.",
 );
-const KEPT: Claim = Claim::always(
+const KEPT: Property = Property::always(
     "settings-are-kept",
     "An instance that has settings goes on to have some",
     "That a server knows no settings does not mean that there are none.",
 );
-const FILES: Claim = Claim::always(
+const FILES: Property = Property::always(
     "files-are-good",
     "The file of an instance has settings that can be read",
     "It is needed when there is no other help.",
 );
-const ARRIVE: Claim = Claim::always(
+const ARRIVE: Property = Property::always(
     "changes-arrive",
     "While nothing goes wrong, each instance runs the revision that is meant for it within a bound",
     "A lost notification must not be the last word.",
 );
-const ROLLED_BACK: Claim = Claim::always(
+const ROLLED_BACK: Property = Property::always(
     "rollbacks-hold",
     "While nothing goes wrong, no instance runs a revision that was withdrawn longer ago than a bound",
     "A rollback is the cure of an outage, and must reach every instance that has it.",
 );
-const IN_TURN: Claim = Claim::always(
+const IN_TURN: Property = Property::always(
     "stages-take-their-time",
     "No instance takes new values over before the stages ahead of its own have lasted their time",
     "A bad value does as much harm as it reaches instances before it is noticed.",
 );
-const MOVING: Claim = Claim::always(
+const MOVING: Property = Property::always(
     "rollouts-go-on",
     "While nothing goes wrong, each stage of a rollout ends within a bound, well or not",
     "Until then nothing else can be released.",
 );
-const HEALTHY: Claim = Claim::always(
+const HEALTHY: Property = Property::always(
     "stages-end-in-health",
     "A stage ends well only if each of its instances works with the new values when its time is over",
     "Instances that a bad value has stopped say nothing.",
 );
-const TRUE: Claim = Claim::always(
+const TRUE: Property = Property::always(
     "answers-are-true",
     "What an operator is told was released was released once, and a change is refused only for a reason and then never released",
     "Operators act on the answer, above all during an outage.",
 );
-const CAUSE: Claim = Claim::always(
+const CAUSE: Property = Property::always(
     "withdrawals-have-a-cause",
     "The centre withdraws a good revision only after its stage has stalled",
     "A centre that withdraws every revision does no harm, and changes nothing.",
 );
-const EFFECT: Claim = Claim::always(
+const EFFECT: Property = Property::always(
     "settings-have-their-effect",
     "Only bad values stop an instance, and nodes keep files and revisions as the scenario says",
     "A file or a last good revision is needed rarely, so its absence shows only in an outage.",
 );
-const FRUGAL: Claim = Claim::always(
+const FRUGAL: Property = Property::always(
     "no-needless-messages",
     "While nothing goes wrong, no question times out, and nodes ask as often as intervals and changes call for",
     "Thousands of instances that ask without a pause overload the centre.",
@@ -136,7 +136,7 @@ fn name(world: &World<Msg>, node: NodeId) -> &str {
 }
 
 impl Monitor<Msg> for Watchman {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![FORWARD, WHOLE, KEPT, FILES, ARRIVE, ROLLED_BACK, IN_TURN, MOVING, HEALTHY, TRUE, CAUSE, EFFECT, FRUGAL]
     }
 

@@ -7,7 +7,7 @@ use crate::configuration::message::Msg;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange, Time};
 use faultlab_core::sim::World;
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// With and without jitter.
@@ -75,7 +75,7 @@ fn asked(case: usize, values: &Values, seed: u64) -> u64 {
         _ => Stream::new(seed, Domain::Fault, u64::MAX).span(SpanRange::new(jitter.times(5), jitter.times(6))),
     };
     let from = if case < 2 { away + TIMEOUT } else { away + lasts };
-    let fault = Fault { at: away, lasts: Some(lasts), action: Action::Crash(Who::Named(vec!["s1".into()])) };
+    let fault = Fault { at: away, lasts: Some(lasts), action: Action::Crash(Targets::Named(vec!["s1".into()])) };
     let mut world = world(&config, Span::from_micros(100), None, vec![fault], seed);
     let before = asked_until(from, &mut world);
     asked_until(from + SECOND, &mut world) - before

@@ -9,7 +9,7 @@ mod reach;
 use crate::configuration::config::Config;
 use crate::configuration::message::{Change, Msg};
 use crate::configuration::pattern::cluster;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::fault::Fault;
 use faultlab_core::sim::workload::{Asking, Load, Nothing, Pace};
@@ -22,8 +22,8 @@ pub(super) const ALL: &[Model] = &[propagation::PROPAGATION, crowd::CROWD, reach
 /// A world with one operator, who is asked for one change, and whose disks cost nothing.
 fn world(config: &Config, latency: Span, change: Option<(Time, Change)>, faults: Vec<Fault>, seed: u64) -> World<Msg> {
     let mut setup = Setup::new(cluster(config, 1), seed, Span::from_secs(1_000_000));
-    setup.network.latency = Law::Constant(latency);
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(latency);
+    setup.sync = Distribution::Constant(Span::ZERO);
     setup.faults = faults;
     let client = NodeId(config.servers + config.instances);
     setup.operations = change.into_iter().map(|(at, op)| Asking { at, client, op }).collect();

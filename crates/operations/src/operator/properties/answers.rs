@@ -4,18 +4,18 @@ use super::super::Config;
 use super::super::catalog::{Catalog, Event};
 use super::super::message::{Answer, Change, Msg, Op, STORE};
 use super::super::object::{Body, Key, Object};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
-const TRUE: Claim = Claim::always(
+const TRUE: Property = Property::always(
     "answers-are-true",
     "A change that a user reports as done was made as asked, one that was refused was impossible and is never made, and none is made twice",
     "A user who is told wrongly that a change failed makes it again.",
 );
-const DONE: Claim = Claim::sometimes(
+const DONE: Property = Property::sometimes(
     "a-change-succeeds",
     "A user changes something",
     "A control plane that refuses everything would satisfy most other properties.",
@@ -123,7 +123,7 @@ impl Answers {
 const REMEMBERED: usize = 10_000;
 
 impl Monitor<Msg> for Answers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![TRUE, DONE]
     }
 

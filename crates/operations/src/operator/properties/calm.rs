@@ -12,16 +12,16 @@ use super::rules;
 use super::traffic::{KINDS, Traffic};
 use super::wishes::{READY, WISHED, Wishes, unfinished};
 use super::work::{self, Work};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const LED: Claim = Claim::always(
+const LED: Property = Property::always(
     "an-operator-leads",
     "While nothing goes wrong, an operator gets the lease within a bound, and keeps it",
     "Without a leader no cluster changes.",
 );
-pub(super) const FRUGAL: Claim = Claim::always(
+pub(super) const FRUGAL: Property = Property::always(
     "no-needless-work",
     "While nothing goes wrong, nodes keep their API server, and send only what changes and intervals call for",
     "Retries and lists hide a broken watch, and overload the store.",
@@ -89,7 +89,7 @@ impl Calm {
 
     /// Since when nothing has gone wrong, and no clock was wrong by more than a sixth.
     fn since(&mut self, world: &World<Msg>) -> Option<Time> {
-        let (calm, now) = (world.calm_since()?, world.now());
+        let (calm, now) = (world.fault_free_since()?, world.now());
         let span = now.since(std::mem::replace(&mut self.looked, now));
         self.clocks.resize(world.len(), LocalTime::default());
         for (node, clock) in world.ids().zip(&mut self.clocks) {
@@ -165,7 +165,7 @@ impl Calm {
 }
 
 impl Monitor<Msg> for Calm {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![WISHED, READY, copies::TRUE, copies::FRESH, LED, FRUGAL, work::RULES, rules::LAWFUL]
     }
 

@@ -12,16 +12,16 @@ use super::super::informer::Informer;
 use super::super::message::{Msg, STORE, Timer};
 use super::super::object::{Object, Revision};
 use super::calm::{FRUGAL, slowly};
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-pub(super) const TRUE: Claim = Claim::always(
+pub(super) const TRUE: Property = Property::always(
     "copies-are-true",
     "A copy has what the store had at its revision, and never goes back while its node runs",
     "A change that a watch skips is missing until the next list, which may never come.",
 );
-pub(super) const FRESH: Claim = Claim::always(
+pub(super) const FRESH: Property = Property::always(
     "copies-catch-up",
     "While nothing goes wrong, lists are answered and watches bring each change within a bound",
     "Operators and hosts do nothing about a change that they do not see.",
@@ -117,7 +117,7 @@ impl Copies {
             let floor = if config.latest_lists { latest } else { 0 };
             seen = Seen {
                 incarnation: Some(world.incarnation(node)),
-                defers: world.alarms(node).next().is_none(),
+                defers: world.timers(node).next().is_none(),
                 floor,
                 ..Seen::default()
             };
@@ -147,7 +147,7 @@ impl Copies {
             seen.patience = if seen.list.is_some() && config.list_backoff { doubled } else { config.timeout };
             let source = self.seen[server.index()];
             let able = server == STORE || revision == 0 && config.latest_lists || source.revision >= revision.max(1);
-            let again = world.calm_since().is_some_and(|calm| calm < seen.asked.0) && seen.list.is_none();
+            let again = world.fault_free_since().is_some_and(|calm| calm < seen.asked.0) && seen.list.is_none();
             let few = latest.saturating_sub(revision) + 20 < config.history.into();
             (seen.asked, seen.needless) = ((now, able), if again && few { seen.needless + 1 } else { 0 });
             if seen.needless > 10 {
@@ -160,7 +160,7 @@ impl Copies {
         let is_exact = !seen.defers && world.steady_clock(node).as_nanos() == now.as_nanos() && now > Time::ZERO;
         if informer.listing() != seen.list
             && is_exact
-            && let Some((_, Some(due))) = world.alarms(node).find(|(timer, _)| *timer == Timer::Silence)
+            && let Some((_, Some(due))) = world.timers(node).find(|(timer, _)| *timer == Timer::Silence)
         {
             let (waits, least) = (due.since(now), if listed { config.silence } else { seen.patience });
             if waits < least / 2 {
@@ -186,7 +186,7 @@ impl Copies {
             let (asked, able) = seen.asked;
             let is_due = able && asked > calm && world.is_up(seen.server);
             if world.now() > asked.max(calm) + delays
-                && (is_due || world.alarms(node).all(|(timer, _)| timer != Timer::Silence))
+                && (is_due || world.timers(node).all(|(timer, _)| timer != Timer::Silence))
             {
                 findings
                     .violated(&FRESH, format!("{} asked for a list at {asked}, and gets none", world.info(node).name));

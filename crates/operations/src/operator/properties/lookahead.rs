@@ -8,16 +8,16 @@ use super::super::informer::Informer;
 use super::super::message::{Answer, Msg, Op, Refusal, STORE, Ticket, Timer, Write};
 use super::super::object::{Body, Key, Lease, Member, Object, Revision};
 use super::super::{Config, RECONCILES, Trigger};
-use faultlab_check::{Claim, Fork, Lookahead, Output, Ruling};
+use faultlab_check::{Fork, Lookahead, Output, Property, Ruling};
 use faultlab_core::actor::{Input, OpId};
 use faultlab_core::engine::NodeId;
 
-const WATCHES: Claim = Claim::always(
+const WATCHES: Property = Property::always(
     "watches-are-maintained",
     "Servers send bookmarks to their watchers only, and a watcher mends each gap with one request",
     "A watch that breaks is noticed by its silence in the end, but that takes long and costs a list.",
 );
-const REQUESTS: Claim = Claim::always(
+const REQUESTS: Property = Property::always(
     "requests-are-followed-up",
     "A node waits for each answer with a timeout, then asks another server, and repeats nothing without a reason",
     "A node that stays with a dead API server makes no change, and one that repeats itself overloads the others.",
@@ -68,7 +68,7 @@ fn turns(output: &Output<Msg>) -> bool {
 
 /// The store or an API server, whose copy is at this revision.
 fn serves(mut fork: Fork<Msg>, node: NodeId, revision: Revision) -> Ruling {
-    let (watcher, set) = (stranger(&fork), fork.world().alarms(node).any(|(timer, _)| timer == Timer::Bookmark));
+    let (watcher, set) = (stranger(&fork), fork.world().timers(node).any(|(timer, _)| timer == Timer::Bookmark));
     fork.send(watcher, node, Msg::Watch { after: revision, interest: Interest::All });
     let marked = fork.fire(node, Timer::Bookmark);
     let marks = set && marked.to(watcher).is_some() && marked.armed(Timer::Bookmark).is_some();
@@ -139,7 +139,7 @@ fn works(mut fork: Fork<Msg>, node: NodeId, operator: &Operator, config: &Config
     if !config.resync.is_zero() {
         let output = fork.clone().fire(node, Timer::Resync);
         let goes_on =
-            world.alarms(node).any(|(timer, _)| timer == Timer::Resync) && output.arms(Timer::Resync, config.resync);
+            world.timers(node).any(|(timer, _)| timer == Timer::Resync) && output.arms(Timer::Resync, config.resync);
         let idle = operator.job().is_none() && operator.has_seen_all() && operator.leads(world.steady_clock(node));
         let clusters = operator.informer().catalog.objects.keys().any(|key| key.cluster().is_some());
         let looks = output.counts(RECONCILES) || !(idle && clusters && config.trigger == Trigger::Level);

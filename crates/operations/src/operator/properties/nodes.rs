@@ -5,17 +5,17 @@ use super::super::api::ApiServer;
 use super::super::controller::Operator;
 use super::super::host::Host;
 use super::super::message::{Msg, STORE};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::Gauge;
 
-const LEADER: Claim = Claim::always(
+const LEADER: Property = Property::always(
     "one-leader-at-a-time",
     "No two operators consider themselves the leader at the same time",
     "They would undo each other's work.",
 );
-const PROCESS: Claim = Claim::always(
+const PROCESS: Property = Property::always(
     "one-process-per-member",
     "No volume is used by two processes at the same time",
     "Both write to it, and the data is destroyed.",
@@ -74,7 +74,7 @@ impl Nodes {
 }
 
 impl Monitor<Msg> for Nodes {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![LEADER, PROCESS]
     }
 

@@ -3,31 +3,31 @@
 use super::super::catalog::{Catalog, Event};
 use super::super::message::{Change, Msg, STORE};
 use super::super::object::{Key, Object};
-use faultlab_check::{Claim, Findings, Monitor};
+use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 
-const USED: Claim = Claim::always(
+const USED: Property = Property::always(
     "no-used-volume-is-deleted",
     "A volume is deleted only if its cluster has given up its slot, or is being deleted",
     "The data on it cannot be brought back.",
 );
-const WISH: Claim = Claim::always(
+const WISH: Property = Property::always(
     "no-wish-is-lost",
     "Only users change a wish, and each only what the operation is about",
     "Who writes an object back as it was earlier undoes what others have changed since.",
 );
-const ONE: Claim = Claim::always(
+const ONE: Property = Property::always(
     "one-member-at-a-time",
     "The operator takes a member away only if the last one that it took away is back, or is gone with its volume",
     "The members may be replicas that need a majority.",
 );
-const LEFT: Claim = Claim::always(
+const LEFT: Property = Property::always(
     "nothing-is-left-behind",
     "A cluster is gone only after all of its volumes",
     "No controller looks for them afterwards, and they still cost money.",
 );
-const REST: Claim = Claim::always(
+const REST: Property = Property::always(
     "the-operator-comes-to-rest",
     "The operator does not go on writing if nothing else changes",
     "Its own writes wake it up, so it can keep itself and the control plane busy for ever.",
@@ -144,7 +144,7 @@ fn is_report(event: &Event, before: Option<&Object>) -> bool {
 }
 
 impl Monitor<Msg> for Records {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![USED, WISH, ONE, LEFT, REST]
     }
 

@@ -3,9 +3,9 @@
 use super::super::catalog::{Catalog, Event};
 use super::super::object::{Body, Key, Object};
 use super::super::{Config, Trigger};
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 
-pub(super) const LAWFUL: Claim = Claim::always(
+pub(super) const LAWFUL: Property = Property::always(
     "changes-have-a-reason",
     "Objects are made only for a slot of a cluster, and go only if a wish calls for it",
     "An operator that replaces good members reaches the wish too, and disrupts the service on its way.",

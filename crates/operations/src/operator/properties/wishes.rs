@@ -4,18 +4,18 @@ use super::super::catalog::{Catalog, Event};
 use super::super::message::Msg;
 use super::super::object::{Key, Object};
 use super::super::{Config, Load};
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 
-pub(super) const WISHED: Claim = Claim::always(
+pub(super) const WISHED: Property = Property::always(
     "clusters-become-as-wished",
     "Each cluster becomes as it was last wished for, within a bound in which nothing goes wrong",
     "This is the purpose of an operator. It must not depend on which events it has seen.",
 );
-pub(super) const READY: Claim =
-    Claim::sometimes("a-cluster-is-complete", "A cluster is as wished for", "Otherwise the operator does nothing.");
+pub(super) const READY: Property =
+    Property::sometimes("a-cluster-is-complete", "A cluster is as wished for", "Otherwise the operator does nothing.");
 
 /// The first cluster that is not as wished for, and what is wrong with it.
 pub fn unfinished(catalog: &Catalog) -> Option<(u32, String)> {
@@ -106,7 +106,7 @@ impl Wishes {
         }
         self.look_at = now + self.within / 8;
         let all_up = world.ids().all(|id| world.info(id).client || world.is_up(id));
-        let Some(calm) = world.calm_since().filter(|_| all_up && config.allows(world.slowest())) else { return };
+        let Some(calm) = world.fault_free_since().filter(|_| all_up && config.allows(world.slowest())) else { return };
         let bound = self.within + world.slowest().times(self.steps);
         let late = self.since.iter().find(|(_, since)| now.since(calm.max(**since)) > bound);
         if let Some((cluster, _)) = late {

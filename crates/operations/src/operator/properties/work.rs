@@ -9,12 +9,12 @@ use super::super::message::{Msg, Timer, Write};
 use super::super::object::{Body, Key, Object, Revision};
 use super::super::{Config, FAILURES};
 use super::wishes::{WISHED, missing};
-use faultlab_check::{Claim, Findings};
+use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-pub(super) const RULES: Claim = Claim::always(
+pub(super) const RULES: Property = Property::always(
     "operators-work-as-configured",
     "Only the leader plans writes. It spreads members over the hosts, and backs off after failures",
     "Each of these limits the harm of a fault, so runs without that fault do not show that it is missing.",
@@ -88,13 +88,13 @@ impl Work {
         if seen.incarnation != Some(world.incarnation(node)) {
             *seen = Seen {
                 incarnation: Some(world.incarnation(node)),
-                defers: world.alarms(node).next().is_none(),
+                defers: world.timers(node).next().is_none(),
                 ..Seen::default()
             };
         }
         let (job, leads) = (operator.job(), operator.leads(world.steady_clock(node)));
         let before = std::mem::replace(&mut seen.job, job);
-        let alarm = |cluster| world.alarms(node).find(|(timer, _)| *timer == Timer::Again(cluster));
+        let alarm = |cluster| world.timers(node).find(|(timer, _)| *timer == Timer::Again(cluster));
         if let Some((write, false)) = job.filter(|_| job != before) {
             let wrong = if leads { flaw(write, copy, &self.hosts) } else { Some("does not lead") };
             if let Some(wrong) = wrong {

@@ -67,9 +67,9 @@ pub(super) fn pick(
     open: &[u32],
     now: LocalTime,
     usable: &[u32],
-    chance: &mut dyn Choices,
+    rng: &mut dyn Choices,
 ) -> u32 {
-    let (mut one, mut other) = two(usable, chance);
+    let (mut one, mut other) = two(usable, rng);
     if peak {
         let mut load = |instance: u32| known[instance as usize].peak_load(now, open[instance as usize]);
         return if load(one) <= load(other) { one } else { other };
@@ -78,7 +78,7 @@ pub(super) fn pick(
         if known[one as usize].is_healthy() && known[other as usize].is_healthy() {
             break;
         }
-        (one, other) = two(usable, chance);
+        (one, other) = two(usable, rng);
     }
     let load = |instance: u32| known[instance as usize].squared_load(open[instance as usize]);
     let (better, worse) = if load(one) <= load(other) { (one, other) } else { (other, one) };
@@ -88,12 +88,12 @@ pub(super) fn pick(
 }
 
 /// Two different instances, or twice the only one.
-fn two(usable: &[u32], chance: &mut dyn Choices) -> (u32, u32) {
+fn two(usable: &[u32], rng: &mut dyn Choices) -> (u32, u32) {
     let count = usable.len() as u64;
-    let first = chance.choose(count) as usize;
+    let first = rng.choose(count) as usize;
     if count < 2 {
         return (usable[first], usable[first]);
     }
-    let second = chance.choose(count - 1) as usize;
+    let second = rng.choose(count - 1) as usize;
     (usable[first], usable[second + usize::from(second >= first)])
 }

@@ -62,8 +62,8 @@ pub enum Choose {
 /// the instance looks busy for ever.
 ///
 /// ```
-/// use faultlab::policy::calling::{Balancer, Choose};
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::{Balancer, Choose};
+/// use faultlab_policy::*;
 ///
 /// let now = LocalTime::default();
 /// let mut balancer = Balancer::new(Choose::Least, 3);
@@ -114,16 +114,16 @@ impl Balancer {
     /// # Panics
     /// If `usable` is empty, or names an instance that does not exist.
     #[inline]
-    pub fn pick(&mut self, now: LocalTime, usable: &[u32], chance: &mut dyn Choices) -> usize {
+    pub fn pick(&mut self, now: LocalTime, usable: &[u32], rng: &mut dyn Choices) -> usize {
         let instance = match self.choose {
             Choose::First => usable[0],
-            Choose::Random => any(usable, chance),
-            Choose::RoundRobin => self.next(usable, chance),
-            Choose::LeastOf(draws) => least_of(draws, usable, board::read(&mut self.board, now, &self.open), chance),
-            Choose::Least => least(usable, board::read(&mut self.board, now, &self.open), chance),
+            Choose::Random => any(usable, rng),
+            Choose::RoundRobin => self.next(usable, rng),
+            Choose::LeastOf(draws) => least_of(draws, usable, board::read(&mut self.board, now, &self.open), rng),
+            Choose::Least => least(usable, board::read(&mut self.board, now, &self.open), rng),
             Choose::P2cEwma | Choose::PeakEwma => {
                 let open = board::read(&mut self.board, now, &self.open);
-                latency::pick(self.choose == Choose::PeakEwma, &mut self.known, open, now, usable, chance)
+                latency::pick(self.choose == Choose::PeakEwma, &mut self.known, open, now, usable, rng)
             }
         } as usize;
         self.open[instance] = self.open[instance].saturating_add(1);
@@ -150,11 +150,11 @@ impl Balancer {
         self.open[instance]
     }
 
-    fn next(&mut self, usable: &[u32], chance: &mut dyn Choices) -> u32 {
+    fn next(&mut self, usable: &[u32], rng: &mut dyn Choices) -> u32 {
         // A comparison in place of a division: this is the most frequent choice.
         let turn = match self.turn {
             turn if (turn as usize) < usable.len() => turn,
-            NOT_BEGUN => chance.choose(usable.len() as u64) as u32,
+            NOT_BEGUN => rng.choose(usable.len() as u64) as u32,
             _ => 0,
         };
         self.turn = turn + 1;
@@ -163,16 +163,16 @@ impl Balancer {
 }
 
 #[inline]
-fn any(usable: &[u32], chance: &mut dyn Choices) -> u32 {
-    usable[chance.choose(usable.len() as u64) as usize]
+fn any(usable: &[u32], rng: &mut dyn Choices) -> u32 {
+    usable[rng.choose(usable.len() as u64) as usize]
 }
 
 /// The first drawn wins a tie, and which is drawn first is chance.
 #[inline]
-fn least_of(draws: u32, usable: &[u32], open: &[u32], chance: &mut dyn Choices) -> u32 {
-    let mut best = any(usable, chance);
+fn least_of(draws: u32, usable: &[u32], open: &[u32], rng: &mut dyn Choices) -> u32 {
+    let mut best = any(usable, rng);
     for _ in 1..draws.min(usable.len() as u32) {
-        let other = any(usable, chance);
+        let other = any(usable, rng);
         if open[other as usize] < open[best as usize] {
             best = other;
         }
@@ -180,20 +180,20 @@ fn least_of(draws: u32, usable: &[u32], open: &[u32], chance: &mut dyn Choices) 
     best
 }
 
-fn least(usable: &[u32], open: &[u32], chance: &mut dyn Choices) -> u32 {
+fn least(usable: &[u32], open: &[u32], rng: &mut dyn Choices) -> u32 {
     if usable.len() == open.len() {
         // All are usable: the numbers lie side by side, and the processor compares several at once.
-        place_of_least(open.iter().copied(), chance) as u32
+        place_of_least(open.iter().copied(), rng) as u32
     } else {
-        usable[place_of_least(usable.iter().map(|instance| open[*instance as usize]), chance)]
+        usable[place_of_least(usable.iter().map(|instance| open[*instance as usize]), rng)]
     }
 }
 
 /// The place of the lowest number; of several, any.
-fn place_of_least(numbers: impl Iterator<Item = u32> + Clone, chance: &mut dyn Choices) -> usize {
+fn place_of_least(numbers: impl Iterator<Item = u32> + Clone, rng: &mut dyn Choices) -> usize {
     let lowest = numbers.clone().min().expect("at least one instance is usable");
     let ties: u32 = numbers.clone().map(|number| u32::from(number == lowest)).sum();
-    let chosen = if ties == 1 { 0 } else { chance.choose(ties.into()) as usize };
+    let chosen = if ties == 1 { 0 } else { rng.choose(ties.into()) as usize };
     let mut places = numbers.enumerate().filter(|(_, number)| *number == lowest);
     places.nth(chosen).expect("as many as were counted").0
 }

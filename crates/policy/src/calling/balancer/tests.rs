@@ -2,7 +2,7 @@
 
 use super::*;
 use faultlab_core::actor::FirstChoice;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -17,10 +17,10 @@ fn stream(entity: u64) -> Stream {
 
 /// Sends requests, one every `gap` on average, to instances with one worker each. Tells for each request who served it
 /// and how long it took.
-fn serve(mut balancer: Balancer, gap: Span, work: &[Law], ok: &[bool], requests: u32) -> Vec<(usize, u64)> {
-    let (mut arrivals, mut works, mut chance) = (stream(0), stream(1), stream(2));
+fn serve(mut balancer: Balancer, gap: Span, work: &[Distribution], ok: &[bool], requests: u32) -> Vec<(usize, u64)> {
+    let (mut arrivals, mut works, mut rng) = (stream(0), stream(1), stream(2));
     let usable: Vec<u32> = (0..work.len() as u32).collect();
-    let gap = Law::exponential(gap);
+    let gap = Distribution::exponential(gap);
     let (mut now, mut free, mut ends) = (0, vec![0; work.len()], BinaryHeap::new());
     let mut request = |_| {
         now += gap.draw(arrivals.bits()).as_nanos();
@@ -30,7 +30,7 @@ fn serve(mut balancer: Balancer, gap: Span, work: &[Law], ok: &[bool], requests:
             ends.pop();
             balancer.ended(at(end), instance, Span::from_nanos(took), ok[instance]);
         }
-        let instance = balancer.pick(at(now), &usable, &mut chance);
+        let instance = balancer.pick(at(now), &usable, &mut rng);
         free[instance] = now.max(free[instance]) + work[instance].draw(works.bits()).as_nanos();
         let took = free[instance] - now;
         ends.push(Reverse((free[instance], instance, took)));
@@ -41,7 +41,7 @@ fn serve(mut balancer: Balancer, gap: Span, work: &[Law], ok: &[bool], requests:
 
 /// How long requests take at 100 instances that are busy 90 % of the time, in hundredths of their work.
 fn hundredths(balancer: Balancer) -> u64 {
-    let work = vec![Law::exponential(Span::from_nanos(900_000)); 100];
+    let work = vec![Distribution::exponential(Span::from_nanos(900_000)); 100];
     let served = serve(balancer, Span::from_nanos(10_000), &work, &[true; 100], 60_000);
     let steady = &served[10_000..];
     steady.iter().map(|(_, took)| took).sum::<u64>() / steady.len() as u64 / 9_000
@@ -52,10 +52,10 @@ fn balls_fall_into_bins_as_theory_says() {
     // The fullest of 1,000 bins after 1,000 balls, on average.
     for (choose, expected) in [(Choose::Random, 550), (Choose::LeastOf(2), 301), (Choose::LeastOf(3), 242)] {
         let usable: Vec<u32> = (0..1_000).collect();
-        let mut chance = stream(3);
+        let mut rng = stream(3);
         let mut fullest = || {
             let mut balancer = Balancer::new(choose, 1_000);
-            (0..1_000).for_each(|_| _ = balancer.pick(at(0), &usable, &mut chance));
+            (0..1_000).for_each(|_| _ = balancer.pick(at(0), &usable, &mut rng));
             balancer.open.iter().copied().max().unwrap()
         };
         let mean = (0..100).map(|_| fullest()).sum::<u32>();
@@ -89,8 +89,8 @@ fn stale_numbers_make_the_closest_look_the_worst() {
 #[test]
 fn go_zero_avoids_a_slow_instance_but_keeps_asking_it() {
     // One of ten takes 100 ms instead of 10 ms. 200 requests a second for 60 s.
-    let mut work = vec![Law::Constant(Span::from_millis(10)); 10];
-    work[4] = Law::Constant(Span::from_millis(100));
+    let mut work = vec![Distribution::Constant(Span::from_millis(10)); 10];
+    work[4] = Distribution::Constant(Span::from_millis(100));
     let served = serve(Balancer::new(Choose::P2cEwma, 10), Span::from_millis(5), &work, &[true; 10], 12_000);
     let slow = served.iter().filter(|(instance, _)| *instance == 4).count();
     assert!((40..360).contains(&slow), "{slow} of 12,000: at most 3 %, and about one a second");
@@ -98,8 +98,8 @@ fn go_zero_avoids_a_slow_instance_but_keeps_asking_it() {
 
 #[test]
 fn an_instance_that_fails_quickly_attracts_linkerd_whenever_it_is_drawn() {
-    let mut work = vec![Law::Constant(Span::from_millis(10)); 10];
-    work[4] = Law::Constant(Span::from_nanos(100_000));
+    let mut work = vec![Distribution::Constant(Span::from_millis(10)); 10];
+    work[4] = Distribution::Constant(Span::from_nanos(100_000));
     let mut ok = [true; 10];
     ok[4] = false;
     let served = serve(Balancer::new(Choose::PeakEwma, 10), Span::from_millis(5), &work, &ok, 20_000);
@@ -115,12 +115,12 @@ fn an_instance_that_fails_quickly_attracts_linkerd_whenever_it_is_drawn() {
 #[test]
 fn round_robin_is_even_and_begins_anywhere() {
     let usable: Vec<u32> = (0..7).collect();
-    let mut chance = stream(4);
+    let mut rng = stream(4);
     let mut firsts = [0; 7];
     for _ in 0..700 {
         let mut balancer = Balancer::new(Choose::RoundRobin, 7);
-        firsts[balancer.pick(at(0), &usable, &mut chance)] += 1;
-        (0..23).for_each(|_| _ = balancer.pick(at(0), &usable, &mut chance));
+        firsts[balancer.pick(at(0), &usable, &mut rng)] += 1;
+        (0..23).for_each(|_| _ = balancer.pick(at(0), &usable, &mut rng));
         assert!(balancer.open.iter().all(|open| [3, 4].contains(open)));
     }
     assert!(firsts.iter().all(|count| (70..130).contains(count)), "{firsts:?}");
@@ -128,13 +128,13 @@ fn round_robin_is_even_and_begins_anywhere() {
 
 #[test]
 fn ties_are_broken_by_chance() {
-    let mut chance = stream(5);
+    let mut rng = stream(5);
     for usable in [vec![0, 1, 2, 3, 4], vec![0, 2, 3, 4]] {
         let mut balancer = Balancer::new(Choose::Least, 5);
         balancer.open[3] = 1;
         let mut picked = [0_u32; 5];
         for _ in 0..3_000 {
-            let instance = balancer.pick(at(0), &usable, &mut chance);
+            let instance = balancer.pick(at(0), &usable, &mut rng);
             picked[instance] += 1;
             balancer.ended(at(0), instance, Span::ZERO, true);
         }

@@ -6,7 +6,7 @@
 /// Only the last one can be removed again, so this suits numbered shards and not servers that fail.
 ///
 /// ```
-/// use faultlab::policy::calling::hashing::jump;
+/// use faultlab_policy::calling::hashing::jump;
 ///
 /// assert_eq!(jump(256, 1_024), Some(520));
 /// assert!((0..1_000).all(|key| jump(key, 11) == jump(key, 10) || jump(key, 11) == Some(10)));

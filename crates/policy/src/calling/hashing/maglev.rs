@@ -10,7 +10,7 @@ use super::hash;
 /// 65,537 slots.
 ///
 /// ```
-/// use faultlab::policy::calling::Maglev;
+/// use faultlab_policy::calling::Maglev;
 ///
 /// let table = Maglev::new(65_537, &[(0, 1), (1, 1), (2, 2)]); // instances with their weights
 /// assert!(table.find(17).is_some());

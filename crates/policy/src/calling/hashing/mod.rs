@@ -32,7 +32,7 @@ use std::hash::Hash;
 /// A key for anything that can be hashed, the same on every machine.
 ///
 /// ```
-/// use faultlab::policy::calling::hashing::key;
+/// use faultlab_policy::calling::hashing::key;
 /// assert_ne!(key("user-1"), key("user-2"));
 /// ```
 pub fn key<T: Hash + ?Sized>(value: &T) -> u64 {

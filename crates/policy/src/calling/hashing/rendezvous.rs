@@ -1,7 +1,7 @@
 //! Rendezvous hashing: each instance draws a number for the key, and the luckiest has it.
 
 use super::hash;
-use faultlab_core::engine::law::log2;
+use faultlab_core::engine::distribution::log2;
 
 /// The instance with the highest hash of key and instance has the key.
 ///
@@ -10,7 +10,7 @@ use faultlab_core::engine::law::log2;
 /// weight 1.
 ///
 /// ```
-/// use faultlab::policy::calling::Rendezvous;
+/// use faultlab_policy::calling::Rendezvous;
 ///
 /// let mut instances = Rendezvous::default();
 /// (0..5).for_each(|instance| instances.insert(instance, 1));

@@ -13,7 +13,7 @@ const KEYS: u64 = u64::MAX;
 /// points for each instance, gRPC and Envoy 1,024 or more for all together.
 ///
 /// ```
-/// use faultlab::policy::calling::{Ring, hashing::key};
+/// use faultlab_policy::calling::{Ring, hashing::key};
 ///
 /// let mut ring = Ring::new(100);
 /// (0..5).for_each(|instance| ring.insert(instance, 1));
@@ -145,11 +145,11 @@ mod tests {
     fn no_instance_has_more_than_its_bound() {
         let mut ring = ring(20, 0..10);
         ring.insert(3, 4);
-        let mut chance = Stream::new(1, Domain::Node, 0);
+        let mut rng = Stream::new(1, Domain::Node, 0);
         let (slack, mut open) = (Share::from_ppm(250_000), [0_u32; 10]);
         for requests in 1..=2_000_u32 {
             // Half of the requests ask for one key.
-            let key = chance.below(1_000) * chance.below(2);
+            let key = rng.below(1_000) * rng.below(2);
             let instance = ring.with_room(key, slack, &open).unwrap();
             open[instance as usize] += 1;
             let bound = |weight: u32| (requests * 5 * weight).div_ceil(4 * 13);

@@ -22,14 +22,14 @@ const PROBE: Span = Span::from_secs(1);
 /// are not so modest.
 ///
 /// ```
-/// use faultlab::policy::calling::GoZeroBreaker;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::GoZeroBreaker;
+/// use faultlab_policy::*;
 ///
 /// let now = LocalTime::default();
 /// let mut breaker = GoZeroBreaker::new();
 /// for _ in 0..6 {
 ///     assert!(breaker.admits(now, &mut FirstChoice));
-///     breaker.heard(now, false);
+///     breaker.record(now, false);
 /// }
 /// assert!(!breaker.admits(now, &mut FirstChoice));
 /// ```
@@ -71,8 +71,8 @@ impl GoZeroBreaker {
     }
 
     /// Whether the next request may be sent.
-    pub fn admits(&mut self, now: LocalTime, chance: &mut dyn Choices) -> bool {
-        let admitted = self.decides(now, chance);
+    pub fn admits(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
+        let admitted = self.decides(now, rng);
         if !admitted {
             let slot = self.window.at(now);
             slot.refused = slot.refused.saturating_add(1);
@@ -81,13 +81,13 @@ impl GoZeroBreaker {
     }
 
     /// A request that was sent has ended, well or not.
-    pub fn heard(&mut self, now: LocalTime, ok: bool) {
+    pub fn record(&mut self, now: LocalTime, ok: bool) {
         let slot = self.window.at(now);
         let count = if ok { &mut slot.successes } else { &mut slot.failures };
         *count = count.saturating_add(1);
     }
 
-    fn decides(&mut self, now: LocalTime, chance: &mut dyn Choices) -> bool {
+    fn decides(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
         let history = self.history(now);
         // K is 1.5 - 0.4 · failing / 40, which is (150 - failing) percent.
         let expected = 100 * history.total.saturating_sub(PROTECTED);
@@ -97,8 +97,7 @@ impl GoZeroBreaker {
         }
         let is_probe = self.passed.is_some_and(|passed| now < passed || now.since(passed) > PROBE);
         let slots = u64::from(SLOTS);
-        let admitted =
-            is_probe || chance.choose(100 * (history.total + 1) * slots) >= surplus * (slots - history.working);
+        let admitted = is_probe || rng.choose(100 * (history.total + 1) * slots) >= surplus * (slots - history.working);
         if admitted {
             self.passed = Some(now);
         }

@@ -16,8 +16,8 @@ use faultlab_core::engine::{LocalTime, Span};
 /// it accepts. A server that is down gets about one request in each window.
 ///
 /// ```
-/// use faultlab::policy::calling::Throttle;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::Throttle;
+/// use faultlab_policy::*;
 ///
 /// let now = LocalTime::default();
 /// let mut throttle = Throttle::new(200, Span::from_secs(120)); // K = 2
@@ -46,14 +46,14 @@ impl Throttle {
     }
 
     /// Whether the next request may be sent. It counts either way.
-    pub fn admits(&mut self, now: LocalTime, chance: &mut dyn Choices) -> bool {
+    pub fn admits(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
         self.window.at(now);
         let (requests, accepted) = self.window.slots().fold((0_u64, 0_u64), |(requests, accepted), slot| {
             (requests + u64::from(slot.requests), accepted + u64::from(slot.accepted))
         });
         // Both sides of the fraction are multiplied by 100, so K needs no fraction.
         let surplus = (100 * requests).saturating_sub(accepted * u64::from(self.percent));
-        let refused = surplus > 0 && chance.choose(100 * (requests + 1)) < surplus;
+        let refused = surplus > 0 && rng.choose(100 * (requests + 1)) < surplus;
         let slot = self.window.at(now);
         slot.requests = slot.requests.saturating_add(1);
         !refused
@@ -61,7 +61,7 @@ impl Throttle {
 
     /// A request that was sent has ended; whether the server accepted it. An answer that says "overloaded" and a
     /// timeout do not count as accepted, other errors do.
-    pub fn heard(&mut self, now: LocalTime, accepted: bool) {
+    pub fn record(&mut self, now: LocalTime, accepted: bool) {
         let slot = self.window.at(now);
         slot.accepted = slot.accepted.saturating_add(u32::from(accepted));
     }

@@ -11,15 +11,15 @@ const TOKEN: u64 = 1_000_000;
 /// So retries last as long as less than ratio / (1 + ratio) of the requests fail: 9 % for a ratio of 0.1.
 ///
 /// ```
-/// use faultlab::policy::calling::RetryThrottle;
-/// use faultlab::prelude::*;
+/// use faultlab_policy::calling::RetryThrottle;
+/// use faultlab_policy::*;
 ///
 /// let mut throttle = RetryThrottle::new(10, Share::from_ppm(100_000));
-/// (0..4).for_each(|_| throttle.heard(false));
+/// (0..4).for_each(|_| throttle.record(false));
 /// assert!(throttle.admits());
-/// throttle.heard(false);
+/// throttle.record(false);
 /// assert!(!throttle.admits(), "five failures of ten tokens");
-/// throttle.heard(true);
+/// throttle.record(true);
 /// assert!(throttle.admits());
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -42,7 +42,7 @@ impl RetryThrottle {
     }
 
     /// An attempt has ended, well or not; retries count as well.
-    pub fn heard(&mut self, ok: bool) {
+    pub fn record(&mut self, ok: bool) {
         self.tokens = if ok { (self.tokens + self.earned).min(self.most) } else { self.tokens.saturating_sub(TOKEN) };
     }
 }

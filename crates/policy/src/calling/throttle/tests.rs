@@ -15,8 +15,8 @@ fn sent(secs: u64, mut send: impl FnMut(LocalTime) -> bool) -> u64 {
 
 /// A server that accepts a share of the requests, whatever the load.
 fn accepts(percent: u64) -> impl FnMut(LocalTime) -> bool {
-    let mut chance = Stream::new(1, Domain::Node, 1);
-    move |_| chance.below(100) < percent
+    let mut rng = Stream::new(1, Domain::Node, 1);
+    move |_| rng.below(100) < percent
 }
 
 /// A server that accepts so many requests in each second.
@@ -31,24 +31,24 @@ fn has_capacity(each_second: u64) -> impl FnMut(LocalTime) -> bool {
 }
 
 fn google(secs: u64, mut server: impl FnMut(LocalTime) -> bool) -> u64 {
-    let mut chance = Stream::new(1, Domain::Node, 0);
+    let mut rng = Stream::new(1, Domain::Node, 0);
     let mut throttle = Throttle::new(200, Span::from_secs(10));
     sent(secs, |now| {
-        let sent = throttle.admits(now, &mut chance);
+        let sent = throttle.admits(now, &mut rng);
         if sent {
-            throttle.heard(now, server(now));
+            throttle.record(now, server(now));
         }
         sent
     })
 }
 
 fn go_zero(secs: u64, mut server: impl FnMut(LocalTime) -> bool) -> u64 {
-    let mut chance = Stream::new(1, Domain::Node, 0);
+    let mut rng = Stream::new(1, Domain::Node, 0);
     let mut breaker = GoZeroBreaker::new();
     sent(secs, |now| {
-        let sent = breaker.admits(now, &mut chance);
+        let sent = breaker.admits(now, &mut rng);
         if sent {
-            breaker.heard(now, server(now));
+            breaker.record(now, server(now));
         }
         sent
     })
@@ -84,10 +84,10 @@ fn grpc_retries_while_less_than_one_in_eleven_fails() {
     let admits_at_the_end = |good: u32| {
         let mut throttle = RetryThrottle::new(10, Share::from_ppm(100_000));
         for _ in 0..1_000 {
-            throttle.heard(false);
-            (0..good).for_each(|_| throttle.heard(true));
+            throttle.record(false);
+            (0..good).for_each(|_| throttle.record(true));
         }
-        throttle.heard(false);
+        throttle.record(false);
         throttle.admits()
     };
     assert!(admits_at_the_end(11), "1 of 12");
@@ -96,15 +96,15 @@ fn grpc_retries_while_less_than_one_in_eleven_fails() {
 
 #[test]
 fn clocks_may_jump() {
-    let mut chance = Stream::new(1, Domain::Node, 0);
+    let mut rng = Stream::new(1, Domain::Node, 0);
     let (mut google, mut go_zero) = (Throttle::new(0, Span::ZERO), GoZeroBreaker::new());
     for now in [u64::MAX, 0, 7, u64::MAX, 1].map(LocalTime::from_nanos) {
         for _ in 0..20 {
-            google.admits(now, &mut chance);
-            google.heard(now, false);
-            go_zero.admits(now, &mut chance);
-            go_zero.heard(now, false);
+            google.admits(now, &mut rng);
+            google.record(now, false);
+            go_zero.admits(now, &mut rng);
+            go_zero.record(now, false);
         }
-        assert!((0..500).any(|_| go_zero.admits(now, &mut chance)));
+        assert!((0..500).any(|_| go_zero.admits(now, &mut rng)));
     }
 }

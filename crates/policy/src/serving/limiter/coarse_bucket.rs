@@ -5,8 +5,8 @@
 //! one.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::CoarseBucket;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::CoarseBucket;
 //!
 //! let at = |millis| LocalTime::default() + Span::from_millis(millis);
 //! let mut bucket = CoarseBucket::new(2, 2);

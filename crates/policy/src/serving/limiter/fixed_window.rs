@@ -4,8 +4,8 @@
 //! beginning of the next, twice the limit is let in at once.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::FixedWindow;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::FixedWindow;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut limiter = FixedWindow::new(2, Span::from_secs(60));

@@ -4,8 +4,8 @@
 //! comparison. It keeps when the next request would be due if all came evenly. A request may come earlier than that, by the burst.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Rate, Span};
-//! use faultlab::policy::serving::Gcra;
+//! use faultlab_policy::{LocalTime, Rate, Span};
+//! use faultlab_policy::serving::Gcra;
 //!
 //! let at = |millis| LocalTime::default() + Span::from_millis(millis);
 //! let mut limiter = Gcra::new(Rate::per_second(10), 2);
@@ -56,13 +56,13 @@ mod tests {
     fn it_decides_as_the_token_bucket_does() {
         let mut admitted = 0;
         for seed in 0..50 {
-            let mut chance = Stream::new(seed, Domain::Plan, 0);
-            let rate = Rate::per_second(1 + chance.below(1_000));
-            let burst = chance.below(20);
+            let mut rng = Stream::new(seed, Domain::Plan, 0);
+            let rate = Rate::per_second(1 + rng.below(1_000));
+            let burst = rng.below(20);
             let (mut gcra, mut bucket) = (Gcra::new(rate, burst), TokenBucket::new(rate, burst));
             let mut now = 0;
             for step in 0..500 {
-                now += chance.below(2 * rate.interval().as_nanos());
+                now += rng.below(2 * rate.interval().as_nanos());
                 let answer = gcra.take(LocalTime::from_nanos(now));
                 assert_eq!(answer, bucket.take(LocalTime::from_nanos(now)), "seed {seed}, step {step}");
                 admitted += u32::from(answer);

@@ -4,8 +4,8 @@
 //! this, and so does Uber's `ratelimit` for Go.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Rate, Span};
-//! use faultlab::policy::serving::LeakyBucket;
+//! use faultlab_policy::{LocalTime, Rate, Span};
+//! use faultlab_policy::serving::LeakyBucket;
 //!
 //! let now = LocalTime::default();
 //! // Ten a second, and two may wait.
@@ -71,11 +71,11 @@ mod tests {
 
     /// When requests leave that come at random, at 1.5 times the rate.
     fn output(mut bucket: LeakyBucket, interval: u64, longest: u64) -> Vec<u64> {
-        let mut chance = Stream::new(3, Domain::Plan, 0);
+        let mut rng = Stream::new(3, Domain::Plan, 0);
         let mut now = 0;
         let mut left = Vec::new();
         for _ in 0..2_000 {
-            now += chance.below(interval * 4 / 3);
+            now += rng.below(interval * 4 / 3);
             if let Some(wait) = bucket.take(LocalTime::from_nanos(now)) {
                 assert!(wait.as_nanos() <= longest, "waited for {wait}");
                 left.push(now + wait.as_nanos());

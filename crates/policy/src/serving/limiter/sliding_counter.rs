@@ -4,8 +4,8 @@
 //! last minute's requests still count. Cloudflare limits requests in this way.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::SlidingCounter;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::SlidingCounter;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut limiter = SlidingCounter::new(4, Span::from_secs(60));

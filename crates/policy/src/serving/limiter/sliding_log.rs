@@ -1,8 +1,8 @@
 //! So many requests within any minute, exactly, at the price of a time kept for each of them.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::SlidingLog;
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::SlidingLog;
 //!
 //! let at = |secs| LocalTime::default() + Span::from_secs(secs);
 //! let mut limiter = SlidingLog::new(2, Span::from_secs(60));
@@ -53,13 +53,13 @@ mod tests {
     /// Never more than the limit, wherever the window lies.
     #[test]
     fn no_window_has_more_than_the_limit() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let (limit, length) = (7, 1_000);
         let mut limiter = SlidingLog::new(limit, Span::from_nanos(length));
         let mut now = 0;
         let mut admitted = Vec::new();
         for _ in 0..5_000 {
-            now += chance.below(100);
+            now += rng.below(100);
             if limiter.take(LocalTime::from_nanos(now)) {
                 admitted.push(now);
             }

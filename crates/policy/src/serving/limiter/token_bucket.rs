@@ -4,8 +4,8 @@
 //! within any length of time no more requests are let in than the burst and what the rate gives for that time.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Rate, Span};
-//! use faultlab::policy::serving::TokenBucket;
+//! use faultlab_policy::{LocalTime, Rate, Span};
+//! use faultlab_policy::serving::TokenBucket;
 //!
 //! let at = |millis| LocalTime::default() + Span::from_millis(millis);
 //! let mut bucket = TokenBucket::new(Rate::per_second(10), 2);
@@ -106,12 +106,12 @@ mod tests {
     /// Within any length of time, at most the burst and what the rate gives for that time.
     #[test]
     fn no_interval_has_more_than_the_burst_and_the_rate() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let mut bucket = TokenBucket::new(Rate::per_second(7), 5);
         let mut now = 0;
         let mut admitted = Vec::new();
         while admitted.len() < 400 {
-            now += chance.below(200_000_000) * chance.below(2);
+            now += rng.below(200_000_000) * rng.below(2);
             if bucket.take(at(now)) {
                 admitted.push(now);
             }

@@ -5,8 +5,8 @@
 //! processor is overloaded.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Share, Span};
-//! use faultlab::policy::serving::AdaptiveShedder;
+//! use faultlab_policy::{LocalTime, Share, Span};
+//! use faultlab_policy::serving::AdaptiveShedder;
 //!
 //! let at = |millis| LocalTime::default() + Span::from_millis(millis);
 //! let idle: Share = "50%".parse().unwrap();

@@ -3,8 +3,8 @@
 //! TCP finds out in this way how much a network carries.
 //!
 //! ```
-//! use faultlab::engine::Span;
-//! use faultlab::policy::serving::Aimd;
+//! use faultlab_policy::Span;
+//! use faultlab_policy::serving::Aimd;
 //!
 //! let mut limit = Aimd::default();
 //! for _ in 0..10 {

@@ -5,8 +5,8 @@
 //! of waiting is below its target again.
 //!
 //! ```
-//! use faultlab::engine::{LocalTime, Span};
-//! use faultlab::policy::serving::{Codel, Next, Queue};
+//! use faultlab_policy::{LocalTime, Span};
+//! use faultlab_policy::serving::{Codel, Next, Queue};
 //!
 //! fn next(queue: &mut Queue<u32>, codel: &mut Codel, now: LocalTime) -> Option<u32> {
 //!     while let Some(Next::Serve(request, waited)) = queue.pop(now) {

@@ -4,8 +4,8 @@
 //! slower, and raised by a few requests otherwise.
 //!
 //! ```
-//! use faultlab::engine::Span;
-//! use faultlab::policy::serving::Gradient2;
+//! use faultlab_policy::Span;
+//! use faultlab_policy::serving::Gradient2;
 //!
 //! let mut limit = Gradient2::default();
 //! for _ in 0..100 {

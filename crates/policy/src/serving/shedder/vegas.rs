@@ -3,9 +3,9 @@
 //! If 100 requests run at once and each takes twice as long as alone, 50 of them are waiting. The rule keeps that number small.
 //!
 //! ```
-//! use faultlab::actor::FirstChoice;
-//! use faultlab::engine::Span;
-//! use faultlab::policy::serving::Vegas;
+//! use faultlab_policy::FirstChoice;
+//! use faultlab_policy::Span;
+//! use faultlab_policy::serving::Vegas;
 //!
 //! let mut limit = Vegas::default();
 //! limit.ended(Span::from_millis(10), 20, true, &mut FirstChoice);
@@ -60,11 +60,11 @@ impl Vegas {
 
     /// A request has ended: how long it took, how many ran when it began, and whether it went well. Chance decides when to measure anew,
     /// so that many servers do not do so at once.
-    pub fn ended(&mut self, took: Span, running: usize, ok: bool, chance: &mut dyn Choices) {
+    pub fn ended(&mut self, took: Span, running: usize, ok: bool, rng: &mut dyn Choices) {
         self.answers = self.answers.saturating_add(1);
         let due = u128::from(self.patience) * u128::from(self.limit);
         if u128::from(self.answers) * 1_000_000 >= due {
-            self.patience = PATIENCE / 2 + chance.choose(PATIENCE / 2);
+            self.patience = PATIENCE / 2 + rng.choose(PATIENCE / 2);
             self.answers = 0;
             self.alone = Some(took);
             return;
@@ -104,12 +104,12 @@ mod tests {
     /// A server with 50 workers that take 10 ms: the best limit is 50, and a few may wait.
     #[test]
     fn it_finds_the_capacity_and_lets_few_wait() {
-        let mut chance = Stream::new(1, Domain::Plan, 0);
+        let mut rng = Stream::new(1, Domain::Plan, 0);
         let mut limit = Vegas::default();
         for _ in 0..1_000 {
             let running = limit.limit();
             let took = Span::from_micros(10_000 * running.max(50) as u64 / 50);
-            limit.ended(took, running, true, &mut chance);
+            limit.ended(took, running, true, &mut rng);
         }
         assert!((50..=57).contains(&limit.limit()), "{}", limit.limit());
     }

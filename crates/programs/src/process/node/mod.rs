@@ -13,7 +13,7 @@ use super::SERVER_MESSAGES;
 use super::message::{Directory, HasFolder, Msg, NewFolder, OPERATOR, Timer, excerpt};
 use super::settings::{Config, Load, Timing};
 use super::workload::{Kind, Topology};
-use faultlab_core::actor::{Actor, Context, Protocol, Sheet};
+use faultlab_core::actor::{Actor, Context, Protocol, StateLines};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_history::history::Datum;
 use serde_json::{Value, json};
@@ -168,7 +168,7 @@ impl Actor<Msg> for Remote {
         self.step(None, ctx);
     }
 
-    fn tell(&self, _: &HasFolder, sheet: &mut Sheet) {
+    fn describe(&self, _: &HasFolder, sheet: &mut StateLines) {
         sheet.line("program", self.awaited, |words| match self.awaited() {
             Some(kind) => words.text("has not answered ").text(kind),
             None => words.text("initialised"),

@@ -4,7 +4,7 @@ use super::super::message::{Directory, Msg};
 use super::super::settings::Load;
 use super::super::workload::{Answer, Client, Event, Kind};
 use super::{measures, seat};
-use faultlab_check::{Claim, Findings, Monitor, Remark, Verdict};
+use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
@@ -14,46 +14,46 @@ use faultlab_history::judgement::{Judgement, Request, Subject};
 use faultlab_history::transactions::Level;
 use faultlab_history::workloads::{echo, final_sum, growing_set, log, unique_ids};
 
-const FIT: Claim = Claim::always(
+const FIT: Property = Property::always(
     "answers-fit",
     "Every answer has the fields of its type, and each kind of request succeeds at least once",
     "A node that refuses everything breaks no other property.",
 );
-const ECHOED: Claim = Claim::at_end(
+const ECHOED: Property = Property::at_end(
     "echoes-match",
     "Every request is answered with its own text",
     "It shows that the node speaks the protocol.",
 );
-const UNIQUE: Claim =
-    Claim::at_end("ids-are-unique", "No id is given twice", "Two records with one id overwrite each other.");
-const COMPLETE: Claim = Claim::at_end(
+const UNIQUE: Property =
+    Property::at_end("ids-are-unique", "No id is given twice", "Two records with one id overwrite each other.");
+const COMPLETE: Property = Property::at_end(
     "sets-converge",
     "The last reads have every acknowledged value, once, and nothing invented",
     "A message that is sent only once is lost in a partition.",
 );
-const SUMMED: Claim = Claim::at_end(
+const SUMMED: Property = Property::at_end(
     "counters-converge",
     "Every last read is the sum of the additions",
     "An addition must count exactly once on every node.",
 );
-const LINEARIZABLE: Claim = Claim::at_end(
+const LINEARIZABLE: Property = Property::at_end(
     "linearizable",
     "Each key behaves like a single register",
     "Clients must not notice that there are replicas.",
 );
-const ISOLATED: Claim = Claim::at_end(
+const ISOLATED: Property = Property::at_end(
     "transactions-are-isolated",
     "There is no anomaly that the isolation level excludes",
     "Applications rely on the level to keep their own invariants.",
 );
-const ORDERED: Claim = Claim::at_end(
+const ORDERED: Property = Property::at_end(
     "logs-are-consistent",
     "Every acknowledged message has one offset, and is polled in order",
     "A consumer knows only its offset, so it cannot notice a message that it has missed.",
 );
 
 /// The property of a workload, and the model that judges it.
-fn promise(kind: Kind) -> (Claim, &'static str) {
+fn promise(kind: Kind) -> (Property, &'static str) {
     match kind {
         Kind::Echo => (ECHOED, echo::NAME),
         Kind::UniqueIds => (UNIQUE, unique_ids::NAME),
@@ -83,7 +83,7 @@ impl Answers {
     }
 
     /// The property of each workload.
-    pub(in super::super) const PROMISES: [Claim; 7] =
+    pub(in super::super) const PROMISES: [Property; 7] =
         [ECHOED, UNIQUE, COMPLETE, SUMMED, LINEARIZABLE, ISOLATED, ORDERED];
 
     fn record(&mut self, world: &World<Msg>, node: NodeId, client: &Client, findings: &mut Findings) {
@@ -111,7 +111,8 @@ impl Answers {
             if world.incarnation(node) > 0 {
                 return Some(Judgement::unknown(format!("{name} crashed; let faults strike servers only")));
             }
-            let is_calm = world.calm_since().is_some_and(|since| Some(since.since(Time::ZERO)) < client.last_reads_at);
+            let is_calm =
+                world.fault_free_since().is_some_and(|since| Some(since.since(Time::ZERO)) < client.last_reads_at);
             if !client.is_finished && client.was_refused && is_calm {
                 let headline = format!("the last reads of {name} failed or timed out, although no fault was left");
                 return Some(Judgement { verdict: Verdict::Fail, ..Judgement::unknown(headline) });
@@ -159,7 +160,7 @@ fn never_succeeded(history: &History) -> Option<&str> {
 }
 
 impl Monitor<Msg> for Answers {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![FIT, promise(self.kind).0]
     }
 

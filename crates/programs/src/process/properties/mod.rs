@@ -10,17 +10,17 @@ use super::message::Msg;
 use super::node::{Cause, Remote, Seat, Stop};
 use super::settings::Timing;
 use super::workload::Client;
-use faultlab_check::{Claim, Findings, Monitor, Remark};
+use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 
-const RUNNING: Claim = Claim::always(
+const RUNNING: Property = Property::always(
     "nodes-keep-running",
     "Every node answers `init`, and none ends by itself",
     "A program that ends has usually met an exception or a message that it does not know.",
 );
 
-const WELL_FORMED: Claim = Claim::always(
+const WELL_FORMED: Property = Property::always(
     "messages-are-well-formed",
     "Every line of output is a message to a node that exists",
     "Standard output is the network. Logs that go there, or threads that write at once, corrupt it.",
@@ -34,7 +34,7 @@ pub(super) fn seat(world: &World<Msg>) -> &Seat {
 pub(super) struct Conduct;
 
 impl Monitor<Msg> for Conduct {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![RUNNING, WELL_FORMED]
     }
 

@@ -4,7 +4,7 @@ use super::super::Nodes;
 use super::super::properties::Answers;
 use super::file::File;
 use super::{Scenario, refusals};
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
     AnyPattern, AnyScenario, Bug, Counter, Problem, ScenarioError, SettingInfo, SettingTable, forward,
@@ -20,7 +20,7 @@ macro_rules! described_by_nodes {
             config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>, tables: Vec<SettingTable>, schema: schemars::Schema
         }
 
-        fn claims(&self) -> Vec<Claim> {
+        fn claims(&self) -> Vec<Property> {
             let common = Nodes.claims().into_iter().filter(|claim| !Answers::PROMISES.contains(claim));
             common.chain(Answers::PROMISES).collect()
         }

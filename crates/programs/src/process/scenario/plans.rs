@@ -28,12 +28,12 @@ pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64)
 }
 
 /// At most eight faults. Those of a storm overlap most, and those of `zombies` last longest.
-fn nemesis(file: &File, class: Class, chance: &mut Stream) -> Table {
+fn nemesis(file: &File, class: Class, rng: &mut Stream) -> Table {
     let mut kinds = file.config.tolerates.clone();
     kinds.retain(|kind| file.config.nodes > 1 || *kind != NemesisKind::Partition);
     if class == Class::Swarm && !kinds.is_empty() {
-        let certain = chance.one_of(&kinds);
-        kinds.retain(|kind| *kind == certain || chance.below(2) == 0);
+        let certain = rng.one_of(&kinds);
+        kinds.retain(|kind| *kind == certain || rng.below(2) == 0);
     }
     let part = |parts: u64| Span::from_nanos(file.until().as_nanos() / parts);
     let (gap, longest, at_once) = match class {

@@ -7,7 +7,7 @@ use super::super::settings::Load;
 use super::super::{STRAY_ANSWERS, TIMEOUTS};
 use super::consumer::Consumer;
 use super::{Answer, Function, Kind, Op};
-use faultlab_core::actor::{Actor, Context, OpId, Sheet};
+use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_history::history::Datum;
@@ -166,8 +166,8 @@ impl Actor<Msg> for Client {
         "client"
     }
 
-    fn tell(&self, _: &HasFolder, sheet: &mut Sheet) {
-        sheet.line("request", self.events.len(), |words| match &self.events[..] {
+    fn describe(&self, _: &HasFolder, lines: &mut StateLines) {
+        lines.line("request", self.events.len(), |words| match &self.events[..] {
             [.., Event::Begun(op)] => words.shown(op).text(", waits for ").node(self.server),
             [.., Event::Begun(op), Event::Ended(answer)] => words.shown(op).text(" → ").shown(answer),
             _ => words.text("none yet"),

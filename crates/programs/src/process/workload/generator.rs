@@ -37,8 +37,8 @@ impl Generator {
     }
 
     /// A key in use, and a value that was never written to it.
-    fn write(&mut self, chance: &mut Stream) -> (i64, i64) {
-        let slot = &mut self.keys[chance.below(self.load.keys.into()) as usize];
+    fn write(&mut self, rng: &mut Stream) -> (i64, i64) {
+        let slot = &mut self.keys[rng.below(self.load.keys.into()) as usize];
         if slot.1 == i64::from(self.load.max_writes_per_key) {
             *slot = (self.next_key, 0);
             self.next_key += 1;
@@ -47,57 +47,57 @@ impl Generator {
         *slot
     }
 
-    fn register(&mut self, chance: &mut Stream) -> Op {
+    fn register(&mut self, rng: &mut Stream) -> Op {
         let key = (self.fresh() + WEIGHT_OF_UNKNOWN * self.unknown.get()) / OPERATIONS_PER_KEY;
-        let (function, values) = match chance.below(6) {
+        let (function, values) = match rng.below(6) {
             0..3 => (Function::Read, 0),
             3 => (Function::Write, 1),
             _ => (Function::Cas, 2),
         };
-        Op::new(function, [key].into_iter().chain((0..values).map(|_| chance.below(5) as i64)).map(Datum::Int))
+        Op::new(function, [key].into_iter().chain((0..values).map(|_| rng.below(5) as i64)).map(Datum::Int))
     }
 
-    fn transaction(&mut self, write: &str, chance: &mut Stream) -> Op {
-        let steps = (0..=chance.below(self.load.max_txn_length.into())).map(|_| {
-            if chance.below(2) == 0 {
-                return Datum::list([Datum::text("r"), chance.one_of(&self.keys).0.into(), Datum::Nil]);
+    fn transaction(&mut self, write: &str, rng: &mut Stream) -> Op {
+        let steps = (0..=rng.below(self.load.max_txn_length.into())).map(|_| {
+            if rng.below(2) == 0 {
+                return Datum::list([Datum::text("r"), rng.one_of(&self.keys).0.into(), Datum::Nil]);
             }
-            let (key, value) = self.write(chance);
+            let (key, value) = self.write(rng);
             Datum::list([Datum::text(write), key.into(), value.into()])
         });
         Op::new(Function::Txn, steps)
     }
 
-    fn log(&mut self, is_first: bool, chance: &mut Stream) -> Op {
+    fn log(&mut self, is_first: bool, rng: &mut Stream) -> Op {
         let name = |key: i64| Datum::text(&key.to_string());
-        match if is_first { 0 } else { chance.below(100) } {
+        match if is_first { 0 } else { rng.below(100) } {
             0..8 => {
-                let certain = chance.one_of(&self.keys);
-                let keys = self.keys.iter().filter(|key| **key == certain || chance.below(2) == 0);
+                let certain = rng.one_of(&self.keys);
+                let keys = self.keys.iter().filter(|key| **key == certain || rng.below(2) == 0);
                 Op::new(Function::Assign, keys.map(|(key, _)| name(*key)))
             }
             8 => Op::new(Function::Crash, []),
-            9..55 => Op::new(Function::Send, [name(self.write(chance).0), self.fresh().into()]),
+            9..55 => Op::new(Function::Send, [name(self.write(rng).0), self.fresh().into()]),
             _ => Op::new(Function::Poll, []),
         }
     }
 }
 
 impl Workload<Msg> for Generator {
-    fn next(&mut self, _: usize, number: u64, chance: &mut Stream) -> Option<Op> {
+    fn next(&mut self, _: usize, number: u64, rng: &mut Stream) -> Option<Op> {
         let of = |function, number| Op::new(function, [Datum::Int(number)]);
         Some(match self.load.kind {
             Kind::Echo => Op::new(Function::Echo, [Datum::text(&format!("Please echo {}", self.fresh()))]),
             Kind::UniqueIds => Op::new(Function::Generate, []),
-            Kind::LinKv => self.register(chance),
-            Kind::TxnListAppend => self.transaction("append", chance),
-            Kind::TxnRwRegister => self.transaction("w", chance),
-            Kind::Kafka => self.log(number == 0, chance),
-            _ if chance.below(2) == 0 => Op::new(Function::Read, []),
+            Kind::LinKv => self.register(rng),
+            Kind::TxnListAppend => self.transaction("append", rng),
+            Kind::TxnRwRegister => self.transaction("w", rng),
+            Kind::Kafka => self.log(number == 0, rng),
+            _ if rng.below(2) == 0 => Op::new(Function::Read, []),
             Kind::Broadcast => of(Function::Broadcast, self.fresh()),
             Kind::GSet => of(Function::Add, self.fresh()),
-            Kind::GCounter => of(Function::Add, chance.below(5) as i64),
-            Kind::PnCounter => of(Function::Add, chance.below(10) as i64 - 5),
+            Kind::GCounter => of(Function::Add, rng.below(5) as i64),
+            Kind::PnCounter => of(Function::Add, rng.below(10) as i64 - 5),
         })
     }
 

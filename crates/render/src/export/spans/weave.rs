@@ -3,7 +3,7 @@
 use super::{Headers, Side, Span};
 use crate::export::messages::stopped;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::trace::{Outcome, Record, RecordId, Trace, What};
+use faultlab_core::engine::trace::{Outcome, Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Span as Length, Time};
 
 /// A request: who made it, and the number of the attempt.
@@ -57,39 +57,39 @@ impl<'t> Weaver<'t> {
         let Some(node) = record.node else { return };
         let time = record.time;
         match &record.what {
-            What::Invoke { op, text } => {
+            RecordKind::Invoke { op, text } => {
                 self.notes.clear();
                 let name = text.split([' ', '(']).next().unwrap_or(text);
                 let place = self.begin(record, Side::Operation, node, name, *op);
                 self.operations.insert(*op, place);
             }
-            What::Return { op, text, outcome } => {
+            RecordKind::Return { op, text, outcome } => {
                 if let Some(place) = self.operations.get(op).copied() {
                     self.note(place);
                     let error = (*outcome != Outcome::Ok).then_some(text.as_str());
                     self.end(place, time, error);
                 }
             }
-            What::Send { to, kind: "request", text, passage } => {
+            RecordKind::Send { to, kind: "request", text, passage } => {
                 let stopped = stopped(*passage).map(|why| (time, format!("request {why}")));
                 self.request(record, node, *to, text, stopped);
             }
-            What::Deliver { from, kind: "request", text, waited } => {
+            RecordKind::Deliver { from, kind: "request", text, waited } => {
                 self.notes.clear();
                 self.arrival(record, node, *from, text, *waited);
             }
-            What::Drop { from: Some(_), kind: "request", .. } => {
+            RecordKind::Drop { from: Some(_), kind: "request", .. } => {
                 let call = record.cause.and_then(|send| self.of_record(send));
                 if let Some(place) = call {
                     self.spans[place].events.push((time, "request dropped by the receiver".into()));
                 }
             }
-            What::Send { to, kind: "reply", text, .. } => self.answer(node, *to, text, time),
-            What::Deliver { kind: "reply", text, .. } => {
+            RecordKind::Send { to, kind: "reply", text, .. } => self.answer(node, *to, text, time),
+            RecordKind::Deliver { kind: "reply", text, .. } => {
                 self.notes.clear();
                 self.answered(node, text, time);
             }
-            What::Send { kind: "cancel", text, .. } => {
+            RecordKind::Send { kind: "cancel", text, .. } => {
                 let call = number(text, "attempt: ").and_then(|number| self.calls.get(&(node, number))).copied();
                 if let Some(place) = call.filter(|place| self.spans[*place].ended.is_none()) {
                     self.spans[place].events.push((time, "cancelled".into()));
@@ -97,18 +97,18 @@ impl<'t> Weaver<'t> {
                     self.end(place, time, late.then_some("TimedOut"));
                 }
             }
-            What::Deliver { .. } | What::Timer { .. } => self.notes.clear(),
-            What::Note { name, .. } if *name != CALLS => self.notes.push((time, *name)),
-            What::Crash { .. } | What::Panic { .. } => {
+            RecordKind::Deliver { .. } | RecordKind::Timer { .. } => self.notes.clear(),
+            RecordKind::Note { name, .. } if *name != CALLS => self.notes.push((time, *name)),
+            RecordKind::Crash { .. } | RecordKind::Panic { .. } => {
                 for place in self.open_on(node) {
                     self.spans[place].events.push((time, "crash".into()));
                     self.end(place, time, Some("crash"));
                 }
             }
-            What::Pause => self.fault(node, time, "paused"),
-            What::Resume => self.cure(node, time, "paused"),
-            What::Impaired { by } => self.fault(node, time, by.word()),
-            What::Mended { of } => self.cure(node, time, of.word()),
+            RecordKind::Pause => self.fault(node, time, "paused"),
+            RecordKind::Resume => self.cure(node, time, "paused"),
+            RecordKind::Impaired { by } => self.fault(node, time, by.word()),
+            RecordKind::Mended { of } => self.cure(node, time, of.word()),
             _ => {}
         }
     }

@@ -6,7 +6,7 @@ use crate::charts::palette::WRONG;
 use crate::charts::picture::Type;
 use crate::export::messages::{Fate, Message};
 use crate::export::told;
-use faultlab_core::engine::trace::What;
+use faultlab_core::engine::trace::RecordKind;
 
 impl Diagram<'_> {
     /// Where a message's arrow begins and ends.
@@ -36,7 +36,7 @@ impl Diagram<'_> {
             _ => self.out.head(start, tip, colour),
         }
         let Fate::Ended(_, record) = message.fate else { return };
-        if let (What::Deliver { .. }, Some(lane)) = (&record.what, self.lane(message.to)) {
+        if let (RecordKind::Deliver { .. }, Some(lane)) = (&record.what, self.lane(message.to)) {
             self.out.dot((self.x(record.time), lane.y), 2.6, colour);
         }
     }

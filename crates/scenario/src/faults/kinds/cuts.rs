@@ -2,7 +2,7 @@
 
 use super::{Draw, Drawn, FaultKind, Whom, fits, links_between, links_in, no_problems};
 use crate::tables::select::Selector;
-use faultlab_core::sim::fault::{Action, Who};
+use faultlab_core::sim::fault::{Action, Targets};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ pub(crate) static PARTITION: FaultKind = FaultKind {
 pub(crate) static DRAW_PARTITION: Draw = Draw {
     place: 1,
     servers: 1,
-    fill: |fault, targets, chance| fault.partition = Some(vec![targets.some(chance), targets.others(chance)]),
+    fill: |fault, targets, rng| fault.partition = Some(vec![targets.some(rng), targets.others(rng)]),
 };
 
 /// Links that lose all messages, while the other direction works.
@@ -55,8 +55,8 @@ pub(crate) static ONE_WAY: FaultKind = FaultKind {
 pub(crate) static DRAW_ONE_WAY: Draw = Draw {
     place: 7,
     servers: 1,
-    fill: |fault, targets, chance| {
-        let (from, to) = targets.one_end(chance);
+    fill: |fault, targets, rng| {
+        let (from, to) = targets.one_end(rng);
         fault.one_way = Some(Box::new(OneWayTable { from, to }));
     },
 };
@@ -77,7 +77,7 @@ pub(crate) static BRIDGE: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&Draw {
         place: 9,
         servers: 3,
-        fill: |fault, _, _| fault.bridge = Some(Selector(Who::Random(1))),
+        fill: |fault, _, _| fault.bridge = Some(Selector(Targets::Random(1))),
     }]),
 };
 
@@ -92,5 +92,9 @@ pub(crate) static RING: FaultKind = FaultKind {
         let message = format!("a ring needs at least 4 nodes, this one has {}", ring.len());
         (ring.len() < 4).then_some(("ring", message, "name at least four nodes, or run more servers"))
     },
-    drawn: Drawn::Alone(&[&Draw { place: 10, servers: 4, fill: |fault, _, _| fault.ring = Some(Selector(Who::All)) }]),
+    drawn: Drawn::Alone(&[&Draw {
+        place: 10,
+        servers: 4,
+        fill: |fault, _, _| fault.ring = Some(Selector(Targets::All)),
+    }]),
 };

@@ -59,9 +59,9 @@ pub(crate) static DEGRADE: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&Draw {
         place: 11,
         servers: 1,
-        fill: |fault, targets, chance| {
-            let (loss, latency) = (Some(some_share(chance)), Some(LATE.into()));
-            fault.degrade = Some(Box::new(DegradeTable { loss, latency, ..DegradeTable::of(targets.some(chance)) }));
+        fill: |fault, targets, rng| {
+            let (loss, latency) = (Some(some_share(rng)), Some(LATE.into()));
+            fault.degrade = Some(Box::new(DegradeTable { loss, latency, ..DegradeTable::of(targets.some(rng)) }));
         },
     }]),
 };
@@ -147,10 +147,10 @@ pub(crate) static CLOG: FaultKind = FaultKind {
 pub(crate) static DRAW_CLOG: Draw = Draw {
     place: 8,
     servers: 1,
-    fill: |fault, targets, chance| {
-        let to_all = chance.below(2) == 0;
-        let (from, release) = (targets.some(chance), ReleaseSetting::Random);
-        let to = if to_all { every_node() } else { targets.others(chance) };
+    fill: |fault, targets, rng| {
+        let to_all = rng.below(2) == 0;
+        let (from, release) = (targets.some(rng), ReleaseSetting::Random);
+        let to = if to_all { every_node() } else { targets.others(rng) };
         fault.clog = Some(Box::new(ClogTable { from, to, both_ways: true, release }));
     },
 };
@@ -199,9 +199,9 @@ pub(crate) static BANDWIDTH: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&Draw {
         place: 12,
         servers: 1,
-        fill: |fault, targets, chance| {
+        fill: |fault, targets, rng| {
             // From one message in two milliseconds to one in a quarter of a second.
-            let (from, rate) = (targets.some(chance), ByteRate::per_second(256 << chance.below(8)));
+            let (from, rate) = (targets.some(rng), ByteRate::per_second(256 << rng.below(8)));
             let table = BandwidthTable { from, to: every_node(), both_ways: true, rate, queue: None };
             fault.bandwidth = Some(Box::new(table));
         },

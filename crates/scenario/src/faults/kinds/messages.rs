@@ -2,9 +2,9 @@
 
 use super::{Draw, Drawn, FaultKind, Whom, Wrong, fits, links_between, links_in};
 use crate::faults::table::FaultTable;
-use crate::faults::targets::{Targets, some_share};
+use crate::faults::targets::{Candidates, some_share};
 use crate::tables::select::{Selector, every_node};
-use faultlab_core::engine::network::window::{Change, Selection, Treatment, Which};
+use faultlab_core::engine::network::window::{Change, MessageFault, Selection, Which};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Share, SpanRange};
 use faultlab_core::sim::fault::Action;
@@ -39,7 +39,7 @@ pub struct PickTable {
 }
 
 impl PickTable {
-    fn action(&self, treatment: Treatment) -> Action {
+    fn action(&self, treatment: MessageFault) -> Action {
         Action::Window(links_between(&self.from, &self.to, false), Change::Select(self.selection(), treatment))
     }
 
@@ -89,9 +89,9 @@ impl PickTable {
     }
 
     /// Some of the messages that some servers send, or get.
-    fn draw(targets: &Targets, chance: &mut Stream) -> Self {
-        let (from, to) = targets.one_end(chance);
-        Self { from, to, kind: None, count: None, nth: None, every: None, share: Some(some_share(chance)) }
+    fn draw(targets: &Candidates, rng: &mut Stream) -> Self {
+        let (from, to) = targets.one_end(rng);
+        Self { from, to, kind: None, count: None, nth: None, every: None, share: Some(some_share(rng)) }
     }
 }
 
@@ -110,13 +110,13 @@ pub(crate) static DROP: FaultKind = FaultKind {
     name: "drop",
     whom: links_in!(drop),
     harms: false,
-    action: |fault| fault.drop.as_ref().map(|pick| pick.action(Treatment::Drop)),
+    action: |fault| fault.drop.as_ref().map(|pick| pick.action(MessageFault::Drop)),
     problems: |fault, _| fault.drop.as_ref().map_or_else(Vec::new, |pick| pick.problems("drop")),
     misfit: fits,
     drawn: Drawn::Alone(&[&Draw {
         place: 13,
         servers: 1,
-        fill: |fault, targets, chance| fault.drop = Some(Box::new(PickTable::draw(targets, chance))),
+        fill: |fault, targets, rng| fault.drop = Some(Box::new(PickTable::draw(targets, rng))),
     }]),
 };
 
@@ -124,13 +124,13 @@ pub(crate) static DUPLICATE: FaultKind = FaultKind {
     name: "duplicate",
     whom: links_in!(duplicate),
     harms: false,
-    action: |fault| fault.duplicate.as_ref().map(|pick| pick.action(Treatment::Duplicate)),
+    action: |fault| fault.duplicate.as_ref().map(|pick| pick.action(MessageFault::Duplicate)),
     problems: |fault, _| fault.duplicate.as_ref().map_or_else(Vec::new, |pick| pick.problems("duplicate")),
     misfit: fits,
     drawn: Drawn::Alone(&[&Draw {
         place: 14,
         servers: 1,
-        fill: |fault, targets, chance| fault.duplicate = Some(Box::new(PickTable::draw(targets, chance))),
+        fill: |fault, targets, rng| fault.duplicate = Some(Box::new(PickTable::draw(targets, rng))),
     }]),
 };
 
@@ -180,7 +180,7 @@ pub(crate) static DELAY: FaultKind = FaultKind {
     name: "delay",
     whom: links_in!(delay),
     harms: false,
-    action: |fault| fault.delay.as_ref().map(|delay| delay.pick().action(Treatment::Delay(delay.by))),
+    action: |fault| fault.delay.as_ref().map(|delay| delay.pick().action(MessageFault::Delay(delay.by))),
     problems: |fault, _| {
         let Some(delay) = &fault.delay else { return Vec::new() };
         let mut problems = delay.pick().problems("delay");
@@ -197,7 +197,7 @@ pub(crate) static LATE_COPY: FaultKind = FaultKind {
     name: "late_copy",
     whom: links_in!(late_copy),
     harms: false,
-    action: |fault| fault.late_copy.as_ref().map(|copy| copy.pick().action(Treatment::Duplicate)),
+    action: |fault| fault.late_copy.as_ref().map(|copy| copy.pick().action(MessageFault::Duplicate)),
     problems: |fault, _| {
         let Some(copy) = &fault.late_copy else { return Vec::new() };
         let mut problems = copy.pick().problems("late_copy");
@@ -249,8 +249,8 @@ pub(crate) static CORRUPT: FaultKind = FaultKind {
     drawn: Drawn::Alone(&[&Draw {
         place: 15,
         servers: 1,
-        fill: |fault, targets, chance| {
-            let (from, share) = (targets.some(chance), some_share(chance));
+        fill: |fault, targets, rng| {
+            let (from, share) = (targets.some(rng), some_share(rng));
             fault.corrupt = Some(Box::new(CorruptTable { from, to: every_node(), both_ways: true, share }));
         },
     }]),

@@ -12,14 +12,14 @@ pub(crate) mod messages;
 pub(crate) mod nodes;
 
 use super::table::FaultTable;
-use super::targets::Targets;
+use super::targets::Candidates;
 use crate::tables::machines::{DiskTable, NodesTable};
 use crate::tables::network::NetworkTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::sim::ailment::Ailment;
 use faultlab_core::sim::fault::{Action, Links};
+use faultlab_core::sim::node_fault::NodeFault;
 
 /// A kind of fault. Its functions take any `[[fault]]` and find nothing in one of another kind.
 pub(crate) struct FaultKind {
@@ -126,7 +126,7 @@ pub(crate) struct Draw {
     /// How many servers it takes to have an effect.
     pub(crate) servers: usize,
     /// Writes it into a fault that has only its times.
-    pub(crate) fill: fn(&mut FaultTable, &Targets, &mut Stream),
+    pub(crate) fill: fn(&mut FaultTable, &Candidates, &mut Stream),
 }
 
 /// A selector of nodes in a field of [`FaultTable`], or in a field of the table that stands there.
@@ -162,8 +162,8 @@ fn fits(_: &FaultTable, _: &[NodeInfo]) -> Option<Wrong> {
     None
 }
 
-fn at_nodes(who: &Selector, ailment: Ailment) -> Action {
-    Action::Node(who.0.clone(), ailment)
+fn at_nodes(who: &Selector, node_fault: NodeFault) -> Action {
+    Action::Node(who.0.clone(), node_fault)
 }
 
 fn links_between(from: &Selector, to: &Selector, both_ways: bool) -> Links {
@@ -180,7 +180,7 @@ mod tests {
     #[test]
     fn a_drawn_fault_is_of_the_kind_that_draws_it() {
         let node = |index: usize| NodeInfo { name: format!("n{index}"), client: false, region: None };
-        let targets = Targets::of(&(0..5).map(node).collect::<Vec<_>>(), &["leader"]);
+        let targets = Candidates::of(&(0..5).map(node).collect::<Vec<_>>(), &["leader"]);
         let mut places = OrderedSet::new();
         for kind in FaultTable::all_kinds() {
             for draw in kind.drawn.alone() {

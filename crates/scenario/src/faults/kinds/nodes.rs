@@ -4,8 +4,8 @@ use super::{Draw, Drawn, FaultKind, Tables, Whom, Wrong, at_nodes, fits, no_prob
 use crate::faults::table::FaultTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_core::sim::ailment::{Ailment, Slowness};
-use faultlab_core::sim::fault::{Action, Who};
+use faultlab_core::sim::fault::{Action, Targets};
+use faultlab_core::sim::node_fault::{NodeFault, Slowness};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -20,10 +20,10 @@ pub(crate) static CRASH: FaultKind = FaultKind {
 };
 
 pub(crate) static DRAW_CRASH: Draw =
-    Draw { place: 2, servers: 1, fill: |fault, targets, chance| fault.crash = Some(targets.some(chance)) };
+    Draw { place: 2, servers: 1, fill: |fault, targets, rng| fault.crash = Some(targets.some(rng)) };
 
 pub(crate) static DRAW_RESTART_OF_ALL: Draw =
-    Draw { place: 6, servers: 1, fill: |fault, _, _| fault.crash = Some(Selector(Who::All)) };
+    Draw { place: 6, servers: 1, fill: |fault, _, _| fault.crash = Some(Selector(Targets::All)) };
 
 fn crash(fault: &FaultTable) -> Option<Action> {
     let who = fault.crash.as_ref()?;
@@ -31,7 +31,7 @@ fn crash(fault: &FaultTable) -> Option<Action> {
         return Some(Action::Crash(who.0.clone()));
     }
     let restart_delay = fault.restart_delay.unwrap_or(SpanRange::exactly(Span::ZERO));
-    Some(at_nodes(who, Ailment::Crash { wipe: fault.wipe, restart_delay }))
+    Some(at_nodes(who, NodeFault::Crash { wipe: fault.wipe, restart_delay }))
 }
 
 /// Looks at what belongs to a crash and stands beside it, so also at faults of other kinds.
@@ -65,7 +65,7 @@ pub(crate) static PAUSE: FaultKind = FaultKind {
 };
 
 pub(crate) static DRAW_PAUSE: Draw =
-    Draw { place: 3, servers: 1, fill: |fault, targets, chance| fault.pause = Some(targets.some(chance)) };
+    Draw { place: 3, servers: 1, fill: |fault, targets, rng| fault.pause = Some(targets.some(rng)) };
 
 /// How many times slower a fault may make a node.
 const SLOWEST: u32 = 1_000;
@@ -97,7 +97,7 @@ pub(crate) static SLOW: FaultKind = FaultKind {
     harms: false,
     action: |fault| {
         let SlowTable { who, work, disk } = fault.slow.as_ref()?;
-        Some(at_nodes(who, Ailment::Slow(Slowness { work: *work, disk: *disk })))
+        Some(at_nodes(who, NodeFault::Slow(Slowness { work: *work, disk: *disk })))
     },
     problems: slow_problems,
     misfit: fits,
@@ -107,9 +107,9 @@ pub(crate) static SLOW: FaultKind = FaultKind {
 pub(crate) static DRAW_SLOW_DISK: Draw = Draw {
     place: 5,
     servers: 1,
-    fill: |fault, targets, chance| {
-        let disk = 2 << chance.below(6);
-        fault.slow = Some(SlowTable { who: targets.some(chance), work: 1, disk });
+    fill: |fault, targets, rng| {
+        let disk = 2 << rng.below(6);
+        fault.slow = Some(SlowTable { who: targets.some(rng), work: 1, disk });
     },
 };
 

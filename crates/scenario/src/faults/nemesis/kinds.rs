@@ -11,7 +11,7 @@ use crate::faults::upon::UponTable;
 use crate::tables::select::{Selector, every_node};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Drift, Share, SignedSpan, Span, SpanRange};
-use faultlab_core::sim::fault::Who;
+use faultlab_core::sim::fault::Targets;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -83,38 +83,38 @@ impl Kind {
         lasts: Span,
         who: Selector,
         messages: &[&'static str],
-        chance: &mut Stream,
+        rng: &mut Stream,
     ) -> (FaultTable, Span) {
         let lasts = if self == Self::Restart { lasts.min(QUICK) } else { lasts };
         let mut fault = FaultTable::at(at, lasts);
         match self {
-            Self::Partition => fault.partition = Some(vec![who, Selector(Who::Rest)]),
-            Self::Isolate => fault.partition = Some(vec![who, Selector(Who::Named(vec!["*".into()]))]),
+            Self::Partition => fault.partition = Some(vec![who, Selector(Targets::Rest)]),
+            Self::Isolate => fault.partition = Some(vec![who, Selector(Targets::Named(vec!["*".into()]))]),
             Self::Crash | Self::Restart => fault.crash = Some(who),
-            Self::Blackout => fault.crash = Some(Selector(Who::All)),
+            Self::Blackout => fault.crash = Some(Selector(Targets::All)),
             Self::Ring => fault.ring = Some(who),
             Self::Pause => fault.pause = Some(who),
-            Self::SlowDisk => fault.slow = Some(SlowTable { who, work: 1, disk: 2 + chance.below(49) as u32 }),
+            Self::SlowDisk => fault.slow = Some(SlowTable { who, work: 1, disk: 2 + rng.below(49) as u32 }),
             Self::Stall => fault.stall = Some(who),
             Self::DiskFull => fault.disk_full = Some(who),
             Self::DiskError => fault.disk_error = Some(who),
             Self::ClockStep => {
-                let by = signed(log_uniform(SpanRange::new(Span::from_millis(1), Span::from_secs(2)), chance), chance);
+                let by = signed(log_uniform(SpanRange::new(Span::from_millis(1), Span::from_secs(2)), rng), rng);
                 fault.clock_step = Some(ClockStepTable { who, by });
             }
             Self::ClockDrift => {
-                let by = Drift::from_ppm(chance.below(200_001) as i32 - 100_000);
+                let by = Drift::from_ppm(rng.below(200_001) as i32 - 100_000);
                 fault.clock_drift = Some(ClockDriftTable { who, by });
             }
             Self::Deaf => fault.one_way = Some(Box::new(OneWayTable { from: every_node(), to: who })),
             Self::Mute => fault.one_way = Some(Box::new(OneWayTable { from: who, to: every_node() })),
             Self::SlowLinks => {
-                let late = log_uniform(SpanRange::new(Span::from_millis(2), Span::from_millis(200)), chance);
+                let late = log_uniform(SpanRange::new(Span::from_millis(2), Span::from_millis(200)), rng);
                 let latency = Some(SpanRange::new(late, late.times(2)).into());
                 fault.degrade = Some(Box::new(DegradeTable { latency, ..DegradeTable::of(who) }));
             }
             Self::LossyLinks => {
-                let loss = Some(Share::from_ppm(50_000 + chance.below(450_001) as u32));
+                let loss = Some(Share::from_ppm(50_000 + rng.below(450_001) as u32));
                 fault.degrade = Some(Box::new(DegradeTable { loss, ..DegradeTable::of(who) }));
             }
             Self::Clog => {
@@ -122,17 +122,17 @@ impl Kind {
                 fault.clog = Some(Box::new(ClogTable { from, to, both_ways: true, release }));
             }
             Self::LateMessage => {
-                late_message(&mut fault, log_uniform(LATE, chance), messages, chance);
+                late_message(&mut fault, log_uniform(LATE, rng), messages, rng);
                 fault.delay.as_mut().expect("it was drawn").from = who;
             }
             Self::LateCopy => {
-                late_copy(&mut fault, log_uniform(LATE, chance), messages, chance);
+                late_copy(&mut fault, log_uniform(LATE, rng), messages, rng);
                 fault.late_copy.as_mut().expect("it was drawn").from = who;
             }
             Self::CrashUpon => {
-                let upon = UponTable { on: who, ..some_moment(lasts, messages, chance) };
+                let upon = UponTable { on: who, ..some_moment(lasts, messages, rng) };
                 (fault.upon, fault.lasts) = (Some(Box::new(upon)), Some(QUICK));
-                fault.crash = Some(Selector(Who::there()));
+                fault.crash = Some(Selector(Targets::there()));
                 return (fault, lasts + QUICK);
             }
         }
@@ -141,6 +141,6 @@ impl Kind {
 }
 
 /// Forwards or backwards by the toss of a coin.
-fn signed(span: Span, chance: &mut Stream) -> SignedSpan {
-    if chance.below(2) == 0 { SignedSpan::forwards(span) } else { SignedSpan::backwards(span) }
+fn signed(span: Span, rng: &mut Stream) -> SignedSpan {
+    if rng.below(2) == 0 { SignedSpan::forwards(span) } else { SignedSpan::backwards(span) }
 }

@@ -17,11 +17,11 @@ fn run(seed: u64) -> Run<'static> {
     }
 }
 
-fn size(who: &Who) -> u32 {
+fn size(who: &Targets) -> u32 {
     match who {
-        Who::Random(count) => *count,
-        Who::One(_) => 1,
-        Who::Minority => 2,
+        Targets::Random(count) => *count,
+        Targets::One(_) => 1,
+        Targets::Minority => 2,
         other => panic!("{other} is no usual target"),
     }
 }
@@ -84,7 +84,7 @@ fn another_seed_gives_other_faults_and_the_same_seed_the_same() {
 fn what_the_file_itself_takes_down_counts_as_harmed() {
     let nemesis = nemesis("kinds = [\"crash\"]\nevery = \"50ms..500ms\"");
     let mut own = FaultTable::at(Span::from_secs(4), Span::from_secs(8));
-    own.crash = Some(Selector(Who::Named(vec!["n1".into(), "n2".into()])));
+    own.crash = Some(Selector(Targets::Named(vec!["n1".into(), "n2".into()])));
     let others = [own];
     for seed in 0..50 {
         for fault in nemesis.draw(&Run { others: &others, ..run(seed) }) {
@@ -99,7 +99,7 @@ fn what_the_file_itself_takes_down_counts_as_harmed() {
 fn a_fault_more_in_the_file_leaves_those_elsewhere_in_time_as_they_were() {
     let nemesis = nemesis("kinds = [\"crash\", \"pause\"]\nevery = \"100ms..1s\"\nfor = \"10ms..200ms\"");
     let mut own = FaultTable::at(Span::from_secs(4), Span::from_secs(1));
-    own.crash = Some(Selector(Who::Named(vec!["n1".into(), "n2".into()])));
+    own.crash = Some(Selector(Targets::Named(vec!["n1".into(), "n2".into()])));
     let others = [own];
     let early = |faults: Vec<FaultTable>| -> Vec<String> {
         let outside = |at: Span| at < Span::from_millis(3_700) || at > Span::from_millis(5_300);

@@ -6,7 +6,7 @@ use crate::file::write::{self, Document};
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{RunOptions, run};
 use crate::tables::schedule::ScheduleTable;
-use faultlab_check::Standing;
+use faultlab_check::PropertyStatus;
 use faultlab_check::exhaustive::witness::Witness;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Span, Time};
@@ -56,7 +56,7 @@ impl Counterexample {
             let Some((_, seen)) = report.violations().find(|(name, _)| *name == property) else { continue };
             for judged in report.properties.iter().map(|property| &property.judged) {
                 match judged.standing {
-                    Standing::Held | Standing::Happened(_) => {}
+                    PropertyStatus::Held | PropertyStatus::Happened(_) => {}
                     _ if judged.claim.name == property => file.expect.violates.push(property.into()),
                     // The run is too short for the others, or its delays too long.
                     _ => file.expect.ignores.push(judged.claim.name.into()),

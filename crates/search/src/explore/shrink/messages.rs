@@ -6,7 +6,7 @@
 use super::{Search, ddmin};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::trace::{Passage, Trace, What};
+use faultlab_core::engine::trace::{Delivery, RecordKind, Trace};
 use faultlab_scenario::RunOptions;
 use toml::{Table, Value};
 
@@ -21,9 +21,9 @@ const CHANCES: [&str; 2] = ["loss", "duplicate"];
 
 /// Replaces losses and duplicates by chance by those of single messages, and takes away those that are not needed.
 pub(super) fn freeze(search: &mut Search<'_>) {
-    let chance =
+    let rng =
         |search: &Search<'_>, key: &str| search.best.0.get("network").is_some_and(|table| table.get(key).is_some());
-    if !CHANCES.iter().any(|key| chance(search, key)) {
+    if !CHANCES.iter().any(|key| rng(search, key)) {
         return;
     }
     let trace = search.read(&search.best).and_then(|scenario| {
@@ -61,16 +61,16 @@ fn singled_out(trace: &Trace) -> Vec<Value> {
     let mut sent: OrderedMap<(NodeId, NodeId), i64> = OrderedMap::new();
     let mut faults = Vec::new();
     for record in &trace.records {
-        let (Some(from), What::Send { to, passage, .. }) = (record.node, &record.what) else { continue };
+        let (Some(from), RecordKind::Send { to, passage, .. }) = (record.node, &record.what) else { continue };
         // What a partition stops is not counted on its link.
-        if *passage == Passage::Cut {
+        if *passage == Delivery::Cut {
             continue;
         }
         let nth = sent.entry((from, *to)).or_default();
         *nth += 1;
         let what = match passage {
-            Passage::Lost => "drop",
-            Passage::Duplicated { .. } => "duplicate",
+            Delivery::Lost => "drop",
+            Delivery::Duplicated { .. } => "duplicate",
             _ => continue,
         };
         let name = |node: NodeId| Value::String(trace.header.nodes[node.index()].name.clone());

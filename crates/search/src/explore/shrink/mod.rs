@@ -20,7 +20,7 @@ mod passes;
 mod seeds;
 mod trials;
 
-use faultlab_check::Standing;
+use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
@@ -159,7 +159,7 @@ struct Broken {
 /// What broke in a run, in the order in which it did.
 fn broken(report: &RunReport) -> Vec<Broken> {
     let broken = report.properties.iter().filter_map(|property| match &property.judged.standing {
-        Standing::Broken(violation) => {
+        PropertyStatus::Broken(violation) => {
             let text = violation.text.clone();
             Some(Broken { property: property.judged.claim.name, time: violation.time, text })
         }
@@ -172,7 +172,7 @@ fn broken(report: &RunReport) -> Vec<Broken> {
 
 /// What cannot be expected of so short a run: that something happens at least once, or that every fault has an effect.
 fn missed(report: &RunReport) -> Vec<&'static str> {
-    let open = |standing: &Standing| matches!(standing, Standing::NeverHappened | Standing::Unknown);
+    let open = |standing: &PropertyStatus| matches!(standing, PropertyStatus::NeverHappened | PropertyStatus::Unknown);
     let missed = report.properties.iter().filter(|property| open(&property.judged.standing));
     missed.map(|property| property.judged.claim.name).collect()
 }

@@ -2,7 +2,7 @@
 
 use super::{Broken, Search, ddmin, messages, names, numbers, seeds};
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::trace::{Trace, What};
+use faultlab_core::engine::trace::{RecordKind, Trace};
 use faultlab_core::engine::{Span, Time};
 use faultlab_scenario::{Document, RunOptions};
 use toml::{Table, Value};
@@ -214,7 +214,7 @@ fn operations(search: &mut Search<'_>) {
 /// What clients were asked in a run, as a file lists it.
 fn asked(trace: &Trace) -> Vec<Value> {
     let asked = trace.records.iter().filter_map(|record| {
-        let (What::Invoke { text, .. }, Some(client)) = (&record.what, record.node) else { return None };
+        let (RecordKind::Invoke { text, .. }, Some(client)) = (&record.what, record.node) else { return None };
         let name = &trace.header.nodes.get(client.index())?.name;
         let at = record.time.since(Time::ZERO).to_string();
         let fields = [("at", at), ("client", name.clone()), ("ask", text.clone())];

@@ -15,7 +15,7 @@ mod transaction;
 use super::config::Config;
 use super::message::Msg;
 use super::participant::Participant;
-use faultlab_check::{Claim, Findings, Interest, Memory, Monitor};
+use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -28,27 +28,27 @@ fn participant<'f>(fork: &'f Fork, id: NodeId) -> &'f Participant {
     fork.actor(id).expect("only participants get work")
 }
 
-const REPEATS: Claim = Claim::always(
+const REPEATS: Property = Property::always(
     "repeats-are-harmless",
     "A repeated request gets the same answer, and a late message revives nothing",
     "A node cannot tell a lost request from a lost answer, so it asks again.",
 );
-const TERMINATION: Claim = Claim::always(
+const TERMINATION: Property = Property::always(
     "known-outcomes-are-shared",
     "A server that knows the outcome, or may still abort, answers a participant that waits",
     "A participant in doubt keeps its locks until one server answers.",
 );
-const TICKETS: Claim = Claim::always(
+const TICKETS: Property = Property::always(
     "lost-locks-mean-no",
     "A participant that has lost the locks of a transaction votes no, even if it has them again",
     "Another transaction may have changed the items in between.",
 );
-const RELEASE: Claim = Claim::always(
+const RELEASE: Property = Property::always(
     "ended-work-is-released",
     "A node drops a transaction when its part ends, and deletes its record when it has ended everywhere",
     "Locks that wait for a timeout delay other transactions, and old records fill the disk.",
 );
-const SETTINGS: Claim = Claim::always(
+const SETTINGS: Property = Property::always(
     "settings-take-effect",
     "Nodes follow `locks`, `phases`, `one_phase`, `read_only`, `termination` and their timeouts",
     "A protocol that ignores them is still atomic, but it waits, aborts or writes more.",
@@ -77,7 +77,7 @@ fn is_ready(world: &World<Msg>, node: NodeId) -> bool {
 }
 
 impl Monitor<Msg> for Lookahead {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![REPEATS, TERMINATION, TICKETS, RELEASE, SETTINGS]
     }
 

@@ -36,18 +36,18 @@ use crate::raft::workload::Load;
 use crate::raft::{Client, Config, Msg, Server};
 use admin::AdminRules;
 use client::ClientRules;
-use faultlab_check::{Claim, Findings, Fork, Memory, Monitor};
+use faultlab_check::{Findings, Fork, Memory, Monitor, Property};
 use faultlab_core::actor::{Effect, Exchange, Input, Protocol, Transcript};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use server::ServerRules;
 
-const SERVERS: Claim = Claim::always(
+const SERVERS: Property = Property::always(
     "servers-follow-the-rules",
     "In a sample of its steps, a server sends, answers and sets what the protocol and its settings demand",
     "Timeouts and retries hide a forgotten message or a needless refusal. The cluster is then slower, and survives fewer faults.",
 );
-const CLIENTS: Claim = Claim::always(
+const CLIENTS: Property = Property::always(
     "clients-follow-the-rules",
     "In a sample of their steps, clients and the operator follow hints, pause, retry and give up as their settings demand",
     "A client that stays with a dead server gets no answer, and one that never pauses overloads the others.",
@@ -162,7 +162,7 @@ fn describe<P: Protocol>(world: &World<Msg>, exchange: &Exchange<P>) -> String {
 }
 
 impl Monitor<Msg> for Rules {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![SERVERS, CLIENTS]
     }
 

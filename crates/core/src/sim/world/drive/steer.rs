@@ -7,7 +7,7 @@ use crate::actor::history::HistoryEvent;
 use crate::actor::{Choices, Durable, Effect, Input, OpId, Protocol};
 use crate::engine::queue::Queue;
 use crate::engine::survival::OnCrash;
-use crate::engine::trace::{Passage, RecordId, What};
+use crate::engine::trace::{Delivery, RecordId, RecordKind};
 use crate::engine::{NodeId, Time};
 use crate::sim::operations::OpenOp;
 use crate::sim::steered::{Cause, InFlight, Pending, Stimulus};
@@ -23,7 +23,7 @@ impl<P: Protocol> World<P> {
     pub fn take_control(&mut self, operations: u64) -> usize {
         self.queue = Queue::new();
         // Any message may be late, so there is no calm in which a monitor could demand progress.
-        self.calm.begin(Time::ZERO);
+        self.fault_free.begin(Time::ZERO);
         let steering = &mut self.driven.steering;
         steering.nodes = vec![Box::new(Pending::new(0)); self.hosts.len()];
         let Some(driver) = &mut self.driver else { return 0 };
@@ -57,17 +57,17 @@ impl<P: Protocol> World<P> {
             Stimulus::Start => {
                 self.hosts[node.index()].up = true;
                 let incarnation = self.incarnation(node);
-                (Input::Start, self.note(None, node, &|| What::Start { incarnation }), code::START)
+                (Input::Start, self.note(None, node, &|| RecordKind::Start { incarnation }), code::START)
             }
             Stimulus::Message(from, message, cause) => {
                 let (kind, waited) = (message.kind(), Default::default());
-                let what = || What::Deliver { from, kind, text: format!("{message:?}"), waited };
+                let what = || RecordKind::Deliver { from, kind, text: format!("{message:?}"), waited };
                 let record = self.note(Some(cause), node, &what);
                 (Input::Message { from, message }, record, code::MESSAGE)
             }
             Stimulus::Timer(place) => {
                 let (timer, _, Cause(cause)) = self.pending_at(node).timers.remove(place);
-                let what = || What::Timer { name: format!("{timer:?}"), waited: Default::default() };
+                let what = || RecordKind::Timer { name: format!("{timer:?}"), waited: Default::default() };
                 (Input::Timer(timer), self.note(Some(cause), node, &what), code::TIMER)
             }
             Stimulus::Ask => (self.begin_operation(node), self.last_record, code::OP),
@@ -79,7 +79,7 @@ impl<P: Protocol> World<P> {
 
     /// Makes a record. Speed matters less here than the size of the code that each protocol gets.
     #[inline(never)]
-    fn note(&mut self, cause: Option<RecordId>, node: NodeId, what: &dyn Fn() -> What) -> RecordId {
+    fn note(&mut self, cause: Option<RecordId>, node: NodeId, what: &dyn Fn() -> RecordKind) -> RecordId {
         self.trace(cause, Some(node), what)
     }
 
@@ -88,7 +88,7 @@ impl<P: Protocol> World<P> {
         let (id, op) = (OpId(self.ops), self.next_operation(node).expect("the client can be asked").1.clone());
         self.pending_at(node).asked += 1;
         self.stats.count_invoke(self.now);
-        let record = self.note(None, node, &|| What::Invoke { op: id.0, text: format!("{op:?}") });
+        let record = self.note(None, node, &|| RecordKind::Invoke { op: id.0, text: format!("{op:?}") });
         self.history.push(HistoryEvent::Invoke { id, client: node, op: op.clone(), time: self.now });
         self.hosts[node.index()].ops.begin(OpenOp { id, invoked: self.now, record });
         Input::Op { id, op }
@@ -108,12 +108,12 @@ impl<P: Protocol> World<P> {
         self.changed.push(node);
         let role = self.node(node).role();
         if mem::replace(&mut self.hosts[node.index()].role, role) != role {
-            self.note(Some(cause), node, &|| What::Role { role });
+            self.note(Some(cause), node, &|| RecordKind::Role { role });
         }
     }
 
     fn blame(&mut self, node: NodeId, text: String, cause: RecordId) {
-        self.note(Some(cause), node, &|| What::Panic { text: text.clone() });
+        self.note(Some(cause), node, &|| RecordKind::Panic { text: text.clone() });
         self.panic = Some(Panic { node, text });
     }
 
@@ -137,7 +137,7 @@ impl<P: Protocol> World<P> {
             Effect::Write { write, lazily } => {
                 host.disk.queue.write();
                 let (instant, manner) = (host.disk.queue.is_instant(), if lazily { " (lazily)" } else { "" });
-                let record = self.note(Some(cause), node, &|| What::Write { text: format!("{write:?}{manner}") });
+                let record = self.note(Some(cause), node, &|| RecordKind::Write { text: format!("{write:?}{manner}") });
                 self.pending_at(node).unsynced.push(write);
                 if instant {
                     self.make_durable(node);
@@ -148,7 +148,7 @@ impl<P: Protocol> World<P> {
             Effect::Note { name, amount } => {
                 pending.notes.push((name, amount));
                 self.stats.count_note(name, amount);
-                self.note(Some(cause), node, &|| What::Note { name, amount });
+                self.note(Some(cause), node, &|| RecordKind::Note { name, amount });
             }
             Effect::Work(_) => {}
         }
@@ -158,12 +158,13 @@ impl<P: Protocol> World<P> {
         if to.index() >= self.hosts.len() {
             return self.blame(from, format!("it sent to {to}, but there is no such node"), cause);
         }
-        let (kind, mut label, mut passage) = (message.kind(), None, Passage::Lost);
+        let (kind, mut label, mut passage) = (message.kind(), None, Delivery::Lost);
         if let Some(following) = &mut self.driven.steering.following {
             passage = following.schedule.passage(to, label.insert(following.labels.next(from, to, kind)), self.until);
             self.stats.count_send(kind, message.size(), &passage);
         }
-        let cause = self.note(Some(cause), from, &|| What::Send { to, kind, text: format!("{message:?}"), passage });
+        let cause =
+            self.note(Some(cause), from, &|| RecordKind::Send { to, kind, text: format!("{message:?}"), passage });
         self.driven.steering.in_flight.push(InFlight { from, to, message, cause, label });
     }
 
@@ -179,7 +180,7 @@ impl<P: Protocol> World<P> {
         let writes = queue.begin().map_or(0, |_| queue.end());
         self.make_durable(node);
         let cause = self.pending_at(node).awaits_sync.take().map(|cause| cause.0);
-        self.note(cause, node, &|| What::Sync { writes });
+        self.note(cause, node, &|| RecordKind::Sync { writes });
         self.digest_event(node, code::SYNC);
         self.changed.push(node);
         self.only_synced = true;

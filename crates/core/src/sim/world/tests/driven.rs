@@ -36,7 +36,7 @@ fn a_test_holds_messages_and_lets_them_go_in_their_order() {
     let held = world.hold(WRITER, LISTENER);
     world.run_for(millis(100));
     assert!(heard(&world).is_empty());
-    world.relieve(held);
+    world.clear(held);
     world.run_for(millis(1));
     assert_eq!(heard(&world), [1, 2, 3, 4, 5, 6, 7, 8, 9]);
     world.partition(&[&[WRITER], &[LISTENER]]);
@@ -56,7 +56,7 @@ fn a_second_world_repeats_what_a_test_did_in_the_first() {
     first.restart(WRITER);
     let held = first.hold(WRITER, LISTENER);
     first.run_for(millis(50));
-    first.relieve(held);
+    first.clear(held);
     first.object("that was all".into());
     while first.step().is_some() {}
 

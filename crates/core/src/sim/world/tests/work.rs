@@ -3,8 +3,8 @@
 use super::{at, millis};
 use crate::actor::{Actor, Context, Protocol};
 use crate::engine::{Drift, NodeId, Time};
-use crate::sim::ailment::{Ailment, Slowness};
-use crate::sim::fault::{Action, Fault, Who};
+use crate::sim::fault::{Action, Fault, Targets};
+use crate::sim::node_fault::{NodeFault, Slowness};
 use crate::sim::{Cluster, Setup, World};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -59,16 +59,16 @@ impl Actor<Nothing> for Workers {
 }
 
 /// How often each timer has fired after 120 ms, if this is wrong with the machine from 55 ms to 95 ms.
-fn rang(ailment: Option<Ailment>) -> [usize; 3] {
+fn rang(node_fault: Option<NodeFault>) -> [usize; 3] {
     let mut cluster = Cluster::new();
     let node = cluster.server("shop", Workers::default());
     let mut setup = Setup::new(cluster, 1, millis(121));
-    let fault = |ailment| Fault {
+    let fault = |node_fault| Fault {
         at: at(55),
         lasts: Some(millis(40)),
-        action: Action::Node(Who::Named(vec!["shop".into()]), ailment),
+        action: Action::Node(Targets::Named(vec!["shop".into()]), node_fault),
     };
-    setup.faults = ailment.map(fault).into_iter().collect();
+    setup.faults = node_fault.map(fault).into_iter().collect();
     let mut world = World::new(setup);
     while world.step().is_some() {}
     assert_eq!(world.now(), Time::ZERO + millis(121));
@@ -80,12 +80,12 @@ fn rang(ailment: Option<Ailment>) -> [usize; 3] {
 fn a_slow_machine_takes_longer_for_the_work_that_begins_meanwhile() {
     assert_eq!(rang(None), [12, 6, 4]);
     // The first worker is done at 60 ms, then at 90 ms and at 120 ms; the second at 60 ms, and then at 120 ms.
-    let slow = Ailment::Slow(Slowness { work: 3, disk: 1 });
+    let slow = NodeFault::Slow(Slowness { work: 3, disk: 1 });
     assert_eq!(rang(Some(slow)), [8, 4, 4], "a timeout does not wait for the machine");
 }
 
 #[test]
 fn a_clock_that_runs_wrong_changes_timeouts_and_no_work() {
     // From 55 ms to 95 ms the clock counts 80 ms.
-    assert_eq!(rang(Some(Ailment::ClockDrift(Drift::from_ppm(1_000_000)))), [12, 6, 5]);
+    assert_eq!(rang(Some(NodeFault::ClockDrift(Drift::from_ppm(1_000_000)))), [12, 6, 5]);
 }

@@ -58,7 +58,7 @@ fn recovery(config: &Config) -> Span {
 }
 
 fn is_calm_for(world: &World<Msg>, span: Span) -> bool {
-    world.calm_since().is_some_and(|since| world.now().since(since) >= span + world.slowest().times(WRITE))
+    world.fault_free_since().is_some_and(|since| world.now().since(since) >= span + world.slowest().times(WRITE))
 }
 
 fn config(world: &World<Msg>) -> &Config {

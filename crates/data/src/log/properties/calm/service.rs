@@ -8,7 +8,7 @@ use crate::log::coordinator::Coordinator;
 use crate::log::producer::Producer;
 use crate::log::protocol::{Msg, Offset, Partition};
 use crate::log::{Acks, Config, ELECTIONS, Isolation, Load, REBALANCES, RETRIES, SHRINKS};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Counter, OpId};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -16,12 +16,12 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const SERVED: Claim = Claim::always(
+const SERVED: Property = Property::always(
     "served-in-the-calm",
     "Once nothing has gone wrong for a while, producers and consumers wait no longer than their messages and disk writes take",
     "A client that asks again hides that a server forgot to answer. It costs a timeout each time.",
 );
-const STABLE: Claim = Claim::always(
+const STABLE: Property = Property::always(
     "stable-in-the-calm",
     "Once nothing has gone wrong for a while, no leader, in-sync replica or consumer is replaced, and no request times out",
     "Elections, rebalances and retries hide a forgotten heartbeat or answer, and each of them stops a partition.",
@@ -110,7 +110,7 @@ impl Service {
 }
 
 impl Monitor<Msg> for Service {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![SERVED, STABLE]
     }
 

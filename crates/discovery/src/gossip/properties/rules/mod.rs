@@ -14,24 +14,24 @@ use crate::gossip::message::{Intent, Rumour, Timer};
 use crate::gossip::view::{Name, Record, View};
 use crate::gossip::witness::WITNESS;
 use crate::gossip::{Config, Detector, Msg};
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::{Exchange, Input, Protocol};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
-const DETECTS: Claim = Claim::always(
+const DETECTS: Property = Property::always(
     "detectors-follow-their-settings",
     "A member probes, helps, answers and suspects as SWIM, Lifeguard or its heartbeat detector prescribes",
     "A broken detector suspects healthy members. They refute it, so the mistake shows only as load and as rare false deaths.",
 );
 
-const SPREADS: Claim = Claim::always(
+const SPREADS: Property = Property::always(
     "news-is-passed-on",
     "A member sends each change of its view as often, as soon and to as many members as the settings say",
     "Without rumours the views still converge, but only with the exchanges of whole views, which take minutes.",
 );
 
-const MAINTAINS: Claim = Claim::always(
+const MAINTAINS: Property = Property::always(
     "views-are-maintained",
     "A member applies the news and the commands that it gets, and exchanges its whole view in every period",
     "Rumours hide a broken exchange of views until one of them misses a member.",
@@ -110,7 +110,7 @@ impl Step<'_> {
         reached == sent().count() && reached == suitable().count().min(count as usize)
     }
 
-    fn report(&self, claim: &Claim, ruling: Ruling, findings: &mut Findings) {
+    fn report(&self, claim: &Property, ruling: Ruling, findings: &mut Findings) {
         let Err(duty) = ruling else { return };
         let input = match &self.exchange.input {
             Input::Message { from, message } if from.0 < self.config.nodes() => {
@@ -187,7 +187,7 @@ impl Rules {
 }
 
 impl Monitor<Msg> for Rules {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![DETECTS, SPREADS, MAINTAINS]
     }
 

@@ -6,12 +6,12 @@ use crate::registry::config::Config;
 use crate::registry::message::{Msg, Timer};
 use crate::registry::revision::Mark;
 use crate::registry::transcript::Transcript;
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::collections::BTreeMap;
 
-const ENACTED: Claim = Claim::always(
+const ENACTED: Property = Property::always(
     "plans-are-made-and-enacted",
     "The planner makes a plan of the registry's lists in each round, enactors apply the newest plan and clean up, and the zone \
      stores what they ask for",
@@ -33,7 +33,7 @@ pub(super) struct Plans {
 
 impl Rules for Plans {
     type Node = Planner;
-    const CLAIM: Claim = ENACTED;
+    const CLAIM: Property = ENACTED;
 
     fn transcript(planner: &Planner) -> &Transcript {
         &planner.transcript
@@ -113,7 +113,7 @@ pub(super) struct Enactments {
 
 impl Rules for Enactments {
     type Node = Enactor;
-    const CLAIM: Claim = ENACTED;
+    const CLAIM: Property = ENACTED;
 
     fn transcript(enactor: &Enactor) -> &Transcript {
         &enactor.transcript
@@ -149,7 +149,7 @@ impl Rules for Enactments {
         self.open = true;
         let waited = self.waits.replace((turn.now, turn.config.request_timeout.into()));
         let (false, Some((since, wait))) = (self.confused, waited) else {
-            if turn.fires(Timer::Round) && turn.world.alarms(turn.node).all(|(timer, _)| timer == Timer::Retry) {
+            if turn.fires(Timer::Round) && turn.world.timers(turn.node).all(|(timer, _)| timer == Timer::Retry) {
                 (self.confused, self.work) = (false, None);
             }
             return Ok(());
@@ -188,7 +188,7 @@ pub(super) struct Records {
 
 impl Rules for Records {
     type Node = ZoneServer;
-    const CLAIM: Claim = ENACTED;
+    const CLAIM: Property = ENACTED;
 
     fn transcript(zone: &ZoneServer) -> &Transcript {
         &zone.transcript

@@ -7,7 +7,7 @@ use crate::registry::config::{Config, Discovery};
 use crate::registry::message::{Answer, Listed, Msg, Timer};
 use crate::registry::name::Occupant;
 use crate::registry::transcript::Transcript;
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
@@ -40,7 +40,7 @@ pub(super) struct Calls {
 
 impl Rules for Calls {
     type Node = Client;
-    const CLAIM: Claim = Claim::always(
+    const CLAIM: Property = Property::always(
         "clients-follow-their-settings",
         "A client queries as its kind of discovery says, and at another registry after a timeout. It calls instances that are ready \
          and not ejected, makes up to `attempts` attempts, and reports what happened",

@@ -6,7 +6,7 @@ use crate::registry::config::Config;
 use crate::registry::message::{Msg, Timer, Told, Wish};
 use crate::registry::name::Occupant;
 use crate::registry::transcript::Transcript;
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
@@ -52,7 +52,7 @@ pub(super) struct Probes {
 
 impl Rules for Probes {
     type Node = Checker;
-    const CLAIM: Claim = Claim::always(
+    const CLAIM: Property = Property::always(
         "checks-report-what-they-find",
         "The checker probes each instance at its interval, and a result says what the instance answered in time. It restarts an \
          instance after `restart_after` failures, and repeats a report until a registry confirms it",

@@ -7,7 +7,7 @@ use crate::registry::instance::{Instance, Phase};
 use crate::registry::message::{Msg, Told, Wish};
 use crate::registry::name::Occupant;
 use crate::registry::transcript::Transcript;
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::{LocalTime, NodeId};
 
 /// After so many timeouts an instance gives up its deregistration.
@@ -41,7 +41,7 @@ pub(super) struct Life {
 
 impl Rules for Life {
     type Node = Instance;
-    const CLAIM: Claim = Claim::always(
+    const CLAIM: Property = Property::always(
         "instances-follow-their-life-cycle",
         "An instance starts, registers, renews, deregisters and drains at the times of its settings. It repeats a request at another \
          registry after a timeout, and answers calls and probes as its phase allows",

@@ -36,7 +36,7 @@ mod watches;
 use crate::registry::config::Config;
 use crate::registry::message::{Msg, Timer};
 use crate::registry::transcript::Transcript;
-use faultlab_check::{Claim, Findings, Memory, Monitor};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -152,7 +152,7 @@ type Duties<'a> = &'a mut dyn FnMut(LocalTime, &str);
 /// The rules of a kind of node, with what they remember of one node.
 trait Rules: Default + Send + 'static {
     type Node: Actor<Msg>;
-    const CLAIM: Claim;
+    const CLAIM: Property;
 
     fn transcript(node: &Self::Node) -> &Transcript;
     fn look(&mut self, turn: &Turn, node: &Self::Node) -> Ruling;
@@ -217,7 +217,7 @@ impl Judged {
             of::<automation::Records>,
         ];
         // A node that is still busy with its start has caused a delay, and has set no timer yet.
-        let punctual = world.slowest().is_zero() || world.alarms(node).next().is_some();
+        let punctual = world.slowest().is_zero() || world.timers(node).next().is_some();
         Self { rules: kinds.iter().find_map(|of| of(world, node)), punctual }
     }
 }
@@ -249,7 +249,7 @@ impl Conduct {
 }
 
 impl Monitor<Msg> for Conduct {
-    fn claims(&self) -> Vec<Claim> {
+    fn claims(&self) -> Vec<Property> {
         vec![
             registry::Answers::CLAIM,
             instance::Life::CLAIM,
@@ -266,7 +266,7 @@ impl Monitor<Msg> for Conduct {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if self.nodes.is_empty() {
             // A run that follows a schedule is never calm, not even at its start. Its timers fire at any time, so no rule applies.
-            let steered = world.calm_since().is_none();
+            let steered = world.fault_free_since().is_none();
             let exempt = || steered.then_some(Judged { rules: None, punctual: false });
             self.nodes.resize_with(world.len(), exempt);
         }

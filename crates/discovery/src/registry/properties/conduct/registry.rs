@@ -12,7 +12,7 @@ use crate::registry::properties::departures::Lists;
 use crate::registry::revision::{Origin, Revision};
 use crate::registry::server::Server;
 use crate::registry::transcript::Transcript;
-use faultlab_check::Claim;
+use faultlab_check::Property;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 
@@ -54,7 +54,7 @@ pub(super) struct Answers {
 
 impl Rules for Answers {
     type Node = Server;
-    const CLAIM: Claim = Claim::always(
+    const CLAIM: Property = Property::always(
         "registries-answer-truly",
         "A registry answers each request once, and as its list says. It tells watchers, waiting clients and peers of each change, and \
          disturbs them for nothing else",

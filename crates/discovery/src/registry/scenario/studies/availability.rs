@@ -6,10 +6,10 @@ use crate::registry::layout::{self, Layout};
 use crate::registry::message::{Answer, Call};
 use crate::registry::workload::{Calls, Load};
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::workload::{Asking, Load as Driven};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pace;
@@ -99,18 +99,18 @@ pub(super) fn available(registries: u32, down: (u64, u64), list: bool, seed: u64
         heartbeat: millis(50),
         ..Config::default()
     };
-    let mut chance = Stream::new(seed, Domain::Fault, u64::MAX);
+    let mut rng = Stream::new(seed, Domain::Fault, u64::MAX);
     let down: Vec<String> =
-        (1..=registries).filter(|_| chance.below(down.0) < down.1).map(|number| format!("r{number}")).collect();
+        (1..=registries).filter(|_| rng.below(down.0) < down.1).map(|number| format!("r{number}")).collect();
     let load = Load { clients: 1, pace: Pace::closed(Span::from_secs(1)) };
     let mut setup = Setup::new(layout::cluster(&config, &load), seed, Span::from_secs(12));
-    setup.network.latency = Law::Constant(millis(1));
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(millis(1));
+    setup.sync = Distribution::Constant(Span::ZERO);
     if !down.is_empty() {
         setup.faults.push(Fault {
             at: Time::ZERO + Span::from_secs(4),
             lasts: None,
-            action: Action::Crash(Who::Named(down)),
+            action: Action::Crash(Targets::Named(down)),
         });
     }
     let client = Layout::of(&config, &load).clients().next().expect("there is a client");

@@ -13,7 +13,7 @@ use crate::registry::name::Occupant;
 use crate::registry::workload::Load;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_scenario::study::{By, Case, Figure, Measurement, Statistic, Study};
 
 /// How long a crash goes unnoticed by a client.
@@ -93,18 +93,18 @@ fn trial(case: usize, seed: u64) -> Option<Span> {
 
 /// How long a client goes on to know an instance that crashed.
 pub(super) fn until_known(config: &Config, times: &Times, seed: u64) -> Option<Span> {
-    let mut chance = Stream::new(seed, Domain::Fault, u64::MAX);
-    let mut moment = |range| Time::ZERO + chance.span(range);
+    let mut rng = Stream::new(seed, Domain::Fault, u64::MAX);
+    let mut moment = |range| Time::ZERO + rng.span(range);
     let start = Time::ZERO + Span::from_millis(1);
     let away = |who: &str, back: Time| Fault {
         at: start,
         lasts: Some(back.since(start)),
-        action: Action::Crash(Who::Named(vec![who.into()])),
+        action: Action::Crash(Targets::Named(vec![who.into()])),
     };
     // c2 is back first, so it is for c2 that the registry looks again, and c1 gets what it has kept.
     let clients = [away("c2", moment(times.other)), away("c1", moment(times.first))];
     let crash = moment(times.crash);
-    let gone = Fault { at: crash, lasts: None, action: Action::Crash(Who::Named(vec!["i1".into()])) };
+    let gone = Fault { at: crash, lasts: None, action: Action::Crash(Targets::Named(vec!["i1".into()])) };
     let layout = Layout::of(config, &Load { clients: 2, ..Load::default() });
     let (instance, client) = (layout.instances().next()?, layout.clients().next()?);
     let mut world = world(config, 2, Span::from_micros(100), seed, clients.into_iter().chain([gone]).collect());

@@ -16,10 +16,10 @@ use crate::registry::server::Server;
 use crate::registry::workload::Load;
 use availability::AVAILABILITY;
 use crash_known::CRASH_KNOWN;
-use faultlab_core::engine::law::Law;
+use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::{Action, Fault, Who};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
 use models::{propagates, unnoticed};
@@ -44,8 +44,8 @@ fn number(statistic: Statistic, value: f64, within: f64, by: By) -> Published {
 fn world(config: &Config, clients: u32, latency: Span, seed: u64, faults: Vec<Fault>) -> World<Msg> {
     let load = Load { clients, ..Load::default() };
     let mut setup = Setup::new(layout::cluster(config, &load), seed, PATIENCE);
-    setup.network.latency = Law::Constant(latency);
-    setup.sync = Law::Constant(Span::ZERO);
+    setup.network.latency = Distribution::Constant(latency);
+    setup.sync = Distribution::Constant(Span::ZERO);
     setup.faults = faults;
     World::new(setup)
 }
@@ -144,7 +144,7 @@ fn until_expired(config: &Config, seed: u64) -> Option<Span> {
     let elected = if config.registries > 1 { config.heartbeat.times(60) } else { Span::ZERO };
     let first = config.lease.times(2).max(elected);
     let crash = moment(SpanRange::new(first, first + config.renew_every().times(6)), seed);
-    let fault = Fault { at: crash, lasts: None, action: Action::Crash(Who::Named(vec!["i1".into()])) };
+    let fault = Fault { at: crash, lasts: None, action: Action::Crash(Targets::Named(vec!["i1".into()])) };
     let mut world = world(config, 0, Span::from_micros(100), seed, vec![fault]);
     let gone = until(&mut world, |world| {
         let server = world.actor::<Server>(NodeId(0));

@@ -1,0 +1,5 @@
+//! The tests in the folders of the patterns. They are a program of their own, so that the simulators are not compiled a second time.
+
+mod echo {
+    mod tests;
+}

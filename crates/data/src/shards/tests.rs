@@ -1,0 +1,61 @@
+//! The sharded store: conversations, hash slots, formulas away from their defaults, and settings that cannot be.
+
+use faultlab_check::Verdict;
+use faultlab_data::keyspace::Key;
+use faultlab_data::shards::{Shards, slot};
+use faultlab_scenario::{AnyScenario, Pattern, RunOptions, ScenarioError};
+use faultlab_search::explore::study::measure_at;
+use faultlab_search::testing::conversations::Conversations;
+
+fn load(settings: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
+    let text = format!("title = 'A test'\npattern = 'shards'\nduration = '6s'\n[config]\n{settings}\n");
+    faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &text)
+}
+
+#[test]
+fn nodes_answer_as_recorded() {
+    Conversations::of(&Shards, "src/shards/conversations").check();
+}
+
+#[test]
+fn keys_have_the_slots_of_redis_and_spread_evenly() {
+    assert_eq!([1, 2, 3].map(|key| slot(Key(key))), [12_706, 449, 4_576]);
+    let mut counts = [0_u32; 16];
+    (0..16_000).for_each(|key| counts[usize::from(slot(Key(key)) / 1_024)] += 1);
+    let chi_squared = counts.iter().map(|count| count.abs_diff(1_000).pow(2)).sum::<u32>() / 1_000;
+    assert!(chi_squared < 31, "the 99th percentile for 15 degrees of freedom is exceeded: {counts:?}");
+}
+
+#[test]
+fn a_range_moves_with_both_of_its_ends_and_from_all_of_its_owners() {
+    let put = |key| format!("[[operation]]\nat = '100ms'\nclient = 'c1'\nask = 'put k{key}=1'\n");
+    for (first, last, moved) in [(449, 12_706, 3), (450, 12_705, 1), (449, 449, 1), (6_000, 7_000, 0)] {
+        let reshard = format!("reshard = [{{ at = '1s', first = {first}, last = {last}, to = 2 }}]\n");
+        let report = load(&(reshard + &[1, 2, 3].map(put).concat())).unwrap().run(&RunOptions::default());
+        assert_eq!((report.verdict, report.stats.note("keys_migrated")), (Verdict::Pass, moved), "{first} to {last}");
+    }
+}
+
+#[test]
+fn formulas_and_measurements_agree_away_from_the_defaults() {
+    for model in Shards::models() {
+        let values = model.at(["node_timeout=2s", "shards=4"]).unwrap();
+        for case in 0..(model.cases)(&values).len() {
+            let measured = measure_at(model, &values, case, 40, 1);
+            assert!(measured.comparisons.iter().all(|it| it.agrees), "{}: {measured:?}", model.name);
+        }
+    }
+}
+
+#[test]
+fn settings_that_cannot_be_are_refused_with_a_cause() {
+    for (settings, cause) in [
+        ("shards = 0", "not between 1 and 50"),
+        ("wait = 2", "more than a shard has replicas"),
+        ("reshard = [{ at = '1s', first = 9, last = 16384, to = 1 }]", "9 to 16384 is no range of slots"),
+        ("reshard = [{ at = '1s', first = 0, last = 9, to = 4 }]", "there is no shard 4"),
+    ] {
+        let said = format!("{:?}", load(settings).err());
+        assert!(said.contains(cause), "{settings}: {said}");
+    }
+}
