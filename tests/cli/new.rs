@@ -120,7 +120,8 @@ fn a_command_from_a_repository_names_it_with_its_commit() {
     std::fs::copy(env!("CARGO_BIN_EXE_faultlab"), &program).unwrap();
     let manifest = |name: &str, source: &str| {
         let list = format!(
-            "[v1]\n\"other 1.0.0 (registry+https://host)\" = [\"other\"]\n\"faultlab 0.1.0 ({source})\" = [\"faultlab\"]\n"
+            "[v1]\n\"other 1.0.0 (registry+https://host)\" = [\"other\"]\n\"faultlab {} ({source})\" = [\"faultlab\"]\n",
+            env!("CARGO_PKG_VERSION")
         );
         place.write("home/.crates.toml", list);
         let new = std::process::Command::new(&program).args(["new", name]).current_dir(place.path("")).output();

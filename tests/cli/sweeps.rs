@@ -270,12 +270,9 @@ fn a_sweep_that_makes_no_sense_is_refused() {
     refused(&["sweep", "correct.toml", "--seeds", "4", "--mix", "storm"]);
     refused(&["sweep", "correct.toml", "--seeds", "4", "--order", "pos"]);
     refused(&["sweep", "correct.toml", "--seeds", "3"]);
-    for (from, to) in [
-        ("\"0.1.0\"", "\"0.0.9\""),
-        ("\"format_version\":2", "\"format_version\":99"),
-        ("\"seed\":2", "\"seed\":7"),
-        ("\"events\"", "\"vents\""),
-    ] {
+    for (from, to) in
+        [("\"format_version\":2", "\"format_version\":99"), ("\"seed\":2", "\"seed\":7"), ("\"events\"", "\"vents\"")]
+    {
         place.write(path, good.replacen(from, to, 1));
         refused(&["sweep", "correct.toml", "--seeds", "4"]);
         assert_eq!(place.read(path), good.replacen(from, to, 1), "a journal that is refused stays as it is");

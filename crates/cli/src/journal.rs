@@ -1,7 +1,8 @@
 //! The journal of a sweep as a file: begun, gone on with, or read as a part.
 
 use super::files::{Batch, lock, said, unreadable};
-use super::output::Failure;
+use super::output::{self, Failure};
+use super::sweep_report;
 use faultlab_search::explore::journal::{BadJournal, Header, Reader};
 use faultlab_search::explore::outcome::Outcome;
 use std::fs::{self, File, OpenOptions};
@@ -33,6 +34,9 @@ impl Journal {
         let path = folder.join(NAME);
         fs::create_dir_all(folder).map_err(|error| unwritable(folder, &error))?;
         let mut file = open(&path)?;
+        if !fresh && set_aside(&path, header)? {
+            file = open(&path)?;
+        }
         let found = if fresh { None } else { resume(&path, header, hear)? };
         let (sound, left) = match found.clone() {
             Some(Resumed { sound, left, replaced }) => {
@@ -95,6 +99,31 @@ fn open(path: &Path) -> super::Result<File> {
         return Err(Failure::input(message, "wait until it ends, or choose another folder with --out"));
     }
     Ok(file)
+}
+
+/// Renames a journal that another version of Faultlab wrote, and says so. Returns whether there was one.
+///
+/// That version may have drawn other plans, so its results cannot be continued. Refusing would break a script at each upgrade.
+fn set_aside(path: &Path, header: &Header) -> super::Result<bool> {
+    let file = File::open(path).map_err(|error| unreadable(path, &error))?;
+    // `resume` explains a journal that cannot be read.
+    let found = Reader::new(BufReader::new(file)).header().ok().flatten();
+    let Some(old) = found.filter(|found| found.version != header.version) else { return Ok(false) };
+    // The version is text from a file, and becomes a part of a name.
+    let is_plain = |letter: &char| letter.is_ascii_alphanumeric() || ".+-".contains(*letter);
+    let version: String = old.version.chars().filter(is_plain).take(40).collect();
+    let name =
+        |copy| if copy == 1 { format!("sweep-{version}.jsonl") } else { format!("sweep-{version}-{copy}.jsonl") };
+    let aside = (1..).map(|copy: u64| path.with_file_name(name(copy))).find(|aside| !aside.exists());
+    let aside = aside.expect("a name is free");
+    // The summary and the charts are those of the old journal.
+    sweep_report::forget(path.parent().unwrap_or(Path::new("")))?;
+    fs::rename(path, &aside).map_err(|error| unwritable(&aside, &error))?;
+    output::note(&format!(
+        "Faultlab {version} swept here before, so this sweep begins anew. The old journal is now {}; `faultlab merge` reads it.",
+        aside.display()
+    ));
+    Ok(true)
 }
 
 /// A journal that is gone on with.

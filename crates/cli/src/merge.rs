@@ -85,8 +85,10 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         return Err(failure);
     }
     let (subject, file) = (Subject::from(&header), Path::new(&header.file));
+    let version = &header.version;
     let cards = cards(file, &header, &tally);
-    let shown = Shown { file, subject: &subject, tally: &tally, complete: true, cards: &cards, folder: &place };
+    let shown =
+        Shown { file, version, subject: &subject, tally: &tally, complete: true, cards: &cards, folder: &place };
     sweep_report::add(&mut batch, &shown, arguments.png)?;
     batch.finish()?;
     sweep_report::print(&shown, (arguments.json, arguments.quiet, arguments.verbose))?;
@@ -99,6 +101,10 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 /// How each property broke, if the scenario is still where the parts were made, and runs as it did there.
 fn cards(file: &Path, header: &Header, tally: &Tally) -> Vec<Card> {
     if tally.verdicts().failed == 0 {
+        return Vec::new();
+    }
+    if header.version != env!("CARGO_PKG_VERSION") {
+        output::note("Another version of Faultlab ran this sweep, so the failures cannot be explained");
         return Vec::new();
     }
     let found = || {

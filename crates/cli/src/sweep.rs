@@ -243,7 +243,15 @@ fn finish(
     let complete = matches!(ended, Ended::Complete | Ended::Failed);
     let cards = if complete { cards(&arguments.file, scenario, arguments.order, tally) } else { Vec::new() };
     let folder = folder(arguments, scenario);
-    let shown = Shown { file: &arguments.file, subject: &subject, tally, complete, cards: &cards, folder: &folder };
+    let shown = Shown {
+        file: &arguments.file,
+        version: &header.version,
+        subject: &subject,
+        tally,
+        complete,
+        cards: &cards,
+        folder: &folder,
+    };
     // What was found is printed even if it cannot be written.
     let written = if complete { write(&shown, arguments.png) } else { Ok(()) };
     let rate = ran as f64 / took.as_secs_f64().max(1e-9);

@@ -15,7 +15,7 @@ use faultlab_core::engine::metrics::Histogram;
 use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
-use faultlab_search::explore::tally::{Measured, Subject, Tally, Verdicts};
+use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts};
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::Path;
@@ -24,6 +24,8 @@ use std::path::Path;
 pub(super) struct Shown<'a> {
     /// The scenario's file.
     pub(super) file: &'a Path,
+    /// The version of Faultlab that ran the seeds.
+    pub(super) version: &'a str,
     pub(super) subject: &'a Subject,
     pub(super) tally: &'a Tally,
     /// Whether every seed was run, or as many as were wanted.
@@ -41,6 +43,10 @@ pub(super) struct Card {
 }
 
 impl Shown<'_> {
+    fn summary(&self) -> Summary {
+        Summary { version: self.version.into(), ..self.tally.summary(self.subject) }
+    }
+
     /// The verdict of the whole sweep: unknown if nothing failed but some seeds were not run.
     pub(super) fn verdict(&self) -> Verdict {
         match self.tally.verdict() {
@@ -63,8 +69,8 @@ pub(super) fn forget(folder: &Path) -> super::Result<()> {
 
 /// Writes the summary and the charts.
 pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Result<()> {
-    let Shown { subject, tally, .. } = shown;
-    let summary = serde_json::to_string_pretty(&tally.summary(subject)).expect("a summary is plain data") + "\n";
+    let subject = shown.subject;
+    let summary = serde_json::to_string_pretty(&shown.summary()).expect("a summary is plain data") + "\n";
     batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
     NAMES.iter().for_each(|name| batch.without(name));
     if !shown.cards.is_empty() {
@@ -105,7 +111,7 @@ fn origin(shown: &Shown<'_>) -> String {
     let Shown { subject, tally, .. } = shown;
     let seeds = count(tally.verdicts().seeds, "seed");
     let Subject { pattern, from, mix, .. } = subject;
-    format!("pattern {pattern}  ·  {seeds} from {from} on  ·  {mix}  ·  Faultlab {}", env!("CARGO_PKG_VERSION"))
+    format!("pattern {pattern}  ·  {seeds} from {from} on  ·  {mix}  ·  Faultlab {}", shown.version)
 }
 
 fn rates(shown: &Shown<'_>) -> Rates {
@@ -171,11 +177,10 @@ fn json(shown: &Shown<'_>) -> String {
     struct Line<'a> {
         file: String,
         #[serde(flatten)]
-        summary: &'a faultlab_search::explore::tally::Summary,
+        summary: &'a Summary,
     }
 
-    let summary =
-        faultlab_search::explore::tally::Summary { verdict: shown.verdict(), ..shown.tally.summary(shown.subject) };
+    let summary = Summary { verdict: shown.verdict(), ..shown.summary() };
     let line = Line { file: shown.file.display().to_string(), summary: &summary };
     serde_json::to_string(&line).expect("a summary is plain data") + "\n"
 }
