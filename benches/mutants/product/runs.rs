@@ -1,4 +1,4 @@
-//! Runs the mutants of a pattern: `mutant-runs PATTERN LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]`.
+//! Runs the mutants of a pattern: `mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]`.
 //!
 //! First the original runs under every seed, and notes at which places a mutant would have made a difference. Only under these seeds is the
 //! mutant run, in ascending order, until a property breaks. All mutants are tried with a few seeds before any is tried with many. The
@@ -6,6 +6,8 @@
 //!
 //! Results of an earlier version of the product say under which seed a mutant was found then. It counts as found; with `AGAIN` that seed is
 //! tried first, and others only if it finds the mutant no longer.
+
+mod conversations;
 
 use faultlab::check::Verdict;
 use faultlab::engine::random::{Domain, Stream};
@@ -64,6 +66,8 @@ struct Mutant {
     hint: Option<u64>,
     /// Why it does no harm.
     harmless: Option<String>,
+    /// Whether a conversation notices it.
+    pinned: bool,
 }
 
 struct Study {
@@ -94,8 +98,12 @@ impl Run {
     }
 
     fn reaches(&self, mutant: usize) -> bool {
-        self.noted.get(mutant / 64).is_some_and(|noted| noted >> (mutant % 64) & 1 == 1)
+        is_noted(&self.noted, mutant)
     }
+}
+
+fn is_noted(noted: &[u64], mutant: usize) -> bool {
+    noted.get(mutant / 64).is_some_and(|noted| noted >> (mutant % 64) & 1 == 1)
 }
 
 /// The plan of one of these runs that reached a rare place. A place that n runs reached is drawn with the weight 1/n².
@@ -177,6 +185,7 @@ fn noticed(outcome: &Outcome) -> Option<String> {
     let said = outcome.first.as_ref().map(|first| &first.seen).or(outcome.our_fault.as_ref())?;
     Some(match &outcome.first {
         _ if said.contains(ENDLESS) => "endless".to_owned(),
+        Some(first) if said.starts_with("in a continuation") => format!("lookahead {}", first.property),
         Some(first) => first.property.clone(),
         None => "panic in a property".to_owned(),
     })
@@ -215,14 +224,14 @@ impl Mutant {
             Found::By(property, seed) => (&**property, seed.to_string()),
             Found::No => (self.harmless.as_deref().unwrap_or_default(), String::new()),
         };
-        let Self { name, tried, reached, differs, .. } = self;
-        format!("{}\t{name}\t{property}\t{seed}\t{tried}\t{reached}\t{differs}\n", self.result())
+        let Self { name, pinned, tried, reached, differs, .. } = self;
+        format!("{}\t{name}\t{property}\t{seed}\t{pinned}\t{tried}\t{reached}\t{differs}\n", self.result())
     }
 
     /// Takes over what an earlier run found out.
     fn read(&mut self, line: &str) {
         let fields: Vec<&str> = line.split('\t').collect();
-        let [_, _, _, _, _, property, seed, tried, reached, differs] = fields[..] else { return };
+        let [_, _, _, _, _, property, seed, _, tried, reached, differs] = fields[..] else { return };
         let number = |text: &str| text.parse().expect("a number in the results");
         (self.tried, self.reached, self.differs) = (number(tried), number(reached), number(differs));
         if !seed.is_empty() {
@@ -231,7 +240,8 @@ impl Mutant {
     }
 }
 
-const HEAD: &str = "result\tfile\tline\tcolumn\tchange\tproperty\tseed\tseeds tried\treached\tdiffers\n";
+const HEAD: &str =
+    "result\tfile\tline\tcolumn\tchange\tproperty\tseed\tconversations notice\tseeds tried\treached\tdiffers\n";
 
 struct Results {
     path: PathBuf,
@@ -358,6 +368,7 @@ fn mutants(list: &Path) -> Vec<Mutex<Mutant>> {
             missing: BTreeSet::new(),
             hint: None,
             harmless,
+            pinned: false,
         })
     };
     list.lines().map(read).collect()
@@ -365,8 +376,8 @@ fn mutants(list: &Path) -> Vec<Mutex<Mutant>> {
 
 fn main() {
     let arguments: Vec<String> = env::args().skip(1).collect();
-    let [pattern, list, results, version, seeds, jobs, again, guided @ ..] = &arguments[..] else {
-        panic!("usage: mutant-runs PATTERN LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]");
+    let [pattern, scripts, list, results, version, seeds, jobs, again, guided @ ..] = &arguments[..] else {
+        panic!("usage: mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]");
     };
     let (seeds, jobs) = (seeds.parse().expect("a number of seeds"), jobs.parse().expect("a number of jobs"));
     let results = Results { path: results.into(), version: format!("# version {version}"), again: again != "0" };
@@ -391,6 +402,18 @@ fn main() {
             _ => {}
         }
     }
+    mutation::activate(ALL, u64::MAX);
+    assert!(conversations::pass(pattern, scripts), "the conversations of {pattern} fail without a mutant");
+    let (places, noted) = mutation::noted();
+    share(mutants.len(), jobs, &|place| {
+        let mut mutant = mutants[place].lock().unwrap();
+        let number = mutant.number;
+        let overflows = matches!(&mutant.found, Found::By(how, _) if how == "stack overflow");
+        if is_noted(&noted, number as usize) && !overflows {
+            mutation::activate(number, places * 20 + 1_000_000);
+            suspects.during(number, || mutant.pinned = !conversations::pass(pattern, scripts));
+        }
+    });
     let lines: Mutex<Vec<String>> = Mutex::new(mutants.iter().map(|mutant| mutant.lock().unwrap().line()).collect());
     for stage in STAGES.iter().copied().filter(|stage| *stage < seeds).chain([seeds]) {
         share(mutants.len(), jobs, &|place| {

@@ -9,10 +9,23 @@ use std::process::{Command, Stdio};
 use std::{env, fs};
 
 /// Sections of the manifest that the copy keeps.
-const KEPT: &[&str] = &["[package]", "[features]", "[dependencies]", "[target.'cfg(unix)'.dependencies]"];
+const KEPT: &[&str] = &["[package]", "[features]", "[dependencies]", "[workspace.package]", "[workspace.dependencies]"];
 
 /// The development dependencies that examples use.
-const OF_EXAMPLES: &[&str] = &["[dev-dependencies]", "bytes =", "foca ="];
+const OF_EXAMPLES: &[&str] = &[
+    "[dev-dependencies]",
+    "bytes =",
+    "foca =",
+    "proptest.",
+    "rand.",
+    "rand_chacha.",
+    "serde.",
+    "serde_json.",
+    "toml.",
+];
+
+/// The switch between mutants, in the copy. It lies in the lowest crate, so that all others reach it.
+const SWITCH: &str = "crates/core/src/mutation.rs";
 
 /// The program that runs the mutants of patterns.
 pub const RUNS: &str = "mutant-runs";
@@ -20,7 +33,7 @@ pub const RUNS: &str = "mutant-runs";
 /// What its manifest has besides. The profile is that of the product's tests. Dependencies and features are the same for all subjects,
 /// so that the compiler can reuse its work on the core.
 const ADDED: &str = r#"
-[workspace]
+[workspace.lints]
 
 [[example]]
 name = "mutant-runs"
@@ -126,29 +139,18 @@ impl Copy {
     /// Writes everything else: the other sources, the switch, the program that runs mutants, and the manifest.
     fn write_others(&self) {
         let copy = self.folder.join("copy");
-        for path in ["src", "tether"].iter().flat_map(|folder| files(&self.product.join(folder))) {
+        for path in self.sources() {
             let name = self.name(&path);
-            let changed = name == "src/lib.rs"
-                || name == "src/patterns/mod.rs"
-                || self.left_out().any(|out| path == out.declaration(&self.product));
-            if !changed && !self.mutated.contains_key(&name) {
-                write(&copy.join(name), &read(&path));
+            if !self.mutated.contains_key(&name) {
+                write(&copy.join(&name), &[read(&path), switch(&name).into()].concat());
             }
         }
-        for path in files(&copy.join("src")) {
-            let name = path.strip_prefix(&copy).expect("a file of the copy");
-            if !self.product.join(name).exists() && name != Path::new("src/mutation.rs") {
-                fs::remove_file(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-            }
-        }
-        self.leave_out_patterns();
         for suite in self.suites() {
             suite.write_programs(&self.product, &copy, &self.files(suite.name()));
         }
-        let library = read(&self.product.join("src/lib.rs"));
-        write(&copy.join("src/lib.rs"), &[&library[..], b"\npub mod mutation;\n"].concat());
         let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("product");
-        write(&copy.join("src/mutation.rs"), &read(&own.join("mutation.rs")));
+        write(&copy.join(SWITCH), &read(&own.join("mutation.rs")));
+        write(&copy.join("conversations.rs"), &read(&own.join("conversations.rs")));
         write(&copy.join("runs.rs"), &read(&own.join("runs.rs")));
         write(&copy.join("Cargo.lock"), &read(&self.product.join("Cargo.lock")));
         let manifest = text(&self.product.join("Cargo.toml"));
@@ -163,34 +165,18 @@ impl Copy {
         write(&copy.join("Cargo.toml"), manifest.replace("[package]", "[package]\nautobins = false").as_bytes());
     }
 
-    fn left_out(&self) -> impl Iterator<Item = &'static Protocol> {
-        let of_patterns = self.protocols().into_iter().flat_map(|protocol| [Some(protocol.pattern), protocol.needs]);
-        let used: Vec<_> = of_patterns.chain(self.suites().into_iter().map(Suite::needs)).flatten().collect();
-        PROTOCOLS.iter().filter(move |protocol| !used.contains(&protocol.pattern))
-    }
-
-    /// Compiling them would take longer than to run the mutants of a small one. Their modules become empty.
-    fn leave_out_patterns(&self) {
-        let copy = self.folder.join("copy");
-        let list = self.product.join("src/patterns/mod.rs");
-        let mut patterns = text(&list);
-        for protocol in self.left_out() {
-            let declaration = protocol.declaration(&self.product);
-            write(&copy.join(self.name(&declaration)), b"");
-            let begin = format!("&{}::", protocol.module());
-            while let Some(at) = patterns.find(&begin) {
-                let path = &patterns[at + begin.len()..];
-                let end = path.find(|c: char| !c.is_alphanumeric()).expect("a list ends");
-                let comma = usize::from(path[end..].starts_with(','));
-                patterns.replace_range(at..at + begin.len() + end + comma, "");
-            }
-        }
-        write(&copy.join(self.name(&list)), patterns.as_bytes());
+    /// All files of the product's crates.
+    fn sources(&self) -> impl Iterator<Item = PathBuf> {
+        ["src", "crates"].into_iter().flat_map(|folder| files(&self.product.join(folder)))
     }
 
     fn cargo(&self, jobs: usize) -> Command {
+        // Compiling the other groups would take longer than to run the mutants of a small pattern.
+        let groups = self.protocols().into_iter().map(Protocol::group);
+        let features =
+            groups.chain(self.suites().into_iter().filter_map(Suite::needs)).chain(["basics", "page", "proptest"]);
         let mut cargo = Command::new("cargo");
-        cargo.args(["build", "--release", "--no-default-features", "--features", "patterns,page,proptest"]);
+        cargo.args(["build", "--release", "--no-default-features", "--features", &Vec::from_iter(features).join(",")]);
         cargo.args(["--keep-going", "--message-format", "json", "--jobs", &jobs.to_string(), "--example", RUNS]);
         for suite in self.suites() {
             cargo.args(self.files(suite.name()).iter().flat_map(|file| ["--test", suite.program(file)]));
@@ -260,12 +246,21 @@ impl Copy {
     /// A number that changes with every source of the product and of this program (FNV-1a).
     pub fn version(&self) -> u64 {
         let own = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let sources = [self.product.join("src"), own.join("src"), own.join("product")];
-        sources
-            .iter()
-            .flat_map(|folder| files(folder))
+        self.sources()
+            .chain(files(&own.join("src")))
+            .chain(files(&own.join("product")))
             .flat_map(|path| read(&path))
             .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3))
+    }
+}
+
+/// What the root of a crate gets in the copy, so that its mutants find the switch as `crate::mutation`.
+fn switch(file: &str) -> &'static str {
+    let is_group = |protocol: &Protocol| file == format!("crates/{}/src/lib.rs", protocol.group());
+    match file {
+        "crates/core/src/lib.rs" => "pub mod mutation;\n",
+        _ if file == "src/lib.rs" || PROTOCOLS.iter().any(is_group) => "pub use faultlab_core::mutation;\n",
+        _ => "",
     }
 }
 

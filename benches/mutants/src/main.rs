@@ -13,6 +13,7 @@ mod trial;
 use arguments::Arguments;
 use copy::Copy;
 use harmless::Harmless;
+use protocol::PROTOCOLS;
 use report::Results;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
@@ -35,13 +36,13 @@ fn list(copy: &Copy, file: &str, arguments: &Arguments, harmless: &Harmless) -> 
     copy.mutants(file).filter_map(line).collect()
 }
 
-/// Runs mutants of a pattern under the plans of `faultlab bugs`.
-fn sweep(copy: &Copy, pattern: &str, mutants: &[String], arguments: &Arguments) -> Result<(), String> {
+/// Runs mutants of a pattern under the plans of `faultlab bugs`, and under the conversations in its folder.
+fn sweep(copy: &Copy, pattern: &str, folder: &Path, mutants: &[String], arguments: &Arguments) -> Result<(), String> {
     let (program, results) = (copy.program(copy::RUNS), arguments.results(pattern));
     let list = results.with_extension("list");
     fs::write(&list, mutants.join("\n")).map_err(at(&list))?;
     let mut command = Command::new(program);
-    command.arg(pattern).arg(&list).arg(&results);
+    command.arg(pattern).arg(folder.join("conversations")).arg(&list).arg(&results);
     let numbers = [copy.version(), arguments.seeds, arguments.jobs as u64, u64::from(arguments.again)];
     command.args(numbers.map(|number| number.to_string())).args(arguments.guided.then_some("guided"));
     loop {
@@ -89,7 +90,8 @@ fn run() -> Result<(), String> {
             }
             fs::write(&results, text).map_err(at(&results))?;
         } else {
-            sweep(&copy, subject, &lists.concat(), &arguments)?;
+            let protocol = PROTOCOLS.iter().find(|protocol| protocol.pattern == subject).expect("a pattern");
+            sweep(&copy, subject, &protocol.folder(&product), &lists.concat(), &arguments)?;
         }
         println!("{}", Results::read(&results, &harmless)?.row(subject));
     }

@@ -5,36 +5,28 @@ use std::path::{Path, PathBuf};
 /// A pattern, its folder, and what is its protocol there.
 pub struct Protocol {
     pub pattern: &'static str,
+    /// Below `crates/`.
     folder: &'static str,
     /// Files, and folders with all their files.
     parts: &'static [&'static str],
-    /// Another pattern that its code uses.
-    pub needs: Option<&'static str>,
 }
 
 pub const PROTOCOLS: &[Protocol] = &[
-    Protocol { pattern: "echo", folder: "basics/echo", parts: &["client.rs", "message.rs", "server.rs"], needs: None },
-    Protocol {
-        pattern: "lock",
-        folder: "consensus/lock",
-        parts: &["client.rs", "message.rs", "server.rs"],
-        needs: None,
-    },
+    Protocol { pattern: "echo", folder: "basics/src/echo", parts: &["client.rs", "message.rs", "server.rs"] },
+    Protocol { pattern: "lock", folder: "consensus/src/lock", parts: &["client.rs", "message.rs", "server.rs"] },
     Protocol {
         pattern: "outbox",
-        folder: "transactions/outbox",
+        folder: "transactions/src/outbox",
         parts: &["application.rs", "bank.rs", "broker.rs", "disk.rs", "known.rs", "message.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "tcc",
-        folder: "transactions/tcc",
+        folder: "transactions/src/tcc",
         parts: &["../barrier", "application.rs", "disk.rs", "manager.rs", "message.rs", "participant.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "saga",
-        folder: "transactions/saga",
+        folder: "transactions/src/saga",
         parts: &[
             "../barrier",
             "application.rs",
@@ -45,11 +37,10 @@ pub const PROTOCOLS: &[Protocol] = &[
             "participant.rs",
             "slip.rs",
         ],
-        needs: None,
     },
     Protocol {
         pattern: "two_phase_commit",
-        folder: "transactions/two_phase_commit",
+        folder: "transactions/src/two_phase_commit",
         parts: &[
             "client.rs",
             "coordinator.rs",
@@ -62,35 +53,30 @@ pub const PROTOCOLS: &[Protocol] = &[
             "txn.rs",
             "vote.rs",
         ],
-        needs: None,
     },
     Protocol {
         pattern: "raft",
-        folder: "consensus/raft",
+        folder: "consensus/src/raft",
         parts: &["core", "service/admin.rs", "service/client.rs", "service/server.rs", "service/store.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "registry",
-        folder: "discovery/registry",
+        folder: "discovery/src/registry",
         parts: &["automation", "catalog", "client", "disk.rs", "instance", "server"],
-        needs: Some("raft"),
     },
     Protocol {
         pattern: "services",
-        folder: "services/graph",
+        folder: "services/src",
         parts: &["calls", "client.rs", "controller", "instance", "places.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "configuration",
-        folder: "operations/configuration",
+        folder: "operations/src/configuration",
         parts: &["disk.rs", "instance.rs", "operator.rs", "release.rs", "server"],
-        needs: None,
     },
     Protocol {
         pattern: "operator",
-        folder: "operations/operator",
+        folder: "operations/src/operator",
         parts: &[
             "api.rs",
             "catalog.rs",
@@ -106,29 +92,25 @@ pub const PROTOCOLS: &[Protocol] = &[
             "store.rs",
             "user.rs",
         ],
-        needs: None,
     },
     Protocol {
         pattern: "gossip",
-        folder: "discovery/gossip",
+        folder: "discovery/src/gossip",
         parts: &["member", "message.rs", "operator.rs", "timing.rs", "view.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "log",
-        folder: "data/log",
+        folder: "data/src/log",
         parts: &["broker", "consumer.rs", "controller.rs", "coordinator", "producer"],
-        needs: None,
     },
     Protocol {
         pattern: "quorum",
-        folder: "data/quorum",
+        folder: "data/src/quorum",
         parts: &["client.rs", "disk.rs", "merkle.rs", "object.rs", "ring.rs", "server"],
-        needs: None,
     },
     Protocol {
         pattern: "crdt",
-        folder: "data/crdt",
+        folder: "data/src/crdt",
         parts: &[
             "client.rs",
             "disk.rs",
@@ -138,19 +120,16 @@ pub const PROTOCOLS: &[Protocol] = &[
             "replica/mod.rs",
             "types",
         ],
-        needs: None,
     },
     Protocol {
         pattern: "failover",
-        folder: "data/failover",
+        folder: "data/src/failover",
         parts: &["../replication/client.rs", "../replication/stream.rs", "client.rs", "sentinel.rs", "server.rs"],
-        needs: None,
     },
     Protocol {
         pattern: "shards",
-        folder: "data/shards",
+        folder: "data/src/shards",
         parts: &["admin.rs", "client.rs", "controller.rs", "disk.rs", "map.rs", "server"],
-        needs: Some("raft"),
     },
 ];
 
@@ -158,19 +137,19 @@ pub const PROTOCOLS: &[Protocol] = &[
 const OTHERS: &[&str] = &["bugs.rs", "notation.rs", "observe.rs", "settings.rs", "summary.rs", "tests.rs"];
 
 impl Protocol {
-    /// The module of the pattern.
-    pub fn module(&self) -> &'static str {
-        self.folder.rsplit('/').next().expect("a folder has a name")
+    /// Its group, which is a crate and a feature.
+    pub fn group(&self) -> &'static str {
+        self.folder.split('/').next().expect("a folder has a name")
     }
 
-    /// The file that declares the module, in the product.
-    pub fn declaration(&self, product: &Path) -> PathBuf {
-        product.join("src/patterns").join(self.folder).join("mod.rs")
+    /// Its folder in the product.
+    pub fn folder(&self, product: &Path) -> PathBuf {
+        product.join("crates").join(self.folder)
     }
 
     /// Its files in the product, in the order of their names.
     pub fn files(&self, product: &Path) -> Vec<PathBuf> {
-        let folder = product.join("src/patterns").join(self.folder);
+        let folder = self.folder(product);
         let mut found = Vec::new();
         for part in self.parts {
             let path = match part.strip_prefix("../") {

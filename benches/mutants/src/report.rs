@@ -7,17 +7,22 @@ use std::fs;
 use std::path::Path;
 
 /// The first line of the table.
-pub const HEAD: &str =
-    "| pattern | seeds | mutants | same runs | not reached | found | harmless | survivors | score | raw score |";
+pub const HEAD: &str = "| pattern | seeds | mutants | change runs | found | by lookahead | harmless | properties | conversations | either |";
 
 /// What became of the mutants of a pattern or a suite.
 #[derive(Default)]
 pub struct Results {
     /// The most seeds that a mutant got. The tests of a suite choose their own, and this is 0.
     seeds: usize,
-    same: usize,
-    unreached: usize,
+    /// Those that changed no run, which count in no score.
+    idle: usize,
     found: usize,
+    /// Those of them that a rule of `Lookahead` found first.
+    by_lookahead: usize,
+    /// Those that changed a run and that a conversation notices.
+    pinned: usize,
+    /// Those of them that no property found.
+    only_pinned: usize,
     harmless: usize,
     /// File, line and change.
     survivors: Vec<String>,
@@ -36,19 +41,22 @@ impl Results {
         let mut results = Self::default();
         for line in text.lines().skip(1).filter(|line| !line.starts_with('#')) {
             let fields: Vec<&str> = line.split('\t').collect();
-            let [result, file, row, _, change, _, ref counts @ ..] = fields[..] else { return Err(line) };
-            if let [seed, tried, reached, _] = *counts {
+            let [result, file, row, _, change, property, ref counts @ ..] = fields[..] else { return Err(line) };
+            if let [seed, pinned, tried, reached, _] = *counts {
+                let pinned = pinned == "true" && !matches!(result, "same runs" | "not reached");
+                results.pinned += usize::from(pinned);
+                results.only_pinned += usize::from(pinned && result != "found");
+                results.by_lookahead += usize::from(property.starts_with("lookahead "));
                 let needed = seed.parse().map_or(0, |seed: usize| seed + 1);
                 results.seeds = results.seeds.max(needed).max(tried.parse().map_err(|_| line)?);
                 results.untried += usize::from(tried == "0" && reached == "0");
             }
             match result {
                 "found" => results.found += 1,
-                "same runs" => results.same += 1,
-                "not reached" => results.unreached += 1,
+                "same runs" | "not reached" => results.idle += 1,
                 "harmless" | "survives" if harmless.reason(file, change).is_some() => results.harmless += 1,
                 "harmless" | "survives" => {
-                    results.survivors.push(format!("{}\t{row}\t{change}", file.trim_start_matches("src/patterns/")));
+                    results.survivors.push(format!("{}\t{row}\t{change}", file.trim_start_matches("crates/")));
                 }
                 _ => return Err(line),
             }
@@ -58,16 +66,18 @@ impl Results {
 
     /// Its row of the table.
     pub fn row(&self, subject: &str) -> String {
-        let Self { seeds, same, unreached, found, harmless, .. } = *self;
-        let survivors = self.survivors.len();
-        let all = same + unreached + found + harmless + survivors;
-        let seeds = if seeds == 0 { "–".into() } else { grouped(seeds) };
-        let counts = [all, same, unreached, found, harmless, survivors].map(grouped).join(" | ");
-        let [score, raw] = [survivors, survivors + harmless].map(|missed| match found + missed {
-            0 => "–".into(),
-            judged => format!("{:.1} %", 100.0 * found as f64 / judged as f64),
-        });
-        format!("| `{subject}` | {seeds} | {counts} | {score} | {raw} |")
+        let Self { seeds, idle, found, by_lookahead, pinned, only_pinned, harmless, .. } = *self;
+        let judged = found + harmless + self.survivors.len();
+        let counts = [idle + judged, judged, found, by_lookahead, harmless].map(grouped).join(" | ");
+        let score = |noticed: usize| format!("{:.0} %", 100.0 * noticed as f64 / judged.max(1) as f64);
+        match seeds {
+            // A suite has neither seeds nor conversations.
+            0 => format!("| `{subject}` | – | {counts} | {} | – | – |", score(found)),
+            _ => {
+                let scores = [found, pinned, found + only_pinned].map(score).join(" | ");
+                format!("| `{subject}` | {} | {counts} | {scores} |", grouped(seeds))
+            }
+        }
     }
 }
 
@@ -123,12 +133,12 @@ mod tests {
     fn a_mutant_is_harmless_only_while_it_has_a_reason() {
         let harmless = Harmless::parse("a.rs\tnever: y\tonly a hint").unwrap();
         let text = "head\n\
-            found\tsrc/patterns/a.rs\t1\t1\tnever: x\tsafe\t7\t0\t0\t0\n\
-            survives\tsrc/patterns/a.rs\t2\t1\tnever: y\t\t\t3000\t9\t9\n\
-            harmless\tsrc/patterns/a.rs\t3\t1\tnever: z\twithdrawn\t\t30\t9\t9\n\
+            found\tcrates/a.rs\t1\t1\tnever: x\tlookahead safe\t7\tfalse\t0\t0\t0\n\
+            survives\tcrates/a.rs\t2\t1\tnever: y\t\t\tfalse\t3000\t9\t9\n\
+            harmless\tcrates/a.rs\t3\t1\tnever: z\twithdrawn\t\ttrue\t30\t9\t9\n\
             # version 1\n";
         let results = Results::parse(text, &harmless).unwrap();
-        assert_eq!(results.row("a"), "| `a` | 3,000 | 3 | 0 | 0 | 1 | 1 | 1 | 50.0 % | 33.3 % |");
+        assert_eq!(results.row("a"), "| `a` | 3,000 | 3 | 3 | 1 | 1 | 1 | 33 % | 33 % | 67 % |");
         assert_eq!((results.survivors, results.untried), (vec!["a.rs\t3\tnever: z".to_owned()], 1));
         assert!(Results::parse("head\nfound\ta.rs", &harmless).is_err());
     }

@@ -28,9 +28,9 @@ impl Suite {
         Self::ALL.into_iter().find(|suite| suite.name() == name)
     }
 
-    /// The pattern that its code uses.
+    /// The group of patterns that its code uses.
     pub fn needs(self) -> Option<&'static str> {
-        (self == Self::Examples).then_some("raft")
+        (self == Self::Examples).then_some("consensus")
     }
 
     /// Its files that get mutants.
@@ -64,7 +64,7 @@ impl Suite {
     /// Writes the roots of its test programs into the copy. Cargo finds them in `tests/`.
     pub fn write_programs(self, product: &Path, copy: &Path, files: &[String]) {
         let root = |file: &str, code: String| {
-            let code = format!("{code}#[path = \"../src/mutation.rs\"] mod mutation;\n");
+            let code = format!("{code}#[path = \"../crates/core/src/mutation.rs\"] mod mutation;\n");
             write(&copy.join("tests").join(self.program(file)).with_extension("rs"), code.as_bytes());
         };
         match self {
