@@ -97,18 +97,20 @@
 //!
 //! - `cli` (default): the `faultlab` command, with charts; brings `patterns` and `page` along.
 //! - `patterns`: the patterns that come with Faultlab, for tests of their settings.
+//! - `basics`, `consensus`, `data`, `discovery`, `operations`, `services`, `transactions`: one group of them.
+//! - `process`: programs in any language as nodes.
 //! - `page`: a run as one HTML file (`report::explorer`).
 //! - `proptest`: faults, operations and settings as strategies (`testing::proptest`).
 //!
 //! # Where things are
 //!
-//! The layers, from low to high; each may use those before it (ARCHITECTURE.md has the whole picture):
+//! This crate re-exports those of the workspace (ARCHITECTURE.md has the whole picture). From low to high:
 //!
-//! - [`engine`]: time, chance, the event queue, network, disk, metrics, traces;
+//! - [`engine`]: time, random choices, the event queue, network, disk, metrics, traces;
 //! - [`actor`]: the program of one node as a plain value;
-//! - [`policy`]: breakers, balancers, limiters and their like, usable in production code too;
+//! - [`policy`]: breakers, balancers, limiters and their like, also a crate for production code, `faultlab-policy`;
 //! - [`sim`]: the simulator;
-//! - [`check`]: claims about runs, and their judgement;
+//! - [`check`]: properties of runs, and their judgement;
 //! - [`report`]: traces as files and as pictures;
 //! - [`scenario`]: scenario files, from text to report;
 //! - [`explore`]: many runs of one scenario, and shrinking what fails;
