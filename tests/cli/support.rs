@@ -51,13 +51,18 @@ impl Place {
 
     /// Checks the types of a crate here, with its tests and examples. Nothing is generated, which takes much longer.
     pub(crate) fn assert_compiles(&self, krate: &str) {
+        self.assert_cargo(krate, &["check", "--all-targets"]);
+    }
+
+    /// Runs cargo in a crate, which must succeed without a warning.
+    pub(crate) fn assert_cargo(&self, krate: &str, arguments: &[&str]) {
         // The same versions as here, which are on this machine already.
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
         let folder = self.path(krate);
         fs::copy(here.join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();
         let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
         let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["check", "--all-targets", "--offline", "--quiet"]).current_dir(folder);
+        cargo.args(arguments).args(["--offline", "--quiet"]).current_dir(folder);
         let checked = cargo.env("CARGO_TARGET_DIR", target).output().unwrap();
         assert_eq!(String::from_utf8_lossy(&checked.stderr), "", "no error, and no warning either");
         assert!(checked.status.success());
