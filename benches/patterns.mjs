@@ -11,7 +11,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const patterns = join(root, "src/patterns");
+const crates = join(root, "crates");
 const folders = (path) => readdirSync(path).map((name) => join(path, name)).filter((entry) => statSync(entry).isDirectory());
 const files = (path) => readdirSync(path).map((name) => join(path, name)).flatMap((entry) => (statSync(entry).isDirectory() ? files(entry) : [entry]));
 
@@ -23,11 +23,14 @@ if (!given) execFileSync("cargo", ["build", "--release", "--locked", "--bin", "f
 const symbols = execFileSync("nm", ["--demangle", "--print-size", "--radix=d", given ?? join(target, "release/faultlab")], { maxBuffer: 1 << 30 })
   .toString().split("\n").map((line) => /^\d+ (\d+) [tTrRdD] (.*)$/.exec(line)).filter(Boolean);
 
-const rows = folders(patterns).flatMap(folders).map((folder) => {
-  const sources = files(folder).filter((file) => file.endsWith(".rs"));
+// The crate `services` is one pattern. The other groups have a folder for each.
+const groups = ["basics", "consensus", "data", "discovery", "operations", "programs", "services", "transactions"];
+const patterns = groups.flatMap((group) => (group === "services" ? [join(crates, group, "src")] : folders(join(crates, group, "src"))));
+const rows = patterns.map((folder) => {
+  const sources = files(folder).filter((file) => file.endsWith(".rs") && !relative(folder, file).startsWith("tests"));
   const lines = sources.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
-  const name = relative(patterns, folder).replaceAll("/", "::");
-  const own = symbols.filter(([, , symbol]) => symbol.includes(`patterns::${name}::`));
+  const name = relative(crates, folder).replace("/src", "").replaceAll("/", "::");
+  const own = symbols.filter(([, , symbol]) => symbol.includes(`faultlab_${name}::`));
   const code = own.reduce((sum, [, size]) => sum + Number(size), 0);
   return { name: name.replace("::", "/"), files: sources.length, lines, code: Math.round(code / 1000) };
 });

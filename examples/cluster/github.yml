@@ -1,4 +1,5 @@
-# A sweep on eight runners of GitHub Actions, every night. Put it into .github/workflows/ of your repository.
+# A sweep on eight runners of GitHub Actions, every night. Put it into .github/workflows/ of your repository,
+# and set the variable FAULTLAB_REPOSITORY to the address of a copy of Faultlab.
 name: sweep
 on:
   schedule:
@@ -18,7 +19,7 @@ jobs:
       STRATEGY_JOB_TOTAL: ${{ strategy.job-total }}
     steps:
       - uses: actions/checkout@v4
-      - run: cargo install --git https://github.com/faultlab/faultlab --locked
+      - run: cargo install --git "${{ vars.FAULTLAB_REPOSITORY }}" --locked
       # 1 says that a property broke, which is a result: the job `result` reports it.
       - run: faultlab sweep storm.toml --seeds 1000000 --part auto --quiet || [ $? -eq 1 ]
       - uses: actions/upload-artifact@v4
@@ -31,7 +32,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - run: cargo install --git https://github.com/faultlab/faultlab --locked
+      - run: cargo install --git "${{ vars.FAULTLAB_REPOSITORY }}" --locked
       - uses: actions/download-artifact@v4
         with:
           pattern: part-*

@@ -1,5 +1,5 @@
 // Writes blocks by hand, as the Rust side does: the format from the other end.
-import { WHAT } from '../../../src/report/explorer/page/run/kinds.js';
+import { WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
 
 /** Bytes of numbers in base 128. */
 export function column(numbers) {

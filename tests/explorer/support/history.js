@@ -1,6 +1,6 @@
 // Writes the block of a history by hand, as the Rust side does.
 import { column, join } from './block.js';
-import { History } from '../../../src/report/history_page/page/data/history.js';
+import { History } from '../../../crates/render/src/history_page/page/data/history.js';
 
 const signed = (number) => (number < 0 ? -2 * number - 1 : 2 * number);
 

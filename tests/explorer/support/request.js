@@ -1,6 +1,6 @@
 // A request with a retry, a hedge and late answers, as messages of the pattern `services` tell it.
 import { Block } from './block.js';
-import { WHAT } from '../../../src/report/explorer/page/run/kinds.js';
+import { WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
 
 const [SHOP, STOCK, FIRST, SECOND, CLIENT] = [0, 1, 2, 3, 4];
 

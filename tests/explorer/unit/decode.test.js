@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Block, column } from '../support/block.js';
-import { Reader, Texts } from '../../../src/report/explorer/page/run/bytes.js';
-import { decode } from '../../../src/report/explorer/page/run/decode.js';
-import { unpack } from '../../../src/report/explorer/page/run/load.js';
-import { NONE, SLOT, WHAT } from '../../../src/report/explorer/page/run/kinds.js';
-import { States } from '../../../src/report/explorer/page/run/states.js';
-import { eventBegins, eventEnd } from '../../../src/report/explorer/page/run/steps.js';
+import { Reader, Texts } from '../../../crates/render/src/explorer/page/run/bytes.js';
+import { decode } from '../../../crates/render/src/explorer/page/run/decode.js';
+import { unpack } from '../../../crates/render/src/explorer/page/run/load.js';
+import { NONE, SLOT, WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
+import { States } from '../../../crates/render/src/explorer/page/run/states.js';
+import { eventBegins, eventEnd } from '../../../crates/render/src/explorer/page/run/steps.js';
 
 test('numbers of any size come back', () => {
   const numbers = [0, 1, 127, 128, 300, 2 ** 31, 2 ** 32 + 5, 2 ** 53 - 1];

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { historyOf } from '../support/history.js';
-import { Axis, effects } from '../../../src/report/history_page/page/data/axis.js';
-import { contradictionsOf } from '../../../src/report/history_page/page/data/contradiction.js';
-import { firstAt, lanesOf, threadsOf } from '../../../src/report/history_page/page/data/lanes.js';
-import { search } from '../../../src/report/history_page/page/data/search.js';
-import { asked, processName } from '../../../src/report/history_page/page/data/words.js';
-import { packNemesis } from '../../../src/report/history_page/page/draw/nemesis.js';
-import { read, write } from '../../../src/report/history_page/page/view/address.js';
-import { Standing } from '../../../src/report/history_page/page/view/standing.js';
+import { Axis, effects } from '../../../crates/render/src/history_page/page/data/axis.js';
+import { contradictionsOf } from '../../../crates/render/src/history_page/page/data/contradiction.js';
+import { firstAt, lanesOf, threadsOf } from '../../../crates/render/src/history_page/page/data/lanes.js';
+import { search } from '../../../crates/render/src/history_page/page/data/search.js';
+import { asked, processName } from '../../../crates/render/src/history_page/page/data/words.js';
+import { packNemesis } from '../../../crates/render/src/history_page/page/draw/nemesis.js';
+import { read, write } from '../../../crates/render/src/history_page/page/view/address.js';
+import { Standing } from '../../../crates/render/src/history_page/page/view/standing.js';
 
 const all = () => true;
 const none = () => false;

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Block } from '../support/block.js';
-import { chainOf, futureOf, isHindsight, pastOf, standsAlone } from '../../../src/report/explorer/page/run/causality.js';
-import { decode } from '../../../src/report/explorer/page/run/decode.js';
-import { firstDifference } from '../../../src/report/explorer/page/run/differ.js';
-import { apply, everything, keysOf, search } from '../../../src/report/explorer/page/run/filter.js';
-import { NONE, OUTCOME, PASSAGE, WHAT } from '../../../src/report/explorer/page/run/kinds.js';
-import { lanesOf, operationsOf } from '../../../src/report/explorer/page/run/lanes.js';
-import { messagesOf, under } from '../../../src/report/explorer/page/run/messages.js';
-import { span } from '../../../src/report/explorer/page/run/numbers.js';
-import { named, words } from '../../../src/report/explorer/page/run/words.js';
+import { chainOf, futureOf, isHindsight, pastOf, standsAlone } from '../../../crates/render/src/explorer/page/run/causality.js';
+import { decode } from '../../../crates/render/src/explorer/page/run/decode.js';
+import { firstDifference } from '../../../crates/render/src/explorer/page/run/differ.js';
+import { apply, everything, keysOf, search } from '../../../crates/render/src/explorer/page/run/filter.js';
+import { NONE, OUTCOME, PASSAGE, WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
+import { lanesOf, operationsOf } from '../../../crates/render/src/explorer/page/run/lanes.js';
+import { messagesOf, under } from '../../../crates/render/src/explorer/page/run/messages.js';
+import { span } from '../../../crates/render/src/explorer/page/run/numbers.js';
+import { named, words } from '../../../crates/render/src/explorer/page/run/words.js';
 
 const within = (mask) => [...mask].flatMap((one, row) => (one ? [row] : []));
 

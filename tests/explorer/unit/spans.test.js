@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requestBlock } from '../support/request.js';
-import { Model } from '../../../src/report/explorer/page/run/model.js';
-import { NONE, WHAT } from '../../../src/report/explorer/page/run/kinds.js';
-import { nanos } from '../../../src/report/explorer/page/run/spans.js';
+import { Model } from '../../../crates/render/src/explorer/page/run/model.js';
+import { NONE, WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
+import { nanos } from '../../../crates/render/src/explorer/page/run/spans.js';
 
 const model = new Model(requestBlock().bytes());
 const found = model.requests.of(1);

@@ -2,21 +2,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Block } from '../support/block.js';
-import { packFaults } from '../../../src/report/explorer/page/draw/frame.js';
-import { drawOperations, slotsOf } from '../../../src/report/explorer/page/draw/events.js';
-import { bins, binWidth, endings, MET, windows } from '../../../src/report/explorer/page/draw/series.js';
-import { ceiling, eachInView, histogram } from '../../../src/report/explorer/page/draw/spans.js';
-import { everything } from '../../../src/report/explorer/page/run/filter.js';
-import { crowdAt, crowdOf, DOWN, familiesOf, familyName, fold, PAUSED } from '../../../src/report/explorer/page/run/families.js';
-import { WHAT } from '../../../src/report/explorer/page/run/kinds.js';
-import { operationsOf } from '../../../src/report/explorer/page/run/lanes.js';
-import { decode } from '../../../src/report/explorer/page/run/decode.js';
-import { Model } from '../../../src/report/explorer/page/run/model.js';
-import { palette } from '../../../src/report/explorer/page/view/colours.js';
-import { eventPart, read, write } from '../../../src/report/explorer/page/view/hash.js';
-import { layout } from '../../../src/report/explorer/page/view/layout.js';
-import { Scale, tickLabel, ticks } from '../../../src/report/explorer/page/view/scale.js';
-import { Store } from '../../../src/report/explorer/page/view/store.js';
+import { packFaults } from '../../../crates/render/src/explorer/page/draw/frame.js';
+import { drawOperations, slotsOf } from '../../../crates/render/src/explorer/page/draw/events.js';
+import { bins, binWidth, endings, MET, windows } from '../../../crates/render/src/explorer/page/draw/series.js';
+import { ceiling, eachInView, histogram } from '../../../crates/render/src/explorer/page/draw/spans.js';
+import { everything } from '../../../crates/render/src/explorer/page/run/filter.js';
+import { crowdAt, crowdOf, DOWN, familiesOf, familyName, fold, PAUSED } from '../../../crates/render/src/explorer/page/run/families.js';
+import { WHAT } from '../../../crates/render/src/explorer/page/run/kinds.js';
+import { operationsOf } from '../../../crates/render/src/explorer/page/run/lanes.js';
+import { decode } from '../../../crates/render/src/explorer/page/run/decode.js';
+import { Model } from '../../../crates/render/src/explorer/page/run/model.js';
+import { palette } from '../../../crates/render/src/explorer/page/view/colours.js';
+import { eventPart, read, write } from '../../../crates/render/src/explorer/page/view/hash.js';
+import { layout } from '../../../crates/render/src/explorer/page/view/layout.js';
+import { Scale, tickLabel, ticks } from '../../../crates/render/src/explorer/page/view/scale.js';
+import { Store } from '../../../crates/render/src/explorer/page/view/store.js';
 
 function model() {
   const block = new Block(3, 1, 1000);

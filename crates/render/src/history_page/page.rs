@@ -24,7 +24,7 @@ pub struct Shown<'a> {
 /// How many operations a browser can show smoothly.
 pub const MOST_OPERATIONS: usize = 1_000_000;
 
-/// Modules by their paths below `src/report/`, with their texts.
+/// Modules by their paths below `src/`, with their texts.
 macro_rules! modules {
     ($($path:literal),* $(,)?) => {
         [$(($path, include_str!(concat!("../", $path)))),*]
