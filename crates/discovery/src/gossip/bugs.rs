@@ -20,10 +20,10 @@ faultlab_kit::planted_bugs! {
     TimerSurvivesRefutation = "timer-survives-refutation", caught by "suspects-have-time-to-refute" in "timer_survives_refutation":
         "A refutation does not stop the timer of the suspicion. The member is declared dead although it has answered.";
         "A timer that outlives its cause is a common mistake in programs with callbacks.";
-    RefutesWithSameIncarnation = "refutes-with-same-incarnation", caught by "views-converge-in-the-calm" in "refutes_with_same_incarnation":
+    RefutesWithSameIncarnation = "refutes-with-same-incarnation", caught by "views-converge-when-healthy" in "refutes_with_same_incarnation":
         "A member contradicts a rumour without exceeding its incarnation. The others ignore the refutation.";
         "A member of memberlist raises its incarnation above that of the rumour.";
-    NoReconnect = "no-reconnect", caught by "views-converge-in-the-calm" in "no_reconnect":
+    NoReconnect = "no-reconnect", caught by "views-converge-when-healthy" in "no_reconnect":
         "Members never contact those that they list as dead. After a long partition the sides stay separate clusters.";
         "memberlist gossips to the dead for 30 s only. Serf adds an attempt to reconnect every 30 s.";
     HelperAnswersItself = "helper-answers-itself", caught by "failures-are-detected" in "helper_answers_itself":

@@ -13,7 +13,6 @@ mod studies;
 mod timing;
 mod vary;
 mod view;
-mod witness;
 
 pub use bugs::Bug;
 pub use config::{Config, Detector, Dissemination, Election, ProbeOrder, Profile};
@@ -85,6 +84,10 @@ impl Pattern for Gossip {
     const NOTATION: &'static str = "`n3 suspect@2` means that n3 is suspected in its incarnation 2.";
     const ROLES: &'static [&'static str] = &["member", "leader", "joining", "leaving", "outside"];
     const AIMS: &'static [&'static str] = &[];
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[
+        ("views-converge-in-the-calm", "views-converge-when-healthy"),
+        ("commands-arrive-in-the-calm", "commands-arrive-when-healthy"),
+    ];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.problems()).chain(load.pace.problem()).collect()
@@ -92,7 +95,8 @@ impl Pattern for Gossip {
 
     fn cluster(config: &Config, _: &Load) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
-        let (shared, founders) = (Arc::new(config.clone()), View::new(config.nodes(), config.members));
+        let shared = Arc::new(config.clone());
+        let founders = View::new(config.nodes(), config.members);
         for node in config.ids() {
             cluster.server(Name(node).to_string(), Member::new(node, shared.clone(), founders.clone()));
         }

@@ -3,41 +3,8 @@
 //! Every bug has a scenario in `scenarios/registry/bugs/` in which the property named here catches it; without the bug the
 //! same scenario breaks nothing. A test (`zoo`) says so for all of them.
 
-use serde::{Deserialize, Serialize};
-
-/// Makes the enum, its documentation and the table for people out of one text each.
-macro_rules! bugs {
-    ($($variant:ident = $name:literal, caught by $property:literal in $scenario:literal: $about:literal; $history:literal;)*) => {
-        /// A planted bug.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
-        #[serde(rename_all = "kebab-case")]
-        pub enum Bug {
-            $(
-                #[doc = $about]
-                #[doc = concat!("\n\n", $history, "\n\nCaught by `", $property, "` in `scenarios/registry/bugs/", $scenario, ".toml`.")]
-                $variant,
-            )*
-        }
-
-        impl Bug {
-            /// All of them, in the order of [`TABLE`](Self::TABLE).
-            pub const ALL: &'static [Self] = &[$(Self::$variant),*];
-
-            /// All of them, for people.
-            pub const TABLE: &'static [faultlab_scenario::Bug] = &[
-                $(faultlab_scenario::Bug {
-                    name: $name,
-                    about: $about,
-                    history: $history,
-                    caught_by: $property,
-                    scenario: concat!("registry/bugs/", $scenario, ".toml"),
-                },)*
-            ];
-        }
-    };
-}
-
-bugs! {
+faultlab_kit::planted_bugs! {
+    "registry";
     RenewsByAddress = "renews-by-address", caught by "no-lease-outlives-its-bound" in "renews_by_address":
         "A renewal extends every lease at its sender's address, including the lease of the previous instance. Needs an address that is reused within a lease.";
         "Registries that use host and port as the key: the heartbeat of the new instance keeps the old registration alive.";

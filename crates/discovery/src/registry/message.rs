@@ -11,6 +11,9 @@ use faultlab_core::engine::{NodeId, Span};
 use std::fmt;
 use std::str::FromStr;
 
+#[doc(hidden)]
+pub use crate::old_names::Wish;
+
 /// A list of who offers a service; the second says whether checks let it take calls.
 pub type Listed = Vec<(Occupant, bool)>;
 
@@ -30,13 +33,13 @@ pub enum Msg {
         /// Of which service.
         service: Service,
         /// What is asked for.
-        wish: Wish,
+        wish: Request,
     },
     /// A registry answers `Ask`.
     Told {
         /// The number of the message that it answers.
         nonce: u32,
-        /// What became of the wish.
+        /// The result of the request.
         answer: Told,
     },
     /// From a client: who offers this service?
@@ -140,7 +143,7 @@ pub enum Msg {
         /// Of which service.
         service: Service,
         /// What it asked for.
-        wish: Wish,
+        wish: Request,
     },
     /// A peer answers the copy of a renewal: it does not know the instance, and wants a copy of its registration.
     Unheard {
@@ -222,9 +225,9 @@ pub enum Msg {
     Zone(Automated),
 }
 
-/// What an instance, or a checker, wants of a registry.
+/// What an instance or a checker asks of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Wish {
+pub enum Request {
     /// To be listed.
     Register,
     /// To stay listed.
@@ -235,7 +238,7 @@ pub enum Wish {
     Check(bool),
 }
 
-/// What became of a wish.
+/// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Told {
     /// It is so.

@@ -13,7 +13,7 @@
 //! | `config` | the settings ([`Config`]), and those of four real systems ([`Profile`]) |
 //! | `scenario` | the pattern as scenario files use it: the [`layout`] of a cluster, the [`workload`], published results |
 //!
-//! [`message`] and [`disk`] are what all nodes send and store; `words` says how messages read, and `transcript` shows them to properties.
+//! [`message`] and [`disk`] are what all nodes send and store; `words` says how messages read.
 //! [`Bug`] lists the bugs that can be planted. Registries that share a log embed
 //! [Raft's core](faultlab_consensus::raft::Core) with the catalogue as the state machine, and are checked by Raft's properties as well.
 
@@ -31,7 +31,6 @@ mod protocol;
 mod scenario;
 pub mod server;
 pub mod stage;
-mod transcript;
 mod words;
 
 pub use automation::Automation;

@@ -3,7 +3,7 @@
 
 use super::automation::Automated;
 use super::disk::{Disk, Write};
-use super::message::{Answer, Call, Msg, Timer, Wish};
+use super::message::{Answer, Call, Msg, Request, Timer};
 use super::store::Catalog;
 use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
 use faultlab_consensus::raft::message::{CoreTimer, Message};
@@ -18,10 +18,10 @@ impl Protocol for Msg {
     fn kind(&self) -> &'static str {
         match self {
             Self::Raft(message) => message.kind(),
-            Self::Ask { wish: Wish::Register, .. } => "register",
-            Self::Ask { wish: Wish::Renew, .. } => "renew",
-            Self::Ask { wish: Wish::Deregister, .. } => "deregister",
-            Self::Ask { wish: Wish::Check(_), .. } => "check",
+            Self::Ask { wish: Request::Register, .. } => "register",
+            Self::Ask { wish: Request::Renew, .. } => "renew",
+            Self::Ask { wish: Request::Deregister, .. } => "deregister",
+            Self::Ask { wish: Request::Check(_), .. } => "check",
             Self::Told { .. } => "told",
             Self::List { .. } => "list",
             Self::Await { .. } => "await",

@@ -42,7 +42,7 @@ impl Stage<Msg> for RegistryStage {
             return format!("{} {:?} {all:?}", node.role(), server.mark());
         }
         if let Some(instance) = node.actor_as::<Instance>() {
-            return format!("{} #{} of {:?}", node.role(), instance.boot(), instance.service());
+            return format!("{}, start {} of {:?}", node.role(), instance.boot(), instance.service());
         }
         if let Some(client) = node.actor_as::<Client>() {
             let list: Vec<_> = client.cache().list().collect();

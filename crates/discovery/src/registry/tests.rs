@@ -45,7 +45,7 @@ fn who_said_goodbye_does_not_come_back_and_the_next_at_the_address_may() {
 }
 
 #[test]
-fn an_old_expiry_does_not_strike_the_next_at_the_address() {
+fn an_old_expiry_does_not_remove_the_next_at_the_address() {
     let mut catalog = Catalog::new(9, None);
     catalog.apply(&Command::Register { occupant: occupant(1, 2), service: Service(0) });
     catalog.apply(&Command::Expire(vec![(Service(0), occupant(1, 1))]));

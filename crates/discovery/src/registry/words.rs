@@ -3,7 +3,7 @@
 //! A number that an answer repeats stands in the question and in the answer, so that a reader can match the two.
 
 use super::automation::Automated;
-use super::message::{Listed, Msg, Told, Wish};
+use super::message::{Listed, Msg, Request, Told};
 use super::name::{Occupant, Service};
 use super::revision::{Mark, Origin};
 use faultlab_core::engine::NodeId;
@@ -14,11 +14,13 @@ impl fmt::Debug for Msg {
         match self {
             Self::Raft(message) => message.fmt(f),
             Self::Zone(message) => message.fmt(f),
-            Self::Ask { nonce, occupant, service, wish, .. } => {
-                write!(f, "request {nonce}: {}", wanted(*wish, *occupant, *service))
+            Self::Ask { nonce, occupant, service, wish: request, .. } => {
+                write!(f, "request {nonce}: {}", wanted(*request, *occupant, *service))
             }
             Self::Told { nonce, answer } => write!(f, "answer to request {nonce}: {}", told(*answer)),
-            Self::Copy { occupant, service, wish } => write!(f, "copy: {}", wanted(*wish, *occupant, *service)),
+            Self::Copy { occupant, service, wish: request } => {
+                write!(f, "copy: {}", wanted(*request, *occupant, *service))
+            }
             Self::Unheard { occupant, service } => {
                 write!(f, "{occupant:?} of {service:?} is not listed here, please copy its registration")
             }
@@ -113,12 +115,12 @@ impl fmt::Debug for Automated {
     }
 }
 
-fn wanted(wish: Wish, occupant: Occupant, service: Service) -> String {
-    let verb = match wish {
-        Wish::Register => "register",
-        Wish::Renew => "renew",
-        Wish::Deregister => "deregister",
-        Wish::Check(ready) => return format!("{occupant:?} of {service:?} is {}", state(ready)),
+fn wanted(request: Request, occupant: Occupant, service: Service) -> String {
+    let verb = match request {
+        Request::Register => "register",
+        Request::Renew => "renew",
+        Request::Deregister => "deregister",
+        Request::Check(ready) => return format!("{occupant:?} of {service:?} is {}", state(ready)),
     };
     format!("{verb} {occupant:?} of {service:?}")
 }

@@ -33,6 +33,7 @@ impl Member {
             Status::Unknown | Status::Left => node.0 < self.config.seeds,
         };
         self.partners.missing = self.send_view(self.partners.missing, &is_missing, ctx);
+        // A member that has not joined yet is of no use, so it tries again sooner.
         let wait = match self.phase {
             Phase::Joining => self.config.reconnect_interval.min(self.config.probe_interval),
             _ => self.config.reconnect_interval,

@@ -46,7 +46,8 @@ impl Arrivals {
     fn add(&mut self, gap: Span) {
         let oldest = if self.gaps.len() == WINDOW { self.gaps.pop_front() } else { None };
         self.gaps.push_back(gap.as_nanos());
-        let (new, old) = (u128::from(gap.as_nanos()), u128::from(oldest.unwrap_or(0)));
+        let new = u128::from(gap.as_nanos());
+        let old = u128::from(oldest.unwrap_or(0));
         self.sum = self.sum + new - old;
         self.squares = self.squares + new * new - old * old;
     }
@@ -82,7 +83,8 @@ impl Member {
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, ctx: &mut Context<Msg>) {
-        let (now, longest) = (ctx.steady(), self.config.probe_interval * LONGEST_GAP);
+        let now = ctx.steady();
+        let longest = self.config.probe_interval * LONGEST_GAP;
         if let Some(arrivals) = self.arrivals.get_mut(&from)
             && let Some(last) = arrivals.last.replace(now)
             && now.since(last) <= longest

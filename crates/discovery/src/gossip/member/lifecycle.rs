@@ -66,12 +66,16 @@ impl Member {
             match change {
                 Change::Join => intent.inside = true,
                 Change::Leave => intent.inside = false,
-                Change::Kill => (intent.inside, self.phase) = (false, Phase::Outside),
+                Change::Kill => {
+                    intent.inside = false;
+                    self.phase = Phase::Outside;
+                }
                 Change::Tag(tag) => intent.tag = tag,
             }
             ctx.write(intent);
             self.follow(intent, ctx);
         }
+        // A repeated command is acknowledged again, because the first answer may be lost.
         if id == intent.command {
             ctx.send(from, Msg::Done(id));
         }

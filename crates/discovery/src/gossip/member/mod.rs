@@ -21,9 +21,9 @@ mod rumours;
 mod suspicion;
 
 use super::config::{Config, Detector};
-use super::message::{Disk, Msg, Rumour, Timer};
+use super::message::{Disk, Msg, Timer};
 use super::view::{Record, Status, View};
-use faultlab_core::actor::{Actor, Context, Exchange, Input, StateLines, Transcript};
+use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
@@ -58,14 +58,12 @@ pub(super) struct Member {
     /// The tag that each member has reported. Only one member keeps it.
     catalog: OrderedMap<NodeId, u16>,
     ballot: election::Ballot,
-    transcript: Transcript<Msg>,
 }
 
 impl Member {
     pub(super) fn new(id: NodeId, config: Arc<Config>, view: View) -> Self {
         Self {
             id,
-            transcript: super::witness::transcript(&config),
             config,
             phase: Phase::Outside,
             view,
@@ -106,15 +104,6 @@ impl Member {
         self.rumours.len()
     }
 
-    /// These rumours, and how often it has sent each.
-    pub(super) fn rumours(&self) -> impl Iterator<Item = (Rumour, u32)> {
-        self.rumours.iter()
-    }
-
-    pub(super) fn last_exchange(&self) -> Option<&Exchange<Msg>> {
-        self.transcript.last()
-    }
-
     pub(super) fn catalog(&self) -> &OrderedMap<NodeId, u16> {
         &self.catalog
     }
@@ -122,29 +111,21 @@ impl Member {
     fn is_live(&self, node: NodeId) -> bool {
         self.view.get(node).is_live()
     }
+}
 
-    #[inline(always)]
-    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        Transcript::record(self, |member| &mut member.transcript, input, ctx, Self::dispatch);
+impl Actor<Msg> for Member {
+    fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.start(ctx);
     }
 
-    #[inline(always)]
-    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        match input {
-            Input::Start => self.start(ctx),
-            Input::Message { from, message } => self.receive(from, message, ctx),
-            Input::Timer(timer) => self.wake(timer, ctx),
-            Input::Op { .. } => {}
-        }
-    }
-
-    fn receive(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         if let Msg::Command(id, command) = message {
             return self.on_command(from, id, command.change, ctx);
         }
         if !self.is_inside() {
             return;
         }
+        // Feedback comes before the rumours are applied. Afterwards all of them would be known.
         if let Msg::Push(rumours) = &message {
             self.give_feedback(from, rumours, ctx);
         }
@@ -171,7 +152,7 @@ impl Member {
         }
     }
 
-    fn wake(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if !self.is_inside() {
             return;
         }
@@ -191,20 +172,6 @@ impl Member {
             Timer::Victory => self.win(ctx),
             Timer::Retry(_) => {}
         }
-    }
-}
-
-impl Actor<Msg> for Member {
-    fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.handle(Input::Start, ctx);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.handle(Input::Message { from, message }, ctx);
-    }
-
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.handle(Input::Timer(timer), ctx);
     }
 
     fn role(&self) -> &'static str {

@@ -9,9 +9,10 @@ use faultlab_core::engine::NodeId;
 const MISSES: u32 = 8;
 
 impl Member {
-    /// All other nodes, in a circle that begins behind this node.
+    /// All other nodes, in cyclic order, beginning after this node.
     pub(super) fn others_after(&self, node: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let (own, nodes) = (self.id, self.config.nodes());
+        let own = self.id;
+        let nodes = self.config.nodes();
         (1..=nodes).map(move |step| NodeId((node.0 + step) % nodes)).filter(move |other| *other != own)
     }
 
@@ -22,8 +23,10 @@ impl Member {
         suits: &dyn Fn(NodeId) -> bool,
         ctx: &mut Context<Msg>,
     ) -> Vec<NodeId> {
-        let (nodes, count) = (self.config.nodes(), count as usize);
-        let (mut chosen, mut misses) = (Vec::new(), 0);
+        let nodes = self.config.nodes();
+        let count = count as usize;
+        let mut chosen = Vec::new();
+        let mut misses = 0;
         // In a large cluster nearly every node is suitable, and a list of them would cost more than all else.
         while nodes > MISSES && chosen.len() < count && misses < MISSES {
             let node = NodeId(ctx.choose(nodes.into()) as u32);

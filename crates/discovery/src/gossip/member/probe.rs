@@ -44,11 +44,13 @@ impl Member {
     /// Ends the probe of the last period, and begins the next one.
     pub(super) fn next_probe(&mut self, ctx: &mut Context<Msg>) {
         if let Some(Open { probe, record, silent_helpers }) = self.prober.open.take() {
+            // A helper that sent a nack shows that the fault is not with this member.
             self.worsen_health(silent_helpers.map_or(1, |helpers| helpers.len() as u32));
             self.suspect(probe.target, record, ctx);
         }
         ctx.arm(Timer::Period, self.prober.scaled(self.config.probe_interval));
         let Some(target) = self.next_target(ctx) else { return };
+        assert!(target != self.id && self.is_live(target), "a member probes only other live members");
         self.prober.begun += 1;
         let probe = Probe { origin: self.id, target, number: self.prober.begun };
         self.prober.open = Some(Open { probe, record: self.view.get(target), silent_helpers: None });
@@ -61,6 +63,7 @@ impl Member {
         if self.config.probe_order == ProbeOrder::Random {
             return self.random_peers(1, &|node| self.is_live(node), ctx).pop();
         }
+        // One probe of each member in a pass bounds the time until a crash is noticed (SWIM, section 4.3).
         while let Some(node) = peers::draw(&mut self.prober.remaining, ctx) {
             if self.is_live(node) {
                 return Some(node);

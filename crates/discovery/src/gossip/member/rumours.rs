@@ -32,10 +32,6 @@ impl Queue {
         self.entries.len()
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (Rumour, u32)> {
-        self.entries.iter().map(|entry| (entry.rumour, entry.sent))
-    }
-
     /// Fills a packet, and forgets the rumours that have been sent `limit` times.
     fn take(&mut self, room: u32, limit: u32, with_fresh: bool) -> Vec<Rumour> {
         let due = self.entries.iter_mut().rev().filter(|entry| with_fresh || !entry.is_fresh);
@@ -80,6 +76,7 @@ impl Member {
     pub(super) fn gossip(&mut self, ctx: &mut Context<Msg>) {
         self.rumours.entries.iter_mut().for_each(|entry| entry.is_fresh = false);
         let now = ctx.steady();
+        // A member that was declared dead by mistake must hear of it, so that it can refute.
         let died_lately = |node| self.deaths.get(&node).is_some_and(|at| now.since(*at) < self.config.gossip_to_dead);
         for peer in self.random_peers(self.config.fanout, &|node| self.is_live(node) || died_lately(node), ctx) {
             let message = match self.config.dissemination {
@@ -111,7 +108,8 @@ impl Member {
 
     /// The same, and a suspect always learns that it is one: Lifeguard's buddy system.
     pub(super) fn packet_for(&mut self, node: NodeId) -> Vec<Rumour> {
-        let (mut packet, record) = (self.packet(), self.view.get(node));
+        let mut packet = self.packet();
+        let record = self.view.get(node);
         if record.status == Status::Suspect && packet.iter().all(|rumour| rumour.about != node) {
             packet.push(Rumour::new(node, record));
         }

@@ -72,7 +72,8 @@ impl Member {
         match record.status {
             Status::Alive => self.await_heartbeat(about, ctx),
             Status::Suspect => {
-                let (since, members) = (ctx.steady(), self.view.live());
+                let since = ctx.steady();
+                let members = self.view.live();
                 self.suspicions.insert(about, Suspicion { since, members, accusers: Vec::from_iter(accuser) });
                 ctx.arm(Timer::Suspicion(about), self.config.suspicion_timeout(members, 0));
             }
@@ -99,6 +100,7 @@ impl Member {
     /// Contradicts an accusation, or a record from before this member's restart.
     fn refute(&mut self, heard: Record, ctx: &mut Context<Msg>) {
         ctx.count(REFUTATIONS, 1);
+        // Lifeguard: a member that is accused was probably too slow to answer.
         if self.config.detector == Detector::Swim {
             self.worsen_health(1);
         }
@@ -108,6 +110,7 @@ impl Member {
 
     /// Changes what this member says about itself.
     pub(super) fn announce(&mut self, record: Record, ctx: &mut Context<Msg>) {
+        assert!(record.incarnation >= self.own().incarnation, "a member never lowers its incarnation");
         self.view.set(self.id, record);
         self.spread(Rumour::new(self.id, record), ctx);
     }

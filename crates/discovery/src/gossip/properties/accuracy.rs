@@ -26,7 +26,10 @@ impl Accuracy {
     /// The first member has declared an incarnation of this node dead.
     pub(super) fn death(&mut self, node: NodeId, now: Time) {
         match self.stopped.get(&node) {
-            Some(since) => (self.true_deaths, self.delay) = (self.true_deaths + 1, self.delay + now.since(*since)),
+            Some(since) => {
+                self.true_deaths += 1;
+                self.delay = self.delay + now.since(*since);
+            }
             None => self.false_deaths += 1,
         }
     }

@@ -17,7 +17,7 @@ const OBEYED: Property = Property::always(
 );
 
 const DELIVERED: Property = Property::always(
-    "commands-arrive-in-the-calm",
+    "commands-arrive-when-healthy",
     "The last command to a member that is up times out only after a fault, and only after the operator has repeated it",
     "An operator whose commands never arrive would satisfy all other properties.",
 );
@@ -27,9 +27,9 @@ pub(super) const GIVE_UP: Span = Span::from_secs(1);
 
 /// Whether the operator's last attempt, a fifth of that time ago on its clock, must have been answered.
 fn is_reachable(world: &World<Msg>, node: NodeId) -> bool {
-    let is_calm = world.fault_free_since().is_some_and(|since| since + GIVE_UP / 2 < world.now());
+    let is_fault_free = world.fault_free_since().is_some_and(|since| since + GIVE_UP / 2 < world.now());
     let is_idle = world.ids().all(|node| world.waiting(node) == 0) && world.unsynced(node) == 0;
-    is_calm && is_idle && world.is_up(node) && world.slowest() * 100 < GIVE_UP
+    is_fault_free && is_idle && world.is_up(node) && world.slowest() * 100 < GIVE_UP
 }
 
 pub(super) struct Commands {
@@ -56,7 +56,8 @@ impl Monitor<Msg> for Commands {
                 HistoryEvent::Invoke { id, op, .. } => _ = self.last.insert(op.member, (*id, *op, false, world.now())),
                 HistoryEvent::Return { id, ret, .. } => {
                     if let Some((_, command, is_done, given)) = self.last.values_mut().find(|(last, ..)| last == id) {
-                        (*is_done, answered) = (*ret == Some(Answer::Done), Some(command.member));
+                        *is_done = *ret == Some(Answer::Done);
+                        answered = Some(command.member);
                         // A clock runs at most twice as fast as it should.
                         let waited = world.now().since(*given);
                         if *ret == Some(Answer::TimedOut)

@@ -9,7 +9,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const CONVERGED: Property = Property::always(
-    "views-converge-in-the-calm",
+    "views-converge-when-healthy",
     "While nothing goes wrong and a seed runs, all members list each other as alive, with the right tags, within a bound",
     "A mistake of the detector must not last, and the sides of a partition must find each other again.",
 );
@@ -105,8 +105,8 @@ impl Monitor<Msg> for Convergence {
         }
         self.looked = now;
         let Some(since) = world.fault_free_since() else { return };
-        let calm = now.since(since.max(self.commanded));
-        let has_lasted = |bound: Span| calm > bound + world.slowest() * 4;
+        let fault_free = now.since(since.max(self.commanded));
+        let has_lasted = |bound: Span| fault_free > bound + world.slowest() * 4;
         let members = members(world, self.config.ids());
         let has_seed = members.first().is_some_and(|(node, _)| node.0 < self.config.seeds);
         if has_seed
@@ -114,15 +114,17 @@ impl Monitor<Msg> for Convergence {
             && self.is_fast_enough(world.slowest())
             && let Some((node, wrong)) = members.iter().find_map(|(node, it)| Some((*node, mistake(it, &members)?)))
         {
-            findings.violated(&CONVERGED, format!("after {calm} without a fault {} {wrong}", Name(node)));
+            findings.violated(&CONVERGED, format!("after {fault_free} without a fault {} {wrong}", Name(node)));
         }
         if self.config.catalog_interval.is_some_and(|interval| has_lasted(interval * 2 * (self.stretch() + 1)))
             && let Some(catalog) = running(world, CATALOG).map(Member::catalog)
             && let Some((node, member)) = members.iter().find(|(node, it)| catalog.get(node) != Some(&it.own().tag))
         {
             let (node, tag) = (Name(*node), member.own().tag);
-            findings
-                .violated(&REPORTED, format!("after {calm} without a fault the catalog lacks the tag {tag} of {node}"));
+            findings.violated(
+                &REPORTED,
+                format!("after {fault_free} without a fault the catalog lacks the tag {tag} of {node}"),
+            );
         }
     }
 }

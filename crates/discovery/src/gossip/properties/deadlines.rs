@@ -86,9 +86,10 @@ impl Deadlines {
     ) {
         let clock = world.steady_clock(node);
         // A late heartbeat rightly keeps a stopped member alive.
-        let is_calm = world.fault_free_since().is_some_and(|since| since + world.slowest() <= self.looked);
+        let is_fault_free = world.fault_free_since().is_some_and(|since| since + world.slowest() <= self.looked);
         let is_due = |status| {
-            status == Status::Suspect || status == Status::Alive && (is_calm || self.config.detector == Detector::Swim)
+            status == Status::Suspect
+                || status == Status::Alive && (is_fault_free || self.config.detector == Detector::Swim)
         };
         let before = std::mem::take(&mut self.duties[node.index()].undetected);
         for about in stopped.iter().filter(|about| is_due(view.get(**about).status)) {

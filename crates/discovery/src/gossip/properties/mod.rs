@@ -2,7 +2,7 @@
 //!
 //! It cannot guarantee that a member which is declared dead has crashed: a slow member looks the same. `accuracy` counts these mistakes.
 //! `records` judges every change of a view, `deadlines` what each member must finish by itself, and `convergence` what all must agree
-//! on in the calm. `commands` and `leaders` judge the operator's answers and the elections, and `rules` the single steps of one member.
+//! on without faults. `commands` and `leaders` judge the operator's answers and the elections, and `rules` single steps.
 
 mod accuracy;
 mod commands;
@@ -26,7 +26,7 @@ pub(super) fn all(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
         Box::new(convergence::Convergence::new(config)),
         Box::new(commands::Commands::new(config.members)),
         Box::new(leaders::Leaders::default()),
-        Box::new(rules::Rules::new(config)),
+        Box::new(rules::monitor(config)),
         Box::new(Deadline::new(commands::GIVE_UP)),
     ]
 }

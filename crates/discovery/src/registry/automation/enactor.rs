@@ -8,8 +8,7 @@ use crate::registry::config::Config;
 use crate::registry::counters::ENACTMENTS;
 use crate::registry::disk::Disk;
 use crate::registry::message::{Msg, Timer};
-use crate::registry::transcript::{Transcript, received};
-use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
@@ -33,13 +32,12 @@ pub struct Enactor {
     zone: NodeId,
     nonces: u32,
     work: Work,
-    pub(in super::super) transcript: Transcript,
 }
 
 impl Enactor {
     /// An enactor of `zone`.
     pub fn new(zone: NodeId, config: &Arc<Config>) -> Self {
-        Self { config: Arc::clone(config), transcript: Transcript::default(), zone, nonces: 0, work: Work::Rest }
+        Self { config: Arc::clone(config), zone, nonces: 0, work: Work::Rest }
     }
 
     fn automation(&self) -> Automation {
@@ -65,7 +63,7 @@ impl Enactor {
             },
             Work::Delete(before) => Automated::Delete { nonce, before: *before },
         };
-        self.transcript.send(self.zone, Msg::Zone(asked), ctx);
+        ctx.send(self.zone, Msg::Zone(asked));
         ctx.arm(Timer::Retry, self.config.request_timeout);
     }
 
@@ -105,12 +103,10 @@ impl Enactor {
 
 impl Actor<Msg> for Enactor {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         self.rest(ctx);
     }
 
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
+    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
             Msg::Zone(Automated::Seen { nonce, newest, records }) if nonce == self.nonces => {
                 self.on_seen(newest, records, ctx);
@@ -122,7 +118,6 @@ impl Actor<Msg> for Enactor {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Round => {
                 self.work = Work::Look;

@@ -44,11 +44,6 @@ impl Version {
         Self(serial(boot, count))
     }
 
-    /// Successive plans of one start have successive numbers.
-    pub(super) fn number(self) -> u64 {
-        self.0
-    }
-
     /// The oldest version that stays if the latest `keep` do.
     fn oldest_of(self, keep: u32) -> Self {
         Self((self.0 + 1).saturating_sub(keep.into()))

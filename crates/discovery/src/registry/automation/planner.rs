@@ -1,14 +1,13 @@
 //! The planner: asks the registry who there is, and makes plans of it.
 
-use super::{Automated, Plan, Version};
+use super::{Automated, Automation, Plan, Version};
 use crate::registry::config::Config;
 use crate::registry::counters::PLANS;
 use crate::registry::disk::{Disk, Write};
 use crate::registry::message::{Msg, Timer};
 use crate::registry::name::Service;
-use crate::registry::transcript::{Transcript, received};
 use crate::registry::words::listed;
-use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
@@ -28,7 +27,6 @@ pub struct Planner {
     gathers: Option<u32>,
     /// What it knows, from this round or an earlier one.
     plan: Plan,
-    pub(in super::super) transcript: Transcript,
 }
 
 impl Planner {
@@ -36,7 +34,6 @@ impl Planner {
     pub fn new(registries: &Arc<[NodeId]>, zone: NodeId, config: &Arc<Config>) -> Self {
         Self {
             config: Arc::clone(config),
-            transcript: Transcript::default(),
             registries: Arc::clone(registries),
             registry: 0,
             asked: None,
@@ -49,8 +46,13 @@ impl Planner {
         }
     }
 
+    fn automation(&self) -> Automation {
+        self.config.automation.unwrap_or_default()
+    }
+
     fn next_registry(&mut self) {
-        (self.registry, self.asked) = ((self.registry + 1) % self.registries.len(), None);
+        self.registry = (self.registry + 1) % self.registries.len();
+        self.asked = None;
     }
 
     /// Asks for the next service's list, or makes the plan if there is none left.
@@ -60,7 +62,7 @@ impl Planner {
             self.query += 1;
             self.asked.get_or_insert(ctx.steady());
             let to = self.registries[self.registry];
-            self.transcript.send(to, Msg::List { query: self.query, service: Service(record) }, ctx);
+            ctx.send(to, Msg::List { query: self.query, service: Service(record) });
             return ctx.arm(Timer::Retry, self.config.request_timeout);
         }
         self.gathers = None;
@@ -71,21 +73,19 @@ impl Planner {
         self.plans += 1;
         ctx.count(PLANS, 1);
         let version = Version::new(self.boot, self.plans);
-        self.transcript.send(self.zone, Msg::Zone(Automated::Put { version, plan: self.plan.clone() }), ctx);
+        ctx.send(self.zone, Msg::Zone(Automated::Put { version, plan: self.plan.clone() }));
     }
 }
 
 impl Actor<Msg> for Planner {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
-        ctx.arm(Timer::Round, self.planner().plan_every);
+        ctx.arm(Timer::Round, self.automation().plan_every);
     }
 
     /// A list that is empty is left out: no plan takes away the last that answers.
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
+    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match (message, self.gathers) {
             (Msg::Listed { query, list, .. }, Some(record)) if query == self.query => {
                 self.asked = None;
@@ -103,10 +103,9 @@ impl Actor<Msg> for Planner {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Timer(timer)));
         match (timer, self.gathers) {
             (Timer::Round, _) => {
-                ctx.arm(Timer::Round, self.planner().plan_every);
+                ctx.arm(Timer::Round, self.automation().plan_every);
                 // Each round sets the timeout anew, so it never fires if rounds are shorter.
                 if self.asked.is_some_and(|asked| ctx.steady().since(asked) >= self.config.request_timeout) {
                     self.next_registry();
@@ -129,11 +128,5 @@ impl Actor<Msg> for Planner {
         let mut lines = vec![Line::new("plans", self.plans.to_string())];
         lines.extend(self.plan.iter().map(|(record, list)| Line::new(format!("record {record}"), listed(list))));
         lines
-    }
-}
-
-impl Planner {
-    fn planner(&self) -> super::Automation {
-        self.config.automation.unwrap_or_default()
     }
 }

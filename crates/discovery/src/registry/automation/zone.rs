@@ -7,9 +7,8 @@ use crate::registry::counters::{PLANS_DELETED, PLANS_REFUSED, RECORDS_APPLIED};
 use crate::registry::disk::{Disk, Write, Zone};
 use crate::registry::message::{Listed, Msg};
 use crate::registry::revision::{Mark, Origin};
-use crate::registry::transcript::{Transcript, received};
 use crate::registry::words::listed;
-use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::{NodeId, Span};
 use std::sync::Arc;
 
@@ -19,7 +18,6 @@ pub struct ZoneServer {
     config: Arc<Config>,
     /// How often a record was changed since the start.
     changes: u64,
-    pub(in super::super) transcript: Transcript,
 }
 
 impl Zone {
@@ -32,7 +30,7 @@ impl Zone {
 impl ZoneServer {
     /// A zone without records.
     pub fn new(config: &Arc<Config>) -> Self {
-        Self { config: Arc::clone(config), transcript: Transcript::default(), changes: 0 }
+        Self { config: Arc::clone(config), changes: 0 }
     }
 
     fn automation(&self) -> Automation {
@@ -46,6 +44,7 @@ impl ZoneServer {
         let checks = self.automation().version_check && self.config.bug != Some(Bug::AppliesStalePlans);
         let older = current.is_some_and(|current| current >= version);
         let stuck = !self.automation().self_repair && current.is_some_and(|current| !zone.plans.contains_key(&current));
+        // Only the zone can compare versions safely: what an enactor has seen may be old by now.
         if !zone.plans.contains_key(&version) || (older && checks) || current == Some(version) || stuck {
             return ctx.count(PLANS_REFUSED, u64::from(older));
         }
@@ -69,16 +68,14 @@ impl ZoneServer {
 
 impl Actor<Msg> for ZoneServer {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
         match message {
             Msg::Zone(Automated::Put { version, plan }) => {
                 ctx.write(Write::Plan(version, plan));
-                self.transcript.send(from, Msg::Zone(Automated::Kept { version }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Kept { version }));
             }
             Msg::Zone(Automated::Look { nonce }) => {
                 let zone = &ctx.disk().zone;
@@ -86,21 +83,21 @@ impl Actor<Msg> for ZoneServer {
                 let follows = |record: &u32| (*record, zone.records.get(record).copied());
                 let records = newest.map_or_else(Vec::new, |(_, plan)| plan.keys().map(follows).collect());
                 let newest = newest.map(|(version, _)| *version);
-                self.transcript.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Seen { nonce, newest, records }));
             }
             Msg::Zone(Automated::Apply { nonce, record, version }) => {
                 self.apply(record, version, ctx);
-                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
             }
             Msg::Zone(Automated::Delete { nonce, before }) => {
                 self.delete(before, ctx);
-                self.transcript.send(from, Msg::Zone(Automated::Done { nonce }), ctx);
+                ctx.send(from, Msg::Zone(Automated::Done { nonce }));
             }
             Msg::List { query, service } => {
                 let origin = Origin::of(ctx.id().0, ctx.disk().boots);
                 let list = ctx.disk().zone.answer(service.0).cloned().unwrap_or_default();
                 let mark = Mark { origin, revision: self.changes };
-                self.transcript.send(from, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
+                ctx.send(from, Msg::Listed { query, mark, list, held: Span::ZERO });
             }
             // Meant for others: a stray.
             _ => {}

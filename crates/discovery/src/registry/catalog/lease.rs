@@ -45,7 +45,8 @@ impl Leases {
     pub fn renew(&mut self, occupant: Occupant, from: LocalTime) -> bool {
         let end = from + self.length;
         if self.bug == Some(Bug::RenewsByAddress) {
-            let (first, last) = (Occupant { boot: 0, ..occupant }, Occupant { boot: u32::MAX, ..occupant });
+            let first = Occupant { boot: 0, ..occupant };
+            let last = Occupant { boot: u32::MAX, ..occupant };
             self.ends.range_mut(first..=last).for_each(|(_, until)| *until = end.max(*until));
         }
         if self.ending.contains(&occupant) && self.bug != Some(Bug::RenewsWhatIsEnding) {

@@ -115,7 +115,8 @@ impl Cache {
 
     /// Forgets the list: a client that keeps no last known good list has none while the registry is silent.
     pub fn forget(&mut self) {
-        (self.mark, self.confirmed) = (None, None);
+        self.mark = None;
+        self.confirmed = None;
         self.list.clear();
         self.last_good.clear();
     }

@@ -53,8 +53,15 @@ impl Asking {
     /// Asks these, the `number`-th first.
     pub(super) fn new(sources: Arc<[NodeId]>, number: usize) -> Self {
         let source = number % sources.len();
-        let (asked, pinged) = (LocalTime::default(), None);
-        Self { sources, source, query: 0, waits: Wait::Nothing, asked, pinged, redirected: false }
+        Self {
+            sources,
+            source,
+            query: 0,
+            waits: Wait::Nothing,
+            asked: LocalTime::default(),
+            pinged: None,
+            redirected: false,
+        }
     }
 
     fn to(&self) -> NodeId {
@@ -69,12 +76,19 @@ impl Asking {
     /// A new question: answers to earlier ones count no more.
     fn open(&mut self, waits: Wait, now: LocalTime) -> u32 {
         self.query += 1;
-        (self.waits, self.asked, self.pinged) = (waits, now, None);
+        self.waits = waits;
+        self.asked = now;
+        self.pinged = None;
         self.query
     }
 }
 
 impl Client {
+    /// The number of its watch, if it has one, and whether a ping waits for its answer.
+    pub(crate) fn current_watch(&self) -> Option<(u32, bool)> {
+        (self.asking.waits == Wait::Changes).then_some((self.asking.query, self.asking.pinged.is_some()))
+    }
+
     /// Begins to follow the registry.
     pub(super) fn start_discovery(&mut self, ctx: &mut Context<Msg>) {
         if self.config.discovery != Discovery::PerCall {
@@ -82,15 +96,10 @@ impl Client {
         }
     }
 
-    fn ask_list(&mut self, ctx: &mut Context<Msg>) {
+    pub(super) fn ask_list(&mut self, ctx: &mut Context<Msg>) {
         let query = self.asking.open(Wait::List, ctx.clock());
-        self.transcript.send(self.asking.to(), Msg::List { query, service: self.service }, ctx);
+        ctx.send(self.asking.to(), Msg::List { query, service: self.service });
         ctx.arm(Timer::Refresh, self.config.request_timeout);
-    }
-
-    /// Asks on behalf of a call, which waits for the answer.
-    pub(super) fn ask_for_call(&mut self, ctx: &mut Context<Msg>) {
-        self.ask_list(ctx);
     }
 
     /// The question was not answered, or it is time for the next.
@@ -119,7 +128,7 @@ impl Client {
         // Consul adds up to a sixteenth, so that clients do not march in step.
         let most = self.config.wait.as_nanos() / 16;
         let wait = self.config.wait + Span::from_nanos(ctx.choose(most + 1));
-        self.transcript.send(self.asking.to(), Msg::Await { query, service: self.service, since, wait, full }, ctx);
+        ctx.send(self.asking.to(), Msg::Await { query, service: self.service, since, wait, full });
         ctx.arm(Timer::Refresh, wait + self.config.request_timeout);
     }
 
@@ -127,7 +136,7 @@ impl Client {
     fn watch(&mut self, ctx: &mut Context<Msg>) {
         let Some(after) = self.cache.mark() else { return self.ask_list(ctx) };
         let query = self.asking.open(Wait::Changes, ctx.clock());
-        self.transcript.send(self.asking.to(), Msg::Watch { query, service: self.service, after }, ctx);
+        ctx.send(self.asking.to(), Msg::Watch { query, service: self.service, after });
         ctx.disarm(Timer::Refresh);
         self.ping(ctx);
     }
@@ -143,7 +152,7 @@ impl Client {
             return self.watch(ctx);
         }
         self.asking.pinged = Some(ctx.clock());
-        self.transcript.send(self.asking.to(), Msg::Ping { query: self.asking.query }, ctx);
+        ctx.send(self.asking.to(), Msg::Ping { query: self.asking.query });
         ctx.arm(Timer::Ping, self.config.request_timeout);
     }
 
@@ -230,6 +239,7 @@ impl Client {
             return self.watch_again(ctx);
         }
         self.cache.follow(Mark { revision: upto.max(own.revision), ..own }, &[], self.keeps_last_good());
+        // The answer may have been under way for long, so only the time of the ping is certain.
         self.cache.confirm(pinged);
         ctx.arm(Timer::Ping, self.config.ping_every);
     }
@@ -248,8 +258,10 @@ impl Client {
             return;
         }
         match place {
+            // Only the first redirect is followed at once, because two registries may name each other.
             Some(place) if !self.asking.redirected => {
-                (self.asking.source, self.asking.redirected) = (place, true);
+                self.asking.source = place;
+                self.asking.redirected = true;
                 self.ask_list(ctx);
             }
             _ => {

@@ -11,12 +11,11 @@ use super::config::{Config, Discovery};
 use super::disk::Disk;
 use super::message::{Answer, Call, Msg, Timer};
 use super::name::{Occupant, Service};
-use super::transcript::{Transcript, received};
 use super::words::{listed, place};
 use crate::registry::counters::{EJECTIONS, FAILED_CALLS, MISDIRECTED, NOBODY_KNOWN, STALE_PICKS};
 use cache::Cache;
 use discovery::Asking;
-use faultlab_core::actor::{Actor, Context, Input, Line, OpId};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -52,7 +51,6 @@ pub struct Client {
     open: Option<Open>,
     waiting: VecDeque<OpId>,
     serials: u32,
-    pub(super) transcript: Transcript,
 }
 
 impl Client {
@@ -60,7 +58,6 @@ impl Client {
     pub fn new(service: Service, number: usize, sources: &Arc<[NodeId]>, config: &Arc<Config>) -> Self {
         Self {
             config: Arc::clone(config),
-            transcript: Transcript::default(),
             service,
             asking: Asking::new(Arc::clone(sources), number),
             cache: Cache::default(),
@@ -109,7 +106,7 @@ impl Client {
         let Some(op) = self.waiting.pop_front() else { return };
         self.open = Some(Open { op, serial: 0, to: None, stale: false, attempts: 0 });
         match self.config.discovery {
-            Discovery::PerCall => self.ask_for_call(ctx),
+            Discovery::PerCall => self.ask_list(ctx),
             _ => self.attempt(ctx),
         }
     }
@@ -117,6 +114,7 @@ impl Client {
     /// Calls an instance from the list.
     fn attempt(&mut self, ctx: &mut Context<Msg>) {
         let Some(mut open) = self.open else { return };
+        assert!(open.attempts < self.config.attempts, "a call has used all its attempts");
         let now = ctx.clock();
         let stale = self.is_stale(now);
         if stale && !self.config.keep_last_good {
@@ -140,7 +138,7 @@ impl Client {
         open = Open { serial: self.serials, to: Some(choice), stale, attempts: open.attempts + 1, ..open };
         self.open = Some(open);
         ctx.count(STALE_PICKS, u64::from(stale));
-        self.transcript.send(choice.address, Msg::Call { serial: self.serials, service: self.service }, ctx);
+        ctx.send(choice.address, Msg::Call { serial: self.serials, service: self.service });
         ctx.arm(Timer::Call, self.config.call_timeout);
     }
 
@@ -191,7 +189,7 @@ impl Client {
     fn end(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
         let Some(open) = self.open.take() else { return };
         ctx.disarm(Timer::Call);
-        self.transcript.reply(open.op, answer, ctx);
+        ctx.reply(open.op, answer);
         self.begin(ctx);
     }
 
@@ -213,18 +211,15 @@ impl Client {
 
 impl Actor<Msg> for Client {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         self.start_discovery(ctx);
     }
 
     fn on_op(&mut self, id: OpId, Call: Call, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Op { id, op: Call }));
         self.waiting.push_back(id);
         self.begin(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
         match message {
             Msg::Called { serial, occupant, served } => self.on_called(serial, occupant, served, ctx),
             message => self.on_news(from, message, ctx),
@@ -232,7 +227,6 @@ impl Actor<Msg> for Client {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Call => self.on_call_timeout(ctx),
             Timer::Refresh => self.refresh(ctx),

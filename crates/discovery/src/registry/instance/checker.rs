@@ -8,17 +8,16 @@ use super::probe::Check;
 use crate::registry::config::{Checks, Config};
 use crate::registry::counters::HEALTH_CHANGES;
 use crate::registry::disk::{Disk, Write};
-use crate::registry::message::{Msg, Timer, Told, Wish, first_nonce, serial};
+use crate::registry::message::{Msg, Request, Timer, Told, first_nonce, serial};
 use crate::registry::name::{Occupant, Service};
-use crate::registry::transcript::{Transcript, received};
-use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, SpanRange};
 use std::sync::Arc;
 
 /// What a checker knows about an address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Patient {
+struct Target {
     /// Who answered last.
     seen: Option<(Occupant, Service)>,
     ready: Check,
@@ -47,7 +46,7 @@ pub struct Checker {
     checks: Checks,
     registries: Arc<[NodeId]>,
     registry: usize,
-    patients: OrderedMap<NodeId, Patient>,
+    targets: OrderedMap<NodeId, Target>,
     probes: u32,
     boot: u32,
     nonces: u32,
@@ -55,14 +54,14 @@ pub struct Checker {
     /// What the registry has not confirmed, by the number of the message.
     reports: OrderedMap<NodeId, (u32, u64, Occupant, Service, bool)>,
     finding: Option<Finding>,
-    pub(in super::super) transcript: Transcript,
 }
 
-impl Patient {
+impl Target {
     /// An instance reports that it runs at this address. If it is a new one, the results for the previous instance are void.
     fn meet(&mut self, occupant: Occupant, service: Service) {
         if self.seen.is_none_or(|(seen, _)| seen != occupant) {
-            (self.ready, self.alive) = (Check::new(true), Check::new(true));
+            self.ready = Check::new(true);
+            self.alive = Check::new(true);
             self.seen = Some((occupant, service));
         }
     }
@@ -71,14 +70,13 @@ impl Patient {
 impl Checker {
     /// A checker of these instances that reports to `registries`.
     pub fn new(instances: impl IntoIterator<Item = NodeId>, registries: &Arc<[NodeId]>, config: &Arc<Config>) -> Self {
-        let unknown = || Patient { seen: None, ready: Check::new(true), alive: Check::new(true), probe: None };
+        let unknown = || Target { seen: None, ready: Check::new(true), alive: Check::new(true), probe: None };
         Self {
             config: Arc::clone(config),
-            transcript: Transcript::default(),
             checks: config.checks.unwrap_or_default(),
             registries: Arc::clone(registries),
             registry: 0,
-            patients: instances.into_iter().map(|address| (address, unknown())).collect(),
+            targets: instances.into_iter().map(|address| (address, unknown())).collect(),
             probes: 0,
             boot: 0,
             nonces: 0,
@@ -95,33 +93,34 @@ impl Checker {
 
     /// Whether checks say that this occupant takes calls; `None` if it was never seen.
     pub fn says(&self, occupant: Occupant) -> Option<bool> {
-        let patient = self.patients.get(&occupant.address)?;
-        patient.seen.filter(|(seen, _)| *seen == occupant).map(|_| patient.ready.healthy)
+        let target = self.targets.get(&occupant.address)?;
+        target.seen.filter(|(seen, _)| *seen == occupant).map(|_| target.ready.healthy)
     }
 
     /// Probes of life have even numbers, those of readiness the odd ones after them.
     fn probe(&mut self, address: NodeId, ctx: &mut Context<Msg>) {
         self.probes = (self.probes + 2) % (1 << 16);
-        let Some(patient) = self.patients.get_mut(&address) else { return };
-        patient.probe = Some((self.probes, false, false));
-        self.transcript.send(address, Msg::Probe { nonce: self.probes, readiness: false }, ctx);
-        self.transcript.send(address, Msg::Probe { nonce: self.probes + 1, readiness: true }, ctx);
+        let Some(target) = self.targets.get_mut(&address) else { return };
+        target.probe = Some((self.probes, false, false));
+        ctx.send(address, Msg::Probe { nonce: self.probes, readiness: false });
+        ctx.send(address, Msg::Probe { nonce: self.probes + 1, readiness: true });
         ctx.arm(Timer::Unanswered(address), self.checks.timeout);
         ctx.arm(Timer::Probe(address), self.checks.every);
     }
 
     fn on_probed(&mut self, nonce: u32, occupant: Occupant, service: Service, is_ready: bool, ctx: &mut Context<Msg>) {
-        let Some(patient) = self.patients.get_mut(&occupant.address) else { return };
-        let Some((probe, mut lives, mut ready)) = patient.probe.filter(|(probe, ..)| *probe == nonce & !1) else {
+        let Some(target) = self.targets.get_mut(&occupant.address) else { return };
+        let Some((probe, mut lives, mut ready)) = target.probe.filter(|(probe, ..)| *probe == nonce & !1) else {
             return;
         };
-        if patient.seen.is_some_and(|(seen, _)| seen.boot > occupant.boot) {
+        // A late answer of the previous instance says nothing about this one.
+        if target.seen.is_some_and(|(seen, _)| seen.boot > occupant.boot) {
             return;
         }
-        patient.meet(occupant, service);
+        target.meet(occupant, service);
         lives |= nonce == probe;
         ready |= nonce != probe && is_ready;
-        patient.probe = Some((probe, lives, ready));
+        target.probe = Some((probe, lives, ready));
         if lives && ready {
             self.conclude(occupant.address, ctx);
         }
@@ -129,11 +128,11 @@ impl Checker {
 
     /// An instance was restarted. The probe that is under way was meant for the one before.
     fn on_restarted(&mut self, occupant: Occupant, service: Service) {
-        if let Some(patient) = self.patients.get_mut(&occupant.address)
-            && patient.seen.is_none_or(|(seen, _)| seen.boot < occupant.boot)
+        if let Some(target) = self.targets.get_mut(&occupant.address)
+            && target.seen.is_none_or(|(seen, _)| seen.boot < occupant.boot)
         {
-            patient.probe = None;
-            patient.meet(occupant, service);
+            target.probe = None;
+            target.meet(occupant, service);
         }
     }
 
@@ -142,16 +141,18 @@ impl Checker {
         ctx.disarm(Timer::Unanswered(address));
         let Checks { rise, fall, restart_after, .. } = self.checks;
         let bug = self.config.bug;
-        let Some(patient) = self.patients.get_mut(&address) else { return };
-        let (Some((_, lives, ready)), Some((occupant, service))) = (patient.probe.take(), patient.seen) else { return };
-        let changed = patient.ready.observe(ready, rise, fall, bug);
-        let healthy = patient.ready.healthy;
+        let Some(target) = self.targets.get_mut(&address) else { return };
+        let Some((_, lives, ready)) = target.probe.take() else { return };
+        // A report names an instance, and none has answered at this address yet.
+        let Some((occupant, service)) = target.seen else { return };
+        let changed = target.ready.observe(ready, rise, fall, bug);
+        let healthy = target.ready.healthy;
         let count = self.finding.map_or(0, |finding| finding.count) + 1;
         self.finding = Some(Finding { count, occupant, good: ready, healthy });
-        let dead = restart_after > 0 && patient.alive.observe(lives, 1, restart_after, None) == Some(false);
+        let dead = restart_after > 0 && target.alive.observe(lives, 1, restart_after, None) == Some(false);
         if dead {
-            patient.alive = Check::new(true);
-            self.transcript.send(address, Msg::Restart { occupant }, ctx);
+            target.alive = Check::new(true);
+            ctx.send(address, Msg::Restart { occupant });
         }
         // The registry lists every new registration as ready, so a failed check is reported again and again.
         if changed.is_some() || !healthy {
@@ -180,8 +181,8 @@ impl Checker {
         let Some(report) = self.reports.get_mut(&address) else { return };
         report.0 = self.nonces;
         let (nonce, serial, occupant, service, healthy) = *report;
-        let wish = Wish::Check(healthy);
-        self.transcript.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish }, ctx);
+        let request = Request::Check(healthy);
+        ctx.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish: request });
     }
 
     /// Reports were not confirmed. A log takes a sender's changes in their order only, so they go one by one, each under a
@@ -230,17 +231,15 @@ impl Checker {
 impl Actor<Msg> for Checker {
     /// Addresses are probed one after the other, spread over the interval.
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
         self.nonces = first_nonce(self.boot);
-        for address in self.patients.keys() {
+        for address in self.targets.keys() {
             ctx.arm(Timer::Probe(*address), SpanRange::new(Span::ZERO, self.checks.every));
         }
     }
 
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
+    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
             Msg::Probed { nonce, occupant, service, ready } => self.on_probed(nonce, occupant, service, ready, ctx),
             Msg::Restarted { occupant, service } => self.on_restarted(occupant, service),
@@ -251,7 +250,6 @@ impl Actor<Msg> for Checker {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Probe(address) => self.probe(address, ctx),
             Timer::Unanswered(address) => self.conclude(address, ctx),
@@ -265,15 +263,15 @@ impl Actor<Msg> for Checker {
     }
 
     fn show(&self, _: &Disk) -> Vec<Line> {
-        let one = |patient: &Patient| {
-            let (occupant, _) = patient.seen?;
-            let said = if patient.ready.healthy { "ready" } else { "not ready" };
-            let against = match patient.ready.against {
+        let one = |target: &Target| {
+            let (occupant, _) = target.seen?;
+            let said = if target.ready.healthy { "ready" } else { "not ready" };
+            let against = match target.ready.against {
                 0 => String::new(),
                 row => format!(", {row} results in a row say otherwise"),
             };
             Some(Line::new(format!("{occupant:?}"), format!("{said}{against}")))
         };
-        self.patients.values().filter_map(one).collect()
+        self.targets.values().filter_map(one).collect()
     }
 }

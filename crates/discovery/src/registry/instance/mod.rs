@@ -15,11 +15,10 @@ pub mod probe;
 use super::bugs::Bug;
 use super::config::{Config, Deep};
 use super::disk::{Disk, Write};
-use super::message::{Msg, Timer, Told, Wish, first_nonce, serial};
+use super::message::{Msg, Request, Timer, Told, first_nonce, serial};
 use super::name::{Occupant, Service};
-use super::transcript::{Transcript, received};
 use crate::registry::counters::RESTARTS;
-use faultlab_core::actor::{Actor, Context, Input, Line};
+use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::sync::Arc;
 
@@ -41,6 +40,17 @@ pub enum Phase {
     Draining,
     /// It is gone.
     Away,
+}
+
+impl Phase {
+    fn allows(self, request: Request) -> bool {
+        matches!(
+            (self, request),
+            (Self::Registering, Request::Register)
+                | (Self::Listed, Request::Renew)
+                | (Self::Leaving, Request::Deregister)
+        )
+    }
 }
 
 /// What a registry has promised: this server keeps it listed until then, by the instance's clock.
@@ -67,7 +77,7 @@ pub struct Instance {
     phase: Phase,
     hangs: bool,
     /// The message that has not been answered, and when it was sent.
-    asked: Option<(u32, Wish, LocalTime)>,
+    asked: Option<(u32, Request, LocalTime)>,
     /// When it first asked for what it asks for now.
     wanted: LocalTime,
     nonces: u32,
@@ -79,7 +89,6 @@ pub struct Instance {
     /// When its latest registration was confirmed first.
     listed_since: Option<LocalTime>,
     promise: Option<Promise>,
-    pub(super) transcript: Transcript,
 }
 
 impl Instance {
@@ -93,7 +102,6 @@ impl Instance {
     ) -> Self {
         Self {
             config: Arc::clone(config),
-            transcript: Transcript::default(),
             registries: Arc::clone(registries),
             dependency,
             first: service,
@@ -158,9 +166,13 @@ impl Instance {
     fn begin(&mut self, ctx: &mut Context<Msg>) {
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
-        (self.phase, self.hangs, self.asked, self.listed_since, self.promise) =
-            (Phase::Starting, false, None, None, None);
-        (self.changes, self.goodbyes) = (0, 0);
+        self.phase = Phase::Starting;
+        self.hangs = false;
+        self.asked = None;
+        self.listed_since = None;
+        self.promise = None;
+        self.changes = 0;
+        self.goodbyes = 0;
         self.nonces = first_nonce(self.boot);
         ctx.disarm(Timer::Retry);
         ctx.disarm(Timer::Renew);
@@ -176,18 +188,23 @@ impl Instance {
     }
 
     /// Asks for a change that it has not asked for before.
-    fn want(&mut self, wish: Wish, ctx: &mut Context<Msg>) {
-        self.changes += u32::from(wish != Wish::Renew);
-        (self.redirected, self.wanted) = (false, ctx.clock());
-        self.ask(wish, ctx);
+    fn want(&mut self, request: Request, ctx: &mut Context<Msg>) {
+        // A renewal does not pass through the log, so it needs no serial number.
+        self.changes += u32::from(request != Request::Renew);
+        self.redirected = false;
+        self.wanted = ctx.clock();
+        self.ask(request, ctx);
     }
 
-    fn ask(&mut self, wish: Wish, ctx: &mut Context<Msg>) {
+    fn ask(&mut self, request: Request, ctx: &mut Context<Msg>) {
+        assert!(self.phase.allows(request), "an instance asks to {request:?} in the phase {:?}", self.phase);
         self.nonces += 1;
-        self.asked = Some((self.nonces, wish, ctx.clock()));
-        let (nonce, serial) = (self.nonces, serial(self.boot, self.changes));
-        let (occupant, service) = (self.occupant(ctx), self.service());
-        self.transcript.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish }, ctx);
+        self.asked = Some((self.nonces, request, ctx.clock()));
+        let nonce = self.nonces;
+        let serial = serial(self.boot, self.changes);
+        let occupant = self.occupant(ctx);
+        let service = self.service();
+        ctx.send(self.registries[self.registry], Msg::Ask { nonce, serial, occupant, service, wish: request });
         ctx.arm(Timer::Retry, self.config.request_timeout);
     }
 
@@ -199,47 +216,52 @@ impl Instance {
     /// The registry answers.
     fn on_told(&mut self, from: NodeId, nonce: u32, answer: Told, ctx: &mut Context<Msg>) {
         // An answer to an earlier attempt says nothing about when this one arrived.
-        let Some((_, wish, sent)) = self.asked.filter(|(asked, ..)| *asked == nonce) else { return };
+        let Some((_, request, sent)) = self.asked.filter(|(asked, ..)| *asked == nonce) else { return };
         if let Told::Elsewhere(leader) = answer {
-            return self.on_elsewhere(leader, wish, ctx);
+            return self.on_elsewhere(leader, request, ctx);
         }
         self.asked = None;
         ctx.disarm(Timer::Retry);
-        match (wish, answer) {
-            (Wish::Register | Wish::Renew, Told::Done) => {
+        match (request, answer) {
+            (Request::Register | Request::Renew, Told::Done) => {
                 self.phase = Phase::Listed;
                 self.listed_since = self.listed_since.or(Some(ctx.clock()));
                 // A registry with a log answers a repeated registration without asking the other servers, so the lease counts
                 // from when the first attempt was sent.
-                let since = if wish == Wish::Register { self.wanted } else { sent };
+                let since = if request == Request::Register { self.wanted } else { sent };
                 self.promise = Some(Promise { by: from, until: since + self.config.lease });
                 ctx.arm(Timer::Renew, self.config.renew_every());
             }
-            (Wish::Register | Wish::Renew, Told::Unknown) => {
-                (self.phase, self.listed_since, self.promise) = (Phase::Registering, None, None);
-                self.want(Wish::Register, ctx);
+            (Request::Register | Request::Renew, Told::Unknown) => {
+                self.phase = Phase::Registering;
+                self.listed_since = None;
+                self.promise = None;
+                self.want(Request::Register, ctx);
             }
             // Only who comes next can be listed at this address.
-            (Wish::Register | Wish::Renew, _) => self.begin(ctx),
-            (Wish::Deregister, _) => self.drain(ctx),
-            (Wish::Check(_), _) => {}
+            (Request::Register | Request::Renew, _) => self.begin(ctx),
+            (Request::Deregister, _) => self.drain(ctx),
+            (Request::Check(_), _) => {}
         }
     }
 
     /// Another registry must answer. Asks it at once if it is known, and otherwise after a while.
-    fn on_elsewhere(&mut self, leader: Option<NodeId>, wish: Wish, ctx: &mut Context<Msg>) {
+    fn on_elsewhere(&mut self, leader: Option<NodeId>, request: Request, ctx: &mut Context<Msg>) {
         let place = leader.and_then(|leader| self.registries.iter().position(|registry| *registry == leader));
         match place {
+            // Only the first redirect is followed at once, because two registries may name each other.
             Some(place) if !self.redirected => {
-                (self.registry, self.redirected) = (place, true);
-                self.ask(wish, ctx);
+                self.registry = place;
+                self.redirected = true;
+                self.ask(request, ctx);
             }
             _ => self.redirected = true,
         }
     }
 
     fn drain(&mut self, ctx: &mut Context<Msg>) {
-        (self.phase, self.asked) = (Phase::Draining, None);
+        self.phase = Phase::Draining;
+        self.asked = None;
         ctx.disarm(Timer::Retry);
         ctx.arm(Timer::Life, self.config.drain);
     }
@@ -254,12 +276,13 @@ impl Instance {
                 ctx.arm(Timer::Life, self.config.downtime);
             }
             _ => {
-                (self.phase, self.promise) = (Phase::Leaving, None);
+                self.phase = Phase::Leaving;
+                self.promise = None;
                 ctx.disarm(Timer::Renew);
                 ctx.disarm(Timer::Ready);
                 ctx.disarm(Timer::Retry);
                 match self.config.say_goodbye {
-                    true => self.want(Wish::Deregister, ctx),
+                    true => self.want(Request::Deregister, ctx),
                     false => self.drain(ctx),
                 }
             }
@@ -267,15 +290,16 @@ impl Instance {
     }
 
     fn on_retry(&mut self, ctx: &mut Context<Msg>) {
-        let Some((_, wish, _)) = self.asked else { return };
+        let Some((_, request, _)) = self.asked else { return };
         self.next_registry();
-        if wish == Wish::Deregister {
+        if request == Request::Deregister {
             self.goodbyes += 1;
+            // Its lease ends anyway, so it need not wait for a registry for ever.
             if self.goodbyes >= GOODBYES {
                 return self.drain(ctx);
             }
         }
-        self.ask(wish, ctx);
+        self.ask(request, ctx);
     }
 
     /// A client calls. Who is called by a name that is not its own says so: the client's list is out of date.
@@ -286,11 +310,7 @@ impl Instance {
         let own = self.service();
         let checks_name = self.config.verify && self.config.bug != Some(Bug::ServesAnybody);
         let refuses = !self.serves() || (checks_name && wanted != own);
-        self.transcript.send(
-            from,
-            Msg::Called { serial: call, occupant: self.occupant(ctx), served: (!refuses).then_some(own) },
-            ctx,
-        );
+        ctx.send(from, Msg::Called { serial: call, occupant: self.occupant(ctx), served: (!refuses).then_some(own) });
     }
 
     /// A checker asks how it is. A deep check asks the same of what this instance depends on, and leaves the checker waiting
@@ -308,11 +328,7 @@ impl Instance {
             Some(dependency) => {
                 // The checker's address travels along in the number, so that nothing need be remembered.
                 assert!(nonce < 1 << 16, "checkers count their probes in 16 bits");
-                self.transcript.send(
-                    dependency,
-                    Msg::Depend { nonce: from.0 << 17 | nonce << 1 | u32::from(readiness) },
-                    ctx,
-                );
+                ctx.send(dependency, Msg::Depend { nonce: from.0 << 17 | nonce << 1 | u32::from(readiness) });
             }
             None => self.probed(from, nonce, readiness, ctx),
         }
@@ -320,28 +336,23 @@ impl Instance {
 
     fn probed(&mut self, to: NodeId, nonce: u32, readiness: bool, ctx: &mut Context<Msg>) {
         let ready = !readiness || self.phase != Phase::Starting;
-        self.transcript.send(
-            to,
-            Msg::Probed { nonce, occupant: self.occupant(ctx), service: self.service(), ready },
-            ctx,
-        );
+        ctx.send(to, Msg::Probed { nonce, occupant: self.occupant(ctx), service: self.service(), ready });
     }
 }
 
 impl Actor<Msg> for Instance {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Start));
         self.begin(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.transcript.note(received(from, &message));
         match message {
             Msg::Told { nonce, answer } => self.on_told(from, nonce, answer, ctx),
             Msg::Call { serial, service } => self.on_call(from, serial, service, ctx),
             Msg::Probe { nonce, readiness } => self.on_probe(from, nonce, readiness, ctx),
             Msg::Dependable { nonce } => {
-                let (checker, probe) = (NodeId(nonce >> 17), nonce >> 1 & 0xffff);
+                let checker = NodeId(nonce >> 17);
+                let probe = nonce >> 1 & 0xffff;
                 self.probed(checker, probe, nonce & 1 == 1, ctx);
             }
             Msg::Restart { occupant } if self.phase != Phase::Away => {
@@ -349,11 +360,7 @@ impl Actor<Msg> for Instance {
                     ctx.count(RESTARTS, 1);
                     self.begin(ctx);
                 }
-                self.transcript.send(
-                    from,
-                    Msg::Restarted { occupant: self.occupant(ctx), service: self.service() },
-                    ctx,
-                );
+                ctx.send(from, Msg::Restarted { occupant: self.occupant(ctx), service: self.service() });
             }
             // Meant for others: a stray.
             _ => {}
@@ -361,13 +368,12 @@ impl Actor<Msg> for Instance {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.transcript.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Ready => {
                 self.phase = Phase::Registering;
-                self.want(Wish::Register, ctx);
+                self.want(Request::Register, ctx);
             }
-            Timer::Renew => self.want(Wish::Renew, ctx),
+            Timer::Renew => self.want(Request::Renew, ctx),
             Timer::Retry => self.on_retry(ctx),
             Timer::Life => self.on_life(ctx),
             Timer::Hang => self.hangs = true,
@@ -391,7 +397,7 @@ impl Actor<Msg> for Instance {
             Line::new("phase", word(&self.phase) + if self.hangs { ", hangs" } else { "" }),
             Line::new(
                 "waits for the answer to",
-                self.asked.map_or_else(|| "nothing".into(), |(_, wish, _)| word(&wish)),
+                self.asked.map_or_else(|| "nothing".into(), |(_, request, _)| word(&request)),
             ),
             Line::new("listed by", self.promise.map_or_else(|| "none".into(), promised)),
         ]

@@ -4,7 +4,7 @@
 //! itself. The monitor keeps an account of its own, from the messages alone. So a registry that counts wrongly cannot
 //! excuse itself with its own count.
 
-use crate::registry::message::{Msg, Wish};
+use crate::registry::message::{Msg, Request};
 use crate::registry::name::Occupant;
 use crate::registry::revision::Origin;
 use crate::registry::server::{Received, Server};
@@ -41,12 +41,12 @@ impl Account {
         self.set_back |= clock < self.clock;
         self.clock = clock;
         self.news = server.received().filter(|latest| latest.count != self.count);
-        let Some(Received { count, occupant, wish }) = self.news else { return };
+        let Some(Received { count, occupant, wish: request }) = self.news else { return };
         self.count = count;
-        if matches!(wish, Wish::Register | Wish::Renew) {
+        if matches!(request, Request::Register | Request::Renew) {
             self.heard.insert(occupant, clock);
         }
-        if wish == Wish::Renew {
+        if request == Request::Renew {
             self.renewals.push_back(clock);
             while self.renewals.front().is_some_and(|first| clock.since(*first) > period.times(2)) {
                 self.renewals.pop_front();

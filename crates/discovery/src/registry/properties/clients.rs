@@ -41,7 +41,7 @@ pub(super) const CLAIMS: &[Property] = &[
 /// How many delays a call may take, with all that a client that caches nothing has to ask before.
 const STEPS: u64 = 12;
 
-/// In the calm every call is served, if all instances that clients know are there.
+/// Without faults every call is served, if all instances that clients know are there.
 pub(crate) fn answers(config: &Config) -> Answers<Msg> {
     let attempts = config.call_timeout.times(config.attempts.into());
     let asks = config.request_timeout.times(u64::from(config.registries) + 1);

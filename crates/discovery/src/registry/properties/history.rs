@@ -7,13 +7,12 @@ use super::accounts::Account;
 use super::departures::{Departures, Lists};
 use crate::registry::client::Client;
 use crate::registry::config::{Config, Kind as Registry};
-use crate::registry::message::{Msg, Wish};
+use crate::registry::message::{Msg, Request};
 use crate::registry::name::{Occupant, Service};
 use crate::registry::revision::{Change, Event, Mark, Origin, Revision};
 use crate::registry::server::{Received, Server};
 use crate::registry::words::{listed, place};
 use faultlab_check::{Findings, Kind, Property};
-use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -82,7 +81,9 @@ pub struct Histories {
     starts: OrderedMap<NodeId, u32>,
     /// The latest mark and the count of picks of each client.
     clients: OrderedMap<NodeId, (Option<Mark>, u64)>,
-    /// When each client last received the answer to a ping.
+    /// The watch of each client at the last look.
+    watches: OrderedMap<NodeId, Option<(u32, bool)>>,
+    /// When each client last accepted the answer to a ping.
     pongs: OrderedMap<NodeId, Time>,
 }
 
@@ -95,6 +96,7 @@ impl Histories {
             pasts: OrderedMap::new(),
             starts: OrderedMap::new(),
             clients: OrderedMap::new(),
+            watches: OrderedMap::new(),
             pongs: OrderedMap::new(),
         }
     }
@@ -142,7 +144,7 @@ impl Histories {
             departures.look_at_change(world, node, (&before, &lists), account, findings);
             past.compare(name, mark, lists, findings);
         }
-        if let Some(Received { occupant, wish: Wish::Deregister, .. }) = account.news().filter(|_| !self.shared) {
+        if let Some(Received { occupant, wish: Request::Deregister, .. }) = account.news().filter(|_| !self.shared) {
             past.departed.insert(occupant);
             if past.lists.iter().any(|((_, address), (boot, _))| (*address, *boot) == (occupant.address, occupant.boot))
             {
@@ -162,7 +164,10 @@ impl Histories {
         if !self.followed {
             return;
         }
-        if let Some(Input::Message { message: Msg::Pong { .. }, .. }) = client.transcript.input {
+        let watch = client.current_watch();
+        if let Some(Some((number, true))) = self.watches.insert(node, watch)
+            && watch == Some((number, false))
+        {
             self.pongs.insert(node, world.now());
         }
         let now = (client.cache().mark(), client.picked().count);

@@ -4,9 +4,9 @@
 //! not matter.
 
 use super::accounts::Account;
-use super::calm::Calm;
+use super::liveness::FaultFree;
 use crate::registry::config::{Config, Kind as Registry};
-use crate::registry::message::{Msg, Wish};
+use crate::registry::message::{Msg, Request};
 use crate::registry::name::Occupant;
 use crate::registry::server::Server;
 use faultlab_check::{Findings, Kind, Property};
@@ -88,11 +88,11 @@ impl Bounds {
         world: &World<Msg>,
         node: NodeId,
         (server, account): (&Server, &Account),
-        calm: &Calm,
+        fault_free: &FaultFree,
         findings: &mut Findings,
     ) {
         let now = world.now();
-        if let Some(news) = account.news().filter(|news| matches!(news.wish, Wish::Register | Wish::Renew)) {
+        if let Some(news) = account.news().filter(|news| matches!(news.wish, Request::Register | Request::Renew)) {
             self.heard.insert(news.occupant, now);
         }
         let seen = self.seen.entry(node).or_default();
@@ -112,7 +112,7 @@ impl Bounds {
                 false => (listed.saturating_sub(server.catalog().len()), listed),
             };
             let allowed = self.allowed(&world.info(node).name, expired, account, findings);
-            self.look_at_look(world, node, (server, account), (expired.0, allowed), calm, findings);
+            self.look_at_look(world, node, (server, account), (expired.0, allowed), fault_free, findings);
         }
     }
 
@@ -152,7 +152,7 @@ impl Bounds {
         node: NodeId,
         (server, account): (&Server, &Account),
         (expired, allowed): (usize, Option<usize>),
-        calm: &Calm,
+        fault_free: &FaultFree,
         findings: &mut Findings,
     ) {
         let (now, name) = (world.now(), &world.info(node).name);
@@ -175,7 +175,7 @@ impl Bounds {
                 (false, _) => (heard + self.lease, now),
                 (true, Some((_, elected))) => {
                     let end = (heard.max(elected) + self.lease).max(seen.kept);
-                    (end.max(calm.since()) + self.commit, calm.known())
+                    (end.max(fault_free.since()) + self.commit, fault_free.known())
                 }
                 (true, None) => return,
             };

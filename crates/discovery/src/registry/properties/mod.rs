@@ -1,50 +1,50 @@
 //! What registries promise, watched from outside.
 //!
-//! Some claims are strict: they hold at every moment, whatever fails. Some name a time, and no time can be kept while messages
-//! get lost and servers are down; these count only what passes in the [`calm`]. What the monitor knows of the truth it has
-//! from the actors' own memories and from the messages that registries received: `accounts` counts those.
+//! Some properties hold at every moment, whatever fails. Others name a time, which cannot be kept while messages are lost and servers
+//! are down. These count only the fault-free period, which [`liveness`] measures. The monitor learns the truth from the memory of
+//! actors, and from the requests that registries received: `accounts` counts those.
 //!
-//! | file | claims |
+//! | file | properties |
 //! |---|---|
 //! | [`leases`] | no lease outlives its bound; mass expiry is refused |
 //! | [`departures`] | instances leave a list for a reason; renewed leases are kept |
 //! | [`history`] | lists follow the history; unmarked lists are fresh; the departed stay away |
-//! | [`clients`] | clients never run out; only the right instance answers; in the calm every call is served |
+//! | [`clients`] | clients never run out; only the right instance answers; without faults every call is served |
 //! | `news` | clients that wait for changes hear of them at once |
 //! | [`visible`] | the new become visible, and clients forget who is gone |
 //! | [`checks`] | checks need a row |
 //! | [`records`] | a zone's records never go back, and keep their answers |
-//! | `conduct` | each node does what its settings say, judged by what it receives and sends |
-//!
-//! `quiescence` says what a registry still waits for.
+//! | `rules` | what every correct node does with one request or timeout |
 
 mod accounts;
-pub mod calm;
 pub mod checks;
 pub mod clients;
-pub(super) mod conduct;
 pub mod departures;
 pub mod history;
 pub mod leases;
+pub mod liveness;
 mod news;
-pub(super) mod quiescence;
 pub mod records;
+pub(super) mod rules;
 pub mod visible;
+
+#[doc(hidden)]
+pub use crate::old_names::calm;
 
 use super::client::Client;
 use super::config::Config;
 use super::instance::Instance;
 use super::layout::Layout;
-use super::message::{Msg, Wish};
+use super::message::{Msg, Request};
 use super::revision::Mark;
 use super::server::{Received, Server};
 use super::workload::Load;
 use accounts::Account;
-use calm::Calm;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
+use liveness::FaultFree;
 
 /// A registry at the last look.
 #[derive(Clone, Copy, PartialEq)]
@@ -58,7 +58,7 @@ struct Seen {
 /// Watches a whole cluster.
 pub struct Watchman {
     layout: Layout,
-    calm: Calm,
+    fault_free: FaultFree,
     servers: Vec<Option<Seen>>,
     accounts: OrderedMap<NodeId, Account>,
     /// Over which period self-preservation counts renewals.
@@ -79,7 +79,7 @@ impl Watchman {
         let layout = Layout::of(config, load);
         Self {
             layout,
-            calm: Calm::default(),
+            fault_free: FaultFree::default(),
             servers: vec![None; config.registries as usize],
             accounts: OrderedMap::new(),
             period: config.preserve_window,
@@ -109,13 +109,13 @@ impl Watchman {
             if before == Some(seen) {
                 return;
             }
-            self.calm.look_at(node, server);
+            self.fault_free.look_at(node, server);
             let account = self.accounts.entry(node).or_default();
             account.look_at(world, node, server, self.period);
             self.news.look_at_server(world, node, server);
-            self.leases.look_at(world, node, (server, account), &self.calm, findings);
+            self.leases.look_at(world, node, (server, account), &self.fault_free, findings);
             let changed = before.is_none_or(|before| before.list != list);
-            if changed || account.news().is_some_and(|news| news.wish == Wish::Deregister) {
+            if changed || account.news().is_some_and(|news| news.wish == Request::Deregister) {
                 self.history.look_at_server(world, node, (server, account), &self.departures, findings);
             }
         } else if let Some(instance) = world.actor::<Instance>(node) {
@@ -143,14 +143,14 @@ impl Monitor<Msg> for Watchman {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        self.calm.step(world, self.layout);
+        self.fault_free.step(world, self.layout);
         for node in world.changed() {
             self.look(world, *node, findings);
         }
         if !world.history().is_empty() {
             self.clients.look_at_answers(world, findings);
         }
-        self.visible.step(world, &self.calm, findings);
+        self.visible.step(world, &self.fault_free, findings);
         self.news.step(world, findings);
     }
 }

@@ -33,14 +33,14 @@ const STEPS: u64 = 8;
 pub(super) struct News {
     layout: Layout,
     services: u32,
-    /// How long the calm must have lasted, so that all clients wait for news; `None` if none do.
+    /// How long the fault-free period must have lasted, so that all clients wait for news; `None` if none do.
     settled: Option<Span>,
     /// How long a registry may repeat its last answer.
     cached: Span,
     /// How far each registry had come.
     seen: OrderedMap<NodeId, Mark>,
-    /// When each client last began a watch.
-    watched: OrderedMap<NodeId, Time>,
+    /// The latest watch of each client, by incarnation and number, and when it began.
+    watched: OrderedMap<NodeId, ((u32, u32), Time)>,
     open: VecDeque<(Service, Mark, Time)>,
 }
 
@@ -77,8 +77,10 @@ impl News {
     }
 
     pub(super) fn look_at_client(&mut self, world: &World<Msg>, node: NodeId, client: &Client) {
-        if client.transcript.sent.iter().any(|(_, message)| matches!(message, Msg::Watch { .. })) {
-            self.watched.insert(node, world.now());
+        let Some((number, _)) = client.current_watch() else { return };
+        let watch = (world.incarnation(node), number);
+        if self.watched.get(&node).is_none_or(|(latest, _)| *latest != watch) {
+            self.watched.insert(node, (watch, world.now()));
         }
     }
 
@@ -89,7 +91,7 @@ impl News {
                 return;
             }
             self.open.pop_front();
-            if world.fault_free_since().is_none_or(|calm| calm + settled > at) {
+            if world.fault_free_since().is_none_or(|since| since + settled > at) {
                 continue;
             }
             for node in self.layout.clients().filter(|node| world.is_up(*node)) {
@@ -98,7 +100,7 @@ impl News {
                 };
                 let own = client.cache().mark().filter(|own| own.origin == mark.origin);
                 // A ping that overtakes its watch makes the client begin again, and that can happen any number of times.
-                let begins_again = self.watched.get(&node).is_some_and(|watched| *watched > at);
+                let begins_again = self.watched.get(&node).is_some_and(|(_, began)| *began > at);
                 if !begins_again && own.is_some_and(|own| own.revision < mark.revision) {
                     let (name, late) = (&world.info(node).name, world.now().since(at));
                     let text = format!("{name} does not know a change of {service:?} that was made {late} ago");

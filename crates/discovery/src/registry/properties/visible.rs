@@ -1,10 +1,10 @@
-//! The lists are true: in the calm, registries and clients know who runs, and forget who is gone.
+//! The lists are true: without faults, registries and clients know who runs, and forget who is gone.
 //!
 //! Every list may be wrong for a while. So the monitor looks now and then at what is wrong, and counts for how long the same has
 //! been wrong without a break.
 
-use super::calm::Calm;
 use super::history::FOLLOW;
+use super::liveness::FaultFree;
 use crate::registry::client::Client;
 use crate::registry::config::{Config, Discovery, Kind as Registry};
 use crate::registry::instance::{Instance, Phase};
@@ -76,11 +76,11 @@ impl Arrivals {
         }
     }
 
-    pub(super) fn step(&mut self, world: &World<Msg>, calm: &Calm, findings: &mut Findings) {
+    pub(super) fn step(&mut self, world: &World<Msg>, fault_free: &FaultFree, findings: &mut Findings) {
         let now = world.now();
         let Some(most) = self.registries.filter(|_| now >= self.next) else { return };
         self.next = now + PAUSE;
-        if calm.known() <= calm.since() {
+        if fault_free.known() <= fault_free.since() {
             self.wrong.clear();
             return;
         }
@@ -91,7 +91,7 @@ impl Arrivals {
             let (observer, occupant, too_many) = what;
             let is_registry = world.actor::<Server>(observer).is_some();
             let most = if is_registry { most } else { self.clients.unwrap_or(most) };
-            if calm.known() <= since.max(calm.since()) + most {
+            if fault_free.known() <= since.max(fault_free.since()) + most {
                 continue;
             }
             let (name, wrong_for) = (&world.info(observer).name, now.since(since));

@@ -54,7 +54,8 @@ fn needs_dependency(config: &Config) -> bool {
 
 /// The cluster that these settings lead to.
 pub(crate) fn cluster(config: &Config, load: &Load) -> Cluster<Msg> {
-    let (layout, config) = (Layout::of(config, load), Arc::new(config.clone()));
+    let layout = Layout::of(config, load);
+    let config = Arc::new(config.clone());
     let registries: Arc<[NodeId]> = layout.registries().collect();
     let mut cluster = Cluster::new();
     for number in 1..=config.registries {

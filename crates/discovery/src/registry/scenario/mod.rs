@@ -18,7 +18,7 @@ pub mod workload;
 use super::bugs::Bug;
 use super::config::{Config, Kind};
 use super::message::{Call, Msg};
-use super::properties::{Watchman, clients::answers, conduct::Conduct, quiescence};
+use super::properties::{Watchman, clients::answers, liveness, rules};
 use super::server::core_of;
 use crate::registry::counters::COUNTERS;
 use faultlab_check::Monitor;
@@ -57,6 +57,7 @@ impl Pattern for Registry {
         "zone",
         "helper",
     ];
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[("served-in-the-calm", "served-when-healthy")];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         let clients =
@@ -95,7 +96,7 @@ impl Pattern for Registry {
     }
 
     fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
-        quiescence::unsettled(world, core)
+        liveness::unsettled(world, core)
     }
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
@@ -104,7 +105,7 @@ impl Pattern for Registry {
         if config.registry == Kind::Raft {
             monitors.push(Box::new(Watch::new(core_of).by(Safety::default())));
         }
-        monitors.push(Box::new(Conduct::new(config)));
+        monitors.push(Box::new(rules::monitor(config)));
         monitors
     }
 

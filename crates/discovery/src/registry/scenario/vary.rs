@@ -89,7 +89,8 @@ fn instances(config: &mut Config, rng: &mut Stream) {
     config.drain = Span::from_millis(rng.one_of(&[0, 100]));
     // Where a partition may leave an instance alone with a leader that is deposed, there must not be many.
     if config.registry == Kind::Raft && rng.below(2) == 0 {
-        (config.services, config.instances) = (1, rng.one_of(&[1, 2]));
+        config.services = 1;
+        config.instances = rng.one_of(&[1, 2]);
     }
     config.reuse = config.services > 1 && rng.below(2) == 0;
     config.lifetime = match rng.below(3) {

@@ -54,10 +54,12 @@ impl Server {
             }
             Hold::Log(_) => {
                 let ending: Vec<_> = all.iter().map(|(_, occupant)| *occupant).collect();
+                // A renewal that was confirmed from now on would be undone when the log applies the expiry.
                 ending.iter().for_each(|occupant| self.leases.begin_to_end(*occupant));
                 self.proposed += 1;
                 let sequence = serial(self.boot, self.proposed);
-                let (client, command) = (ctx.id(), Command::Expire(all));
+                let client = ctx.id();
+                let command = Command::Expire(all);
                 self.ask(Open::Expiry(ending), CoreOp::Propose { client, sequence, command }, ctx);
             }
         }

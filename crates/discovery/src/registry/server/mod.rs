@@ -15,10 +15,8 @@
 //! | [`waiting`] | holding a question until there is news | Consul's blocking queries, the long poll of Nacos' configuration service |
 //! | [`watch`] | sending every change, in order | etcd's watch |
 //! | [`peers`] | copying to other registries, best effort | Eureka's peer replication |
-//! | `observe` | what properties read | |
 
 mod expiry;
-mod observe;
 pub mod peers;
 pub mod preservation;
 mod queries;
@@ -31,16 +29,15 @@ use super::bugs::Bug;
 use super::config::{Config, Kind};
 use super::disk::{Disk, Write};
 use super::lease::Leases;
-use super::message::{Listed, Msg, Timer, Wish};
+use super::message::{Listed, Msg, Request, Timer};
 use super::name::{Occupant, Service};
 use super::revision::{Change, Mark, Origin, Revision};
 use super::store::{Catalog, Command, Output};
-use super::transcript::{Transcript, received};
 use super::words::place;
 use faultlab_consensus::raft::disk::RaftDisk;
 use faultlab_consensus::raft::{Core, StateMachine};
-use faultlab_core::actor::{Actor, Context, Input, Line, OpId};
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::actor::{Actor, Context, Line, OpId};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
 use peers::Peers;
@@ -57,6 +54,15 @@ enum Hold {
     Local(Catalog),
     /// In a replicated log.
     Log(Box<Core<Catalog>>),
+}
+
+impl Hold {
+    fn catalog(&self) -> &Catalog {
+        match self {
+            Self::Local(catalog) => catalog,
+            Self::Log(core) => core.machine(),
+        }
+    }
 }
 
 /// What a server has heard, for properties and not for decisions.
@@ -83,7 +89,7 @@ pub struct Received {
     /// The instance.
     pub occupant: Occupant,
     /// What was asked for.
-    pub wish: Wish,
+    pub wish: Request,
 }
 
 /// A registry server's memory.
@@ -111,7 +117,6 @@ pub struct Server {
     proposed: u32,
     heard: Heard,
     received: Option<Received>,
-    pub(super) transcript: Transcript,
 }
 
 impl Server {
@@ -141,16 +146,12 @@ impl Server {
             heard: Heard::default(),
             received: None,
             config: Arc::clone(config),
-            transcript: Transcript::default(),
         }
     }
 
     /// What it knows.
     pub fn catalog(&self) -> &Catalog {
-        match &self.hold {
-            Hold::Local(catalog) => catalog,
-            Hold::Log(core) => core.machine(),
-        }
+        self.hold.catalog()
     }
 
     /// Its part in the consensus, if it shares a log.
@@ -198,8 +199,8 @@ impl Server {
     }
 
     /// Self-preservation counts renewals.
-    fn count_renewal(&mut self, wish: Wish, now: LocalTime) {
-        if let Some(preservation) = self.preservation.as_mut().filter(|_| wish == Wish::Renew) {
+    fn count_renewal(&mut self, request: Request, now: LocalTime) {
+        if let Some(preservation) = self.preservation.as_mut().filter(|_| request == Request::Renew) {
             preservation.count(now);
         }
     }
@@ -219,10 +220,7 @@ impl Server {
             return;
         }
         let Self { hold, leases, watches, followed, .. } = self;
-        let catalog = match hold {
-            Hold::Local(catalog) => &*catalog,
-            Hold::Log(core) => core.machine(),
-        };
+        let catalog = hold.catalog();
         let now = ctx.clock();
         match catalog.since(*followed) {
             Ok(events) => {
@@ -233,11 +231,10 @@ impl Server {
                     }
                 }
             }
-            // A snapshot was taken over.
+            // A snapshot was installed, or one batch of the log held more changes than the catalogue keeps.
             Err(_) => {
                 watches.jump(catalog, ctx);
-                let listed: faultlab_core::engine::ordered::OrderedSet<_> =
-                    catalog.records().map(|(_, occupant, _)| occupant).collect();
+                let listed: OrderedSet<_> = catalog.records().map(|(_, occupant, _)| occupant).collect();
                 leases.retain(|occupant| listed.contains(&occupant));
                 listed.into_iter().for_each(|occupant| leases.grant_if_absent(occupant, now));
             }
@@ -250,7 +247,6 @@ impl Server {
 
 impl Actor<Msg> for Server {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.note(Some(Input::Start));
         ctx.write(Write::Boot);
         self.boot = ctx.disk().boots;
         if let Some(preservation) = &mut self.preservation {
@@ -259,7 +255,9 @@ impl Actor<Msg> for Server {
         ctx.arm(Timer::Sweep, self.config.sweep);
         match &self.hold {
             Hold::Local(_) => {
+                // Revisions start at 0 again, so clients must see that they belong to another history.
                 self.origin = Origin::of(ctx.id().0, self.boot);
+                // At the first start no peer knows more.
                 if self.config.registry == Kind::Peers && self.boot > 1 {
                     self.ask_a_peer(ctx);
                 }
@@ -269,20 +267,20 @@ impl Actor<Msg> for Server {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.note(received(from, &message));
-        if let Msg::Ask { occupant, wish, .. } | Msg::Copy { occupant, wish, .. } = message {
+        if let Msg::Ask { occupant, wish: request, .. } | Msg::Copy { occupant, wish: request, .. } = message {
             let count = self.received.map_or(0, |latest| latest.count) + 1;
-            self.received = Some(Received { count, occupant, wish });
+            self.received = Some(Received { count, occupant, wish: request });
         }
         match message {
             Msg::Raft(message) => self.drive(ctx, |core, inner| core.on_message(from, message, inner)),
-            Msg::Ask { nonce, serial, occupant, service, wish } => {
-                self.on_ask(from, nonce, serial, occupant, service, wish, ctx);
+            Msg::Ask { nonce, serial, occupant, service, wish: request } => {
+                self.on_ask(from, nonce, serial, occupant, service, request, ctx);
             }
             Msg::List { query, .. } | Msg::Await { query, .. } | Msg::Watch { query, .. } | Msg::Ping { query }
                 if self.peers.is_newcomer() =>
             {
-                self.transcript.send(from, Msg::Elsewhere { query, leader: None }, ctx);
+                // Its list is still empty, and a client might believe it.
+                ctx.send(from, Msg::Elsewhere { query, leader: None });
             }
             Msg::List { query, service } => self.on_list(from, query, service, ctx),
             Msg::Await { query, service, since, wait, full } => {
@@ -292,7 +290,7 @@ impl Actor<Msg> for Server {
             }
             Msg::Watch { query, service, after } => self.on_watch(from, query, service, after, ctx),
             Msg::Ping { query } => self.on_ping(from, query, ctx),
-            Msg::Copy { occupant, service, wish } => self.on_copy(from, occupant, service, wish, ctx),
+            Msg::Copy { occupant, service, wish: request } => self.on_copy(from, occupant, service, request, ctx),
             Msg::Unheard { occupant, service } => self.on_unheard(from, occupant, service, ctx),
             Msg::Sync { query } => self.on_sync(from, query, ctx),
             Msg::Synced { query, all } => self.on_synced(query, all, ctx),
@@ -302,7 +300,6 @@ impl Actor<Msg> for Server {
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.note(Some(Input::Timer(timer)));
         match timer {
             Timer::Raft(timer) => self.drive(ctx, |core, inner| core.on_timer(timer, inner)),
             Timer::Sweep => self.sweep(ctx),

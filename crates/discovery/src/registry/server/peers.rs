@@ -15,9 +15,9 @@ use super::Server;
 use super::registration::command;
 use crate::registry::bugs::Bug;
 use crate::registry::counters::SYNCED;
-use crate::registry::message::{Msg, Timer, Wish};
+use crate::registry::message::{Msg, Request, Timer};
 use crate::registry::name::{Occupant, Service};
-use crate::registry::store::Command;
+use crate::registry::store::{Command, Record};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::sync::Arc;
@@ -48,10 +48,10 @@ impl Peers {
 
 impl Server {
     /// Copies what it was told.
-    pub(super) fn copy(&mut self, occupant: Occupant, service: Service, wish: Wish, ctx: &mut Context<Msg>) {
+    pub(super) fn copy(&mut self, occupant: Occupant, service: Service, request: Request, ctx: &mut Context<Msg>) {
         let own = ctx.id();
         for peer in self.peers.all.iter().filter(|peer| **peer != own) {
-            self.transcript.send(*peer, Msg::Copy { occupant, service, wish }, ctx);
+            ctx.send(*peer, Msg::Copy { occupant, service, wish: request });
         }
     }
 
@@ -61,20 +61,20 @@ impl Server {
         from: NodeId,
         occupant: Occupant,
         service: Service,
-        wish: Wish,
+        request: Request,
         ctx: &mut Context<Msg>,
     ) {
         let now = ctx.clock();
-        if matches!(wish, Wish::Register | Wish::Renew) {
+        if matches!(request, Request::Register | Request::Renew) {
             self.hear(occupant);
         }
-        self.count_renewal(wish, now);
-        match command(wish, occupant, service) {
+        self.count_renewal(request, now);
+        match command(request, occupant, service) {
             None if self.renews(service, occupant, now) || self.planted(Bug::NeverAsksPeers) => {}
-            None => self.transcript.send(from, Msg::Unheard { occupant, service }, ctx),
+            None => ctx.send(from, Msg::Unheard { occupant, service }),
             Some(command) => {
                 self.apply_here(&command, ctx);
-                if wish == Wish::Register && self.catalog().holds(service, occupant) {
+                if request == Request::Register && self.catalog().holds(service, occupant) {
                     self.leases.grant(occupant, now);
                 }
             }
@@ -84,7 +84,7 @@ impl Server {
     /// A peer got the copy of a renewal and does not know the instance.
     pub(super) fn on_unheard(&mut self, from: NodeId, occupant: Occupant, service: Service, ctx: &mut Context<Msg>) {
         if self.catalog().holds(service, occupant) {
-            self.transcript.send(from, Msg::Copy { occupant, service, wish: Wish::Register }, ctx);
+            ctx.send(from, Msg::Copy { occupant, service, wish: Request::Register });
         }
     }
 
@@ -100,7 +100,7 @@ impl Server {
         // An answer to an earlier start's question must not be taken for one to this.
         let query = self.boot << 8 | self.peers.attempts;
         self.peers.attempt = Some((query, ctx.clock()));
-        self.transcript.send(others[query as usize % others.len()], Msg::Sync { query }, ctx);
+        ctx.send(others[query as usize % others.len()], Msg::Sync { query });
         ctx.arm(Timer::Sync, self.config.request_timeout);
     }
 
@@ -110,24 +110,26 @@ impl Server {
             return;
         }
         let now = ctx.clock();
-        let aged = |(service, occupant, record): (Service, Occupant, crate::registry::store::Record)| {
+        let aged = |(service, occupant, record): (Service, Occupant, Record)| {
             self.leases.age(occupant, now).map(|age| (service, occupant, record.ready, age))
         };
         let all = self.catalog().records().filter_map(aged).collect();
-        self.transcript.send(from, Msg::Synced { query, all }, ctx);
+        ctx.send(from, Msg::Synced { query, all });
     }
 
     /// A peer tells everything.
     pub(super) fn on_synced(&mut self, query: u32, all: Vec<(Service, Occupant, bool, Span)>, ctx: &mut Context<Msg>) {
         let Some((_, asked)) = self.peers.attempt.take_if(|(attempt, _)| *attempt == query) else { return };
         ctx.disarm(Timer::Sync);
-        let (now, lease) = (ctx.clock(), self.config.lease);
+        let now = ctx.clock();
+        let lease = self.config.lease;
         for (service, occupant, ready, age) in all {
             let age = match self.planted(Bug::SyncRestartsLeases) {
                 true => Span::ZERO,
                 false => age + now.since(asked),
             };
             let known = self.catalog().holds(service, occupant);
+            // A copy that came meanwhile is newer than this list.
             if known || age >= lease {
                 continue;
             }

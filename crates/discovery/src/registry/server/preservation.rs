@@ -39,7 +39,9 @@ impl Preservation {
 
     /// The registry starts.
     pub fn begin(&mut self, now: LocalTime) {
-        (self.began, self.count, self.last) = (now, 0, None);
+        self.began = now;
+        self.count = 0;
+        self.last = None;
     }
 
     /// An instance renewed its lease. Registrations do not count.

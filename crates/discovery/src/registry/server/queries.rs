@@ -20,7 +20,7 @@ impl Server {
         match &self.hold {
             Hold::Local(_) => {
                 let (mark, list) = self.look_up(service, ctx.clock());
-                self.transcript.send(from, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
+                ctx.send(from, Msg::Listed { query, mark, list, held: Span::ZERO });
             }
             Hold::Log(_) => self.query(Open::List { to: from, query }, Query::List(service), ctx),
         }
@@ -36,7 +36,8 @@ impl Server {
         if let Some((_, mark, list)) = self.responses.get(&service).filter(fresh) {
             return (*mark, list.clone());
         }
-        let (mark, list) = (self.mark(), self.catalog().list(service));
+        let mark = self.mark();
+        let list = self.catalog().list(service);
         self.responses.insert(service, (now, mark, list.clone()));
         (mark, list)
     }
@@ -44,12 +45,13 @@ impl Server {
     pub(super) fn list_found(&mut self, to: NodeId, query: u32, output: Output, ctx: &mut Context<Msg>) {
         if let Output::List(revision, list) = output {
             let mark = Mark { origin: self.origin, revision };
-            self.transcript.send(to, Msg::Listed { query, mark, list, held: Span::ZERO }, ctx);
+            ctx.send(to, Msg::Listed { query, mark, list, held: Span::ZERO });
         }
     }
 
     /// Answer when there is something new.
     pub(super) fn on_await(&mut self, from: NodeId, waiter: Waiter, ctx: &mut Context<Msg>) {
+        // The list may have changed since the client got it, and no later change need come.
         if self.has_news(&waiter) && !self.planted(Bug::WaitsForNextChange) {
             return self.serve_waiter(from, waiter, ctx);
         }
@@ -71,13 +73,8 @@ impl Server {
 
     /// The catalogue has changed.
     pub(super) fn wake_waiters(&mut self, ctx: &mut Context<Msg>) {
-        let (origin, catalog) = (
-            self.origin,
-            match &self.hold {
-                Hold::Local(catalog) => catalog,
-                Hold::Log(core) => core.machine(),
-            },
-        );
+        let origin = self.origin;
+        let catalog = self.hold.catalog();
         let news =
             |waiter: &Waiter| waiter.since.origin != origin || catalog.touched(waiter.service) > waiter.since.revision;
         for (client, waiter) in self.waiting.take(news) {
@@ -116,50 +113,37 @@ impl Server {
         ctx: &mut Context<Msg>,
     ) {
         let Output::List(revision, list) = output else { return };
-        let (query, held) = (waiter.query, asked.since(waiter.came));
+        let query = waiter.query;
+        let held = asked.since(waiter.came);
         let over = self.planted(Bug::WaitsForNextChange) && waiter.until <= asked;
         if !self.has_news(&waiter) || over {
-            return self.transcript.send(to, Msg::Unchanged { query, held }, ctx);
+            return ctx.send(to, Msg::Unchanged { query, held });
         }
         match waiter.full {
-            true => self.transcript.send(
-                to,
-                Msg::Listed { query, mark: Mark { origin: self.origin, revision }, list, held },
-                ctx,
-            ),
-            false => self.transcript.send(to, Msg::Stale { query }, ctx),
+            true => ctx.send(to, Msg::Listed { query, mark: Mark { origin: self.origin, revision }, list, held }),
+            false => ctx.send(to, Msg::Stale { query }),
         }
     }
 
     /// Tell me of every change.
     pub(super) fn on_watch(&mut self, from: NodeId, query: u32, service: Service, after: Mark, ctx: &mut Context<Msg>) {
-        let by_number = self.planted(Bug::ResumesByNumber);
-        let Self { hold, watches, origin, .. } = self;
-        let catalog = match hold {
-            Hold::Local(catalog) => &*catalog,
-            Hold::Log(core) => core.machine(),
-        };
-        let after = if by_number { Mark { origin: *origin, ..after } } else { after };
-        watches.begin(from, query, service, after, *origin, catalog, ctx);
+        let after = if self.planted(Bug::ResumesByNumber) { Mark { origin: self.origin, ..after } } else { after };
+        self.watches.begin(from, query, service, after, self.origin, self.hold.catalog(), ctx);
     }
 
     /// How far have you come?
     pub(super) fn on_ping(&mut self, from: NodeId, query: u32, ctx: &mut Context<Msg>) {
         if !self.watches.hears(from, query, ctx.clock()) {
-            return self.transcript.send(from, Msg::NoWatch { query }, ctx);
+            return ctx.send(from, Msg::NoWatch { query });
         }
         match &self.hold {
             Hold::Local(_) => self.pong(from, query, ctx),
+            // A server that is cut off would confirm an outdated list, so it asks the log first.
             Hold::Log(_) => self.query(Open::Ping { to: from, query }, Query::Progress, ctx),
         }
     }
 
     pub(super) fn pong(&mut self, to: NodeId, query: u32, ctx: &mut Context<Msg>) {
-        let Self { hold, watches, .. } = self;
-        let catalog = match hold {
-            Hold::Local(catalog) => &*catalog,
-            Hold::Log(core) => core.machine(),
-        };
-        watches.pong(to, query, catalog, ctx);
+        self.watches.pong(to, query, self.hold.catalog(), ctx);
     }
 }

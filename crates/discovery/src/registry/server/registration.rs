@@ -4,20 +4,20 @@ use super::replicated::Open;
 use super::{Hold, Server};
 use crate::registry::bugs::Bug;
 use crate::registry::counters::{GOODBYES, REGISTRATIONS};
-use crate::registry::message::{Msg, Told, Wish};
+use crate::registry::message::{Msg, Request, Told};
 use crate::registry::name::{Occupant, Service};
 use crate::registry::store::{Command, Output, Query};
 use faultlab_consensus::raft::message::CoreOp;
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, NodeId};
 
-/// The change that a wish asks for; a renewal asks for none.
-pub(super) fn command(wish: Wish, occupant: Occupant, service: Service) -> Option<Command> {
-    match wish {
-        Wish::Register => Some(Command::Register { occupant, service }),
-        Wish::Deregister => Some(Command::Deregister { occupant, service }),
-        Wish::Check(ready) => Some(Command::Check { occupant, service, ready }),
-        Wish::Renew => None,
+/// The change that a request asks for; a renewal asks for none.
+pub(super) fn command(request: Request, occupant: Occupant, service: Service) -> Option<Command> {
+    match request {
+        Request::Register => Some(Command::Register { occupant, service }),
+        Request::Deregister => Some(Command::Deregister { occupant, service }),
+        Request::Check(ready) => Some(Command::Check { occupant, service, ready }),
+        Request::Renew => None,
     }
 }
 
@@ -31,26 +31,26 @@ impl Server {
         serial: u64,
         occupant: Occupant,
         service: Service,
-        wish: Wish,
+        request: Request,
         ctx: &mut Context<Msg>,
     ) {
-        if matches!(wish, Wish::Register | Wish::Renew) {
+        if matches!(request, Request::Register | Request::Renew) {
             self.hear(occupant);
         }
-        self.count_renewal(wish, ctx.clock());
+        self.count_renewal(request, ctx.clock());
         let came = ctx.clock();
-        match (command(wish, occupant, service), &self.hold) {
+        match (command(request, occupant, service), &self.hold) {
             (None, Hold::Local(_)) => self.renew_here(from, nonce, service, occupant, ctx),
             (None, Hold::Log(_)) => self.renew_in_log(from, nonce, service, occupant, ctx),
             (Some(command), Hold::Local(_)) => {
                 let output = self.apply_here(&command, ctx);
-                self.copy(occupant, service, wish, ctx);
+                self.copy(occupant, service, request, ctx);
                 if let Some(output) = output {
-                    self.changed(from, nonce, wish, occupant, came, &output, ctx);
+                    self.changed(from, nonce, request, occupant, came, &output, ctx);
                 }
             }
             (Some(command), Hold::Log(_)) => {
-                let open = Open::Change { to: from, nonce, wish, occupant, came };
+                let open = Open::Change { to: from, nonce, request, occupant, came };
                 self.ask(open, CoreOp::Propose { client: from, sequence: serial, command }, ctx);
             }
         }
@@ -62,36 +62,36 @@ impl Server {
         &mut self,
         to: NodeId,
         nonce: u32,
-        wish: Wish,
+        request: Request,
         occupant: Occupant,
         came: LocalTime,
         output: &Output,
         ctx: &mut Context<Msg>,
     ) {
-        let answer = match (wish, output) {
+        let answer = match (request, output) {
             (_, Output::Departed) => Told::Departed,
             // It may have expired again while the log was slow.
-            (Wish::Register, _) if !self.leases.renew(occupant, came) => Told::Unknown,
-            (Wish::Register, _) => {
+            (Request::Register, _) if !self.leases.renew(occupant, came) => Told::Unknown,
+            (Request::Register, _) => {
                 ctx.count(REGISTRATIONS, 1);
                 Told::Done
             }
-            (Wish::Deregister, _) => {
+            (Request::Deregister, _) => {
                 ctx.count(GOODBYES, 1);
                 Told::Done
             }
             _ => Told::Done,
         };
-        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
+        ctx.send(to, Msg::Told { nonce, answer });
     }
 
     fn renew_here(&mut self, from: NodeId, nonce: u32, service: Service, occupant: Occupant, ctx: &mut Context<Msg>) {
         let listed = self.renews(service, occupant, ctx.clock());
         if listed {
-            self.copy(occupant, service, Wish::Renew, ctx);
+            self.copy(occupant, service, Request::Renew, ctx);
         }
         let answer = if listed { Told::Done } else { Told::Unknown };
-        self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
+        ctx.send(from, Msg::Told { nonce, answer });
     }
 
     /// Renews the lease of an instance that is listed.
@@ -108,11 +108,11 @@ impl Server {
         let leader = self.core().and_then(|core| core.leads().then_some(ctx.id()));
         if leader.is_none() {
             let hint = self.leader_hint();
-            return self.transcript.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) }, ctx);
+            return ctx.send(from, Msg::Told { nonce, answer: Told::Elsewhere(hint) });
         }
         if self.planted(Bug::RenewsUnconfirmed) {
             let answer = if self.renews(service, occupant, came) { Told::Done } else { Told::Unknown };
-            return self.transcript.send(from, Msg::Told { nonce, answer }, ctx);
+            return ctx.send(from, Msg::Told { nonce, answer });
         }
         self.query(Open::Renewal { to: from, nonce, service, occupant, came }, Query::Holds(service, occupant), ctx);
     }
@@ -135,7 +135,7 @@ impl Server {
             (false, true) => Told::Unknown,
             (_, false) => Told::Elsewhere(self.leader_hint()),
         };
-        self.transcript.send(to, Msg::Told { nonce, answer }, ctx);
+        ctx.send(to, Msg::Told { nonce, answer });
     }
 
     /// Who leads, as far as this server knows.

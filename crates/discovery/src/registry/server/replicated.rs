@@ -3,7 +3,7 @@
 use super::waiting::Waiter;
 use super::{Hold, Server};
 use crate::registry::bugs::Bug;
-use crate::registry::message::{Msg, Told, Wish, op_id};
+use crate::registry::message::{Msg, Request, Told, op_id};
 use crate::registry::name::{Occupant, Service};
 use crate::registry::store::{Catalog, Query};
 use faultlab_consensus::raft::Core;
@@ -15,7 +15,7 @@ use faultlab_core::engine::{LocalTime, NodeId};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Open {
     /// A change for an instance or a checker.
-    Change { to: NodeId, nonce: u32, wish: Wish, occupant: Occupant, came: LocalTime },
+    Change { to: NodeId, nonce: u32, request: Request, occupant: Occupant, came: LocalTime },
     /// Whether an instance that renews is listed, and this server still leads.
     Renewal { to: NodeId, nonce: u32, service: Service, occupant: Occupant, came: LocalTime },
     /// A list.
@@ -42,6 +42,7 @@ impl Server {
             self.leads = leads;
             self.leadership_changed(ctx);
         }
+        // Leases must exist before the answers use them, and a watcher must get its events before a pong.
         self.follow(ctx);
         for (op, ret) in replies {
             if let Some(open) = self.open.remove(&op) {
@@ -80,23 +81,23 @@ impl Server {
             CoreRet::Changed { .. } | CoreRet::Leads | CoreRet::Refused { .. } => (None, None),
         };
         match (open, output) {
-            (Open::Change { to, nonce, wish, occupant, came }, Some(output)) => {
-                self.changed(to, nonce, wish, occupant, came, &output, ctx);
+            (Open::Change { to, nonce, request, occupant, came }, Some(output)) => {
+                self.changed(to, nonce, request, occupant, came, &output, ctx);
             }
             (Open::Renewal { to, nonce, service, occupant, came }, Some(output)) => {
                 self.renewal_confirmed(to, nonce, service, occupant, came, &output, ctx);
             }
             (Open::Change { to, nonce, .. } | Open::Renewal { to, nonce, .. }, None) => {
-                self.transcript.send(to, Msg::Told { nonce, answer: Told::Elsewhere(leader) }, ctx);
+                ctx.send(to, Msg::Told { nonce, answer: Told::Elsewhere(leader) });
             }
             (Open::List { to, query }, Some(output)) => self.list_found(to, query, output, ctx),
             (Open::Waited { to, waiter, asked }, Some(output)) => self.waiter_served(to, waiter, asked, output, ctx),
             (Open::Ping { to, query }, Some(_)) => self.pong(to, query, ctx),
             (Open::List { to, query } | Open::Ping { to, query }, None) => {
-                self.transcript.send(to, Msg::Elsewhere { query, leader }, ctx);
+                ctx.send(to, Msg::Elsewhere { query, leader });
             }
             (Open::Waited { to, waiter, .. }, None) => {
-                self.transcript.send(to, Msg::Elsewhere { query: waiter.query, leader }, ctx);
+                ctx.send(to, Msg::Elsewhere { query: waiter.query, leader });
             }
             // An instance that has a lease after that has registered again.
             (Open::Expiry(ended), Some(_)) => ended.into_iter().for_each(|occupant| self.leases.has_ended(occupant)),

@@ -33,7 +33,7 @@ pub struct Waiter {
 
 /// All questions that wait; each client has one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Waiting(pub(super) OrderedMap<NodeId, Waiter>);
+pub struct Waiting(OrderedMap<NodeId, Waiter>);
 
 impl Waiting {
     /// Keeps a question, in place of the one that this client had.

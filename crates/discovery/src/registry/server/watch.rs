@@ -12,7 +12,6 @@ use crate::registry::message::Msg;
 use crate::registry::name::Service;
 use crate::registry::revision::{Mark, Origin, Revision};
 use crate::registry::store::Catalog;
-use crate::registry::transcript::Transcript;
 use faultlab_core::actor::Context;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
@@ -34,7 +33,6 @@ struct Watcher {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Watches {
     all: OrderedMap<NodeId, Watcher>,
-    pub(super) transcript: Transcript,
 }
 
 impl Watches {
@@ -51,20 +49,21 @@ impl Watches {
         ctx: &mut Context<Msg>,
     ) {
         let told = after.revision;
+        // A revision of another history says nothing about which changes the client has.
         if after.origin != origin || catalog.since(told).is_err() {
             self.all.remove(&from);
             ctx.count(WATCHES_REFUSED, 1);
-            return self.transcript.send(from, Msg::Compacted { query }, ctx);
+            return ctx.send(from, Msg::Compacted { query });
         }
         let mut watcher = Watcher { query, service, told, seen: told, heard: ctx.clock() };
-        watcher.tell(from, catalog, &mut self.transcript, ctx);
+        watcher.tell(from, catalog, ctx);
         self.all.insert(from, watcher);
     }
 
     /// The catalogue has changed: notifies the watchers that it concerns.
     pub fn serve(&mut self, catalog: &Catalog, ctx: &mut Context<Msg>) {
         for (client, watcher) in self.all.iter_mut() {
-            watcher.tell(*client, catalog, &mut self.transcript, ctx);
+            watcher.tell(*client, catalog, ctx);
         }
     }
 
@@ -73,7 +72,7 @@ impl Watches {
         self.all.retain(|client, watcher| {
             let keeps_up = catalog.since(watcher.seen).is_ok();
             if !keeps_up {
-                self.transcript.send(*client, Msg::Compacted { query: watcher.query }, ctx);
+                ctx.send(*client, Msg::Compacted { query: watcher.query });
             }
             keeps_up
         });
@@ -89,11 +88,12 @@ impl Watches {
     pub fn pong(&mut self, from: NodeId, query: u32, catalog: &Catalog, ctx: &mut Context<Msg>) {
         match self.all.get_mut(&from).filter(|watcher| watcher.query == query) {
             Some(watcher) => {
-                let (after, upto) = (watcher.told, catalog.revision());
+                let after = watcher.told;
+                let upto = catalog.revision();
                 watcher.told = upto;
-                self.transcript.send(from, Msg::Pong { query, after, upto }, ctx);
+                ctx.send(from, Msg::Pong { query, after, upto });
             }
-            None => self.transcript.send(from, Msg::NoWatch { query }, ctx),
+            None => ctx.send(from, Msg::NoWatch { query }),
         }
     }
 
@@ -105,14 +105,14 @@ impl Watches {
 
 impl Watcher {
     /// Tells what has happened since it was told last.
-    fn tell(&mut self, client: NodeId, catalog: &Catalog, transcript: &mut Transcript, ctx: &mut Context<Msg>) {
+    fn tell(&mut self, client: NodeId, catalog: &Catalog, ctx: &mut Context<Msg>) {
         let upto = catalog.revision();
         if catalog.touched(self.service) > self.seen
             && let Ok(events) = catalog.since(self.seen)
         {
             let events = events.filter(|event| event.service == self.service).copied().collect();
             ctx.count(WATCH_EVENTS, 1);
-            transcript.send(client, Msg::Events { query: self.query, after: self.told, upto, events }, ctx);
+            ctx.send(client, Msg::Events { query: self.query, after: self.told, upto, events });
             self.told = upto;
         }
         self.seen = upto;
