@@ -9,7 +9,7 @@ use crate::engine::{LocalTime, NodeId, Span, SpanRange};
 pub(super) enum Effects<'a, P: Protocol> {
     /// Into the world's list. Nearly all do, so they are written in place.
     Listed(&'a mut Vec<Effect<P>>),
-    /// To a sink, which translates a component's effects for its host or keeps copies.
+    /// To a sink, which translates a component's effects for its host.
     Forwarded(&'a mut dyn Sink<P>),
 }
 
@@ -149,5 +149,17 @@ impl<P: Protocol> Context<'_, P> {
     /// Adds `amount` to the run's counter `name`, which the summary shows and scenarios can bound.
     pub fn note(&mut self, name: &'static str, amount: u64) {
         self.effects.add(|| Effect::Note { name, amount });
+    }
+
+    /// Runs a handler, and returns copies of its effects.
+    pub(crate) fn copy_effects(&mut self, handler: impl FnOnce(&mut Context<P>)) -> Vec<Effect<P>> {
+        let mut copies = Vec::new();
+        let Self { id, clock, steady, .. } = *self;
+        let effects = Effects::Listed(&mut copies);
+        handler(&mut Context { id, clock, steady, disk: self.disk, choices: &mut *self.choices, effects });
+        for effect in &copies {
+            self.effects.add(|| effect.clone());
+        }
+        copies
     }
 }

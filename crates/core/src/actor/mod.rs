@@ -52,23 +52,23 @@
 mod context;
 mod counter;
 mod embed;
+mod exchange;
 pub mod history;
 mod journal;
 pub mod line;
 mod node;
 mod protocol;
 pub mod state_lines;
-mod transcript;
 
 pub use context::{Choices, Context, FirstChoice};
 pub use counter::Counter;
 pub use embed::Embeds;
+pub use exchange::Exchange;
 pub use journal::Journal;
 pub use line::Line;
 pub use node::{Actor, Node, State};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol};
 pub use state_lines::StateLines;
-pub use transcript::{Exchange, Transcript};
 
 #[doc(hidden)]
-pub use crate::old_names::{Sheet, sheet};
+pub use crate::old_names::{Sheet, Transcript, sheet};

@@ -16,11 +16,12 @@ pub struct Cluster<P: Protocol> {
     pub(super) members: Vec<(NodeInfo, Box<dyn Actor<P>>)>,
     /// Those that count as clients and are not asked.
     pub(super) bystanders: Vec<NodeId>,
+    pub(super) keeps_exchanges: bool,
 }
 
 impl<P: Protocol> Default for Cluster<P> {
     fn default() -> Self {
-        Self { members: Vec::new(), bystanders: Vec::new() }
+        Self { members: Vec::new(), bystanders: Vec::new(), keeps_exchanges: false }
     }
 }
 
@@ -45,6 +46,12 @@ impl<P: Protocol> Cluster<P> {
         let id = self.add(name.into(), true, actor.boxed());
         self.bystanders.push(id);
         id
+    }
+
+    /// Lets monitors see the input and the effects of each step, in [`World::last_exchange`](super::World::last_exchange). The run stays
+    /// the same. It takes longer, because each message is copied twice.
+    pub fn keep_last_exchange(&mut self) {
+        self.keeps_exchanges = true;
     }
 
     fn add(&mut self, name: String, client: bool, actor: Box<dyn Actor<P>>) -> NodeId {

@@ -7,7 +7,7 @@ use super::host::Write;
 use super::operations::OpenOps;
 use super::schedule::{Cue, Label, Labels, Schedule};
 use crate::actor::history::HistoryEvent;
-use crate::actor::{Effect, Node, Protocol};
+use crate::actor::{Effect, Exchange, Node, Protocol};
 use crate::engine::trace::RecordId;
 use crate::engine::{NodeId, Time};
 
@@ -103,6 +103,7 @@ pub struct Snapshot<P: Protocol> {
     pub(super) pending: Box<Pending<P>>,
     pub(super) history: Vec<HistoryEvent<P>>,
     pub(super) only_synced: bool,
+    pub(super) exchange: Option<Box<Exchange<P>>>,
 }
 
 /// What can happen to a node next, besides messages.

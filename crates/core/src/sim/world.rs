@@ -7,7 +7,7 @@ use super::host::Host;
 use super::stats::Stats;
 use super::workload::Driver;
 use crate::actor::history::HistoryEvent;
-use crate::actor::{Effect, Node, Protocol};
+use crate::actor::{Effect, Exchange, Node, Protocol};
 use crate::engine::digest::Digest;
 use crate::engine::network::Network;
 use crate::engine::queue::Queue;
@@ -18,6 +18,7 @@ use crate::engine::{LocalTime, NodeId, Time};
 mod clocks;
 mod disk;
 mod drive;
+mod exchange;
 mod faults;
 mod handle;
 mod links;
@@ -139,6 +140,10 @@ pub struct World<P: Protocol> {
     only_synced: bool,
     /// What clients saw during the last step.
     history: Vec<HistoryEvent<P>>,
+    /// The input and the effects of the last handler, if the cluster asks for them.
+    exchange: Option<Box<Exchange<P>>>,
+    /// The node of that handler, if it ran in the last step.
+    exchanged: Option<NodeId>,
 }
 
 impl<P: Protocol> World<P> {
@@ -199,6 +204,8 @@ impl<P: Protocol> World<P> {
             changed: Vec::new(),
             only_synced: false,
             history: Vec::new(),
+            exchange: cluster.keeps_exchanges.then(|| Box::new(Exchange::start())),
+            exchanged: None,
         };
         world.digest.word(seed);
         world.equip(&nodes);
@@ -272,6 +279,7 @@ impl<P: Protocol> World<P> {
                 self.hosts[node.index()].observed();
             }
             self.only_synced = false;
+            self.exchanged = None;
         }
         if !self.history.is_empty() {
             self.history.clear();

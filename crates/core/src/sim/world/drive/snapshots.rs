@@ -24,6 +24,7 @@ impl<P: Protocol> World<P> {
             pending: self.driven.steering.nodes[node.index()].clone(),
             history: self.history.clone(),
             only_synced: self.only_synced,
+            exchange: self.exchanged.and_then(|_| self.exchange.clone()),
         }
     }
 
@@ -39,6 +40,9 @@ impl<P: Protocol> World<P> {
                 HistoryEvent::Invoke { id, time, .. } => (id, time).hash(digest),
                 HistoryEvent::Return { id, ret, invoked, time, .. } => (id, ret, invoked, time).hash(digest),
             }
+        }
+        if let Some((_, exchange)) = self.last_exchange() {
+            (&exchange.input, &exchange.effects).hash(digest);
         }
         digest.value()
     }
@@ -63,7 +67,12 @@ impl<P: Protocol> World<P> {
         (self.now, self.only_synced) = (now, event.is_some_and(|event| event.only_synced));
         self.changed.clear();
         self.history.clear();
-        let Some(Snapshot { node, history, .. }) = event else { return self.changed.extend(self.ids()) };
+        self.exchanged = None;
+        let Some(Snapshot { node, history, exchange, .. }) = event else { return self.changed.extend(self.ids()) };
+        if exchange.is_some() {
+            self.exchange.clone_from(exchange);
+            self.exchanged = Some(node.id());
+        }
         self.changed.push(node.id());
         self.history.extend_from_slice(history);
         self.stats.events += 1;

@@ -96,11 +96,16 @@ impl<P: Protocol> World<P> {
 
     fn handle_now(&mut self, node: NodeId, input: Input<P>, cause: RecordId, choices: &mut dyn Choices) {
         let (clock, steady) = (self.local_clock(node), self.steady_clock(node));
+        let copy = self.exchange.is_some().then(|| input.clone());
         let (host, mut effects) = (&mut self.hosts[node.index()], Vec::new());
         let handler = AssertUnwindSafe(|| host.node.handle_at(clock, steady, input, choices, &mut effects));
         if let Err(payload) = catch_unwind(handler) {
             let text = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref().copied());
             return self.blame(node, text.unwrap_or("a panic").to_owned(), cause);
+        }
+        if let Some((exchange, input)) = self.exchange.as_mut().zip(copy) {
+            exchange.set(input, &effects);
+            self.exchanged = Some(node);
         }
         for effect in effects {
             self.apply(node, effect, cause);

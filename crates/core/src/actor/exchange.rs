@@ -1,0 +1,66 @@
+//! What a node received and did in one step.
+
+use super::protocol::{Effect, Input, OpId, Protocol};
+use crate::engine::{NodeId, SpanRange};
+
+/// One input of a node, and its effects. Monitors get it from [`World::last_exchange`](crate::sim::World::last_exchange).
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Exchange<P: Protocol> {
+    /// How many inputs came before it since the node started. Only the `Transcript` of version 0.1.0 counts them.
+    #[doc(hidden)]
+    pub number: u32,
+    /// The input.
+    pub input: Input<P>,
+    /// The effects in their order. Writes are left out, because monitors see the disk.
+    pub effects: Vec<Effect<P>>,
+}
+
+impl<P: Protocol> Exchange<P> {
+    /// A start without effects.
+    pub(crate) fn start() -> Self {
+        Self { number: 0, input: Input::Start, effects: Vec::new() }
+    }
+
+    /// Replaces the input and the effects.
+    pub(crate) fn set(&mut self, input: Input<P>, effects: &[Effect<P>]) {
+        self.input = input;
+        self.effects.clear();
+        self.effects.extend(effects.iter().filter(|effect| !matches!(effect, Effect::Write { .. })).cloned());
+    }
+
+    /// The messages that were sent, with their receivers.
+    pub fn sent(&self) -> impl Iterator<Item = (NodeId, &P)> {
+        self.effects.iter().filter_map(|effect| match effect {
+            Effect::Send { to, message } => Some((*to, message)),
+            _ => None,
+        })
+    }
+
+    /// The answer to an operation, if it got one.
+    pub fn answer(&self, id: OpId) -> Option<&P::Ret> {
+        self.effects.iter().find_map(|effect| match effect {
+            Effect::Reply { op, ret } if *op == id => Some(ret),
+            _ => None,
+        })
+    }
+
+    /// For how long a timer was set, unless the step stopped it afterwards.
+    pub fn armed(&self, name: P::Timer) -> Option<SpanRange> {
+        self.effects.iter().rev().find_map(|effect| match effect {
+            Effect::Arm { timer, after } if *timer == name => Some(Some(*after)),
+            Effect::Disarm(timer) if *timer == name => Some(None),
+            _ => None,
+        })?
+    }
+
+    /// Whether a timer was stopped.
+    pub fn disarmed(&self, name: P::Timer) -> bool {
+        self.effects.iter().any(|effect| matches!(effect, Effect::Disarm(timer) if *timer == name))
+    }
+
+    /// Whether the input is this timer.
+    pub fn fired(&self, name: P::Timer) -> bool {
+        matches!(self.input, Input::Timer(timer) if timer == name)
+    }
+}
