@@ -8,9 +8,9 @@ use super::HELD;
 use super::bugs::Bug;
 use super::calls::{Calls, Need};
 use super::context::{Aside, Spent};
-use super::deeds::Deed;
+use super::events::NodeEvent;
 use super::fixed::Fixed;
-use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
+use super::message::{Asked, Attempt, Installed, Msg, Status, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
@@ -51,7 +51,8 @@ pub struct Activator {
     /// How many requests were passed on and not answered.
     open: u32,
     /// How many requests came, and how many were answered.
-    counts: (u64, u64),
+    came: u64,
+    answered: u64,
     /// Those that it passes on.
     pub calls: Calls<Request>,
 }
@@ -59,28 +60,29 @@ pub struct Activator {
 impl Activator {
     /// An activator without requests, for a service that has so many instances at first.
     pub fn new(plan: Plan, ready: u32, calls: Calls<Request>) -> Self {
-        Self { plan: Fixed::new(plan), waiting: VecDeque::new(), ready, open: 0, counts: (0, 0), calls }
+        Self { plan: Fixed::new(plan), waiting: VecDeque::new(), ready, open: 0, came: 0, answered: 0, calls }
     }
 
     /// How many requests came, how many were answered, and how many are here.
     pub fn books(&self) -> (u64, u64, u64) {
-        (self.counts.0, self.counts.1, self.waiting.len() as u64 + u64::from(self.open))
+        (self.came, self.answered, self.waiting.len() as u64 + u64::from(self.open))
     }
 
     fn reply(&mut self, request: &Request, status: Status, ctx: &mut Context<Msg>) {
-        self.counts.1 += 1;
-        self.calls.deeds.push(Deed::Replied { to: request.from, attempt: request.attempt, status });
+        self.answered += 1;
+        self.calls.deeds.push(NodeEvent::Replied { to: request.from, attempt: request.attempt, status });
         let spent = Aside(Spent { queued: ctx.steady().since(request.came), worked: Span::ZERO });
         ctx.send(request.from, Msg::Reply { attempt: request.attempt, status, spent });
     }
 
     fn request(&mut self, request: Request, ctx: &mut Context<Msg>) {
-        self.counts.0 += 1;
+        self.came += 1;
         if self.waiting.len() >= self.plan.room {
             return self.reply(&request, Status::Refused, ctx);
         }
         ctx.count(HELD, 1);
         self.waiting.push_back(request);
+        // The controller would only notice at its next look.
         if self.ready == 0 && self.waiting.len() == 1 {
             ctx.send(self.plan.controller, Msg::Counted { requests: 1 });
         }
@@ -125,7 +127,7 @@ impl Actor<Msg> for Activator {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.record(Some((from, &message)), None);
+        self.calls.begin_step(Some(&message));
         match message {
             Msg::Request { attempt, asked, left, .. } => {
                 let came = ctx.steady();
@@ -147,9 +149,9 @@ impl Actor<Msg> for Activator {
         self.pass_on(ctx);
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.record(None, Some(alarm));
-        self.calls.ring(alarm, ctx);
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(None);
+        self.calls.fire(timer, ctx);
         self.pass_on(ctx);
     }
 

@@ -2,7 +2,7 @@
 
 use super::calls::{Calls, Need, Split};
 use super::fixed::Fixed;
-use super::message::{Alarm, Asked, Installed, Msg, Status, Visit};
+use super::message::{Asked, Installed, Msg, Status, Timer, Visit};
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId};
 
@@ -36,7 +36,7 @@ impl Actor<Msg> for Client {
     }
 
     fn on_op(&mut self, id: OpId, visit: Visit, ctx: &mut Context<Msg>) {
-        self.calls.record(None, None);
+        self.calls.begin_step(None);
         let Some((route, endpoint)) = self.targets.get(visit.ask as usize).copied() else {
             return ctx.reply(id, Status::Refused);
         };
@@ -46,8 +46,8 @@ impl Actor<Msg> for Client {
         self.answer(ctx);
     }
 
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.record(Some((from, &message)), None);
+    fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(Some(&message));
         match message {
             Msg::Reply { attempt, status, .. } => self.calls.answered(attempt, status, ctx),
             Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
@@ -59,9 +59,9 @@ impl Actor<Msg> for Client {
         self.answer(ctx);
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.record(None, Some(alarm));
-        self.calls.ring(alarm, ctx);
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(None);
+        self.calls.fire(timer, ctx);
         self.answer(ctx);
     }
 

@@ -12,7 +12,8 @@
 //! | [`client`], [`instance`], [`controller`], [`activator`] | the kinds of nodes |
 //! | [`healing`] | automation that repairs, and what it breaks |
 //! | [`mesh`] | proxies that make the calls of services |
-//! | [`properties`] | what must hold in every run, judged by what nodes [did](deeds) |
+//! | [`properties`] | what must hold in every run |
+//! | [`events`] | what nodes decide, for the properties |
 //!
 //! The policies themselves are in [`policy`](faultlab_policy).
 
@@ -23,25 +24,23 @@ pub mod client;
 pub mod config;
 pub mod context;
 pub mod controller;
-pub mod deeds;
+pub mod events;
 pub mod fixed;
 mod gauges;
 pub mod healing;
 pub mod instance;
 pub mod mesh;
 pub mod message;
-pub mod places;
+mod old_names;
 pub mod properties;
 mod show;
+pub mod slab;
 mod studies;
 pub mod topology;
 mod visits;
 
-/// The path of this crate in version 0.1.0: `patterns::services::graph`.
 #[doc(hidden)]
-pub mod graph {
-    pub use crate::*;
-}
+pub use old_names::{deeds, graph, places};
 
 use config::{Config, Load};
 use faultlab_check::Monitor;
@@ -123,6 +122,26 @@ impl Pattern for Services {
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["ready"];
     const WORKS: bool = true;
+    /// These were rules of single steps. Assertions and conversations check them now.
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[
+        ("a-refusal-has-a-cause", "no-panic"),
+        ("answers-are-true", "no-panic"),
+        ("no-request-is-stuck", "no-panic"),
+        ("a-cache-saves-calls", "no-panic"),
+        ("instances-follow-orders", "no-panic"),
+        ("instances-report-truly", "no-panic"),
+        ("attempts-are-bounded", "no-panic"),
+        ("a-call-runs-its-course", "no-panic"),
+        ("cancelled-work-stops", "no-panic"),
+        ("requests-follow-the-list", "no-panic"),
+        ("failures-are-avoided", "no-panic"),
+        ("decisions-survive-a-restart", "no-panic"),
+        ("a-controller-converges", "no-panic"),
+        ("scaling-follows-the-load", "no-panic"),
+        ("healthy-instances-are-listed", "no-panic"),
+        ("probes-decide-on-restarts", "no-panic"),
+        ("a-release-follows-its-checks", "no-panic"),
+    ];
 
     fn problems(_: &Config, load: &Load) -> Vec<SettingProblem> {
         load.problems().into_iter().chain(load.pace.problem()).collect()

@@ -2,19 +2,22 @@
 
 use super::context::{Aside, SpanContext, Spent};
 use super::healing::Talk;
-use super::places::Ticket;
+use super::slab::SlabKey;
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::{Share, Span};
 use serde::Deserialize;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::old_names::Alarm;
+
 /// The number of an attempt, unique for its caller.
-pub type Attempt = Ticket;
+pub type Attempt = SlabKey;
 
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Status {
-    /// It was answered.
+    /// It succeeded.
     Ok,
     /// It was refused: the service is full, shuts down, or the caller did not even ask.
     Refused,
@@ -94,7 +97,7 @@ pub enum Msg {
     Measured {
         /// The share of its workers' time that was busy.
         busy: Share,
-        /// Requests that it answered well.
+        /// Requests that succeeded.
         ok: u64,
         /// Requests that it failed.
         failed: u64,
@@ -151,9 +154,9 @@ pub struct Version {
     pub errors: Option<Share>,
 }
 
-/// An alarm.
+/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Alarm {
+pub enum Timer {
     /// The work on the request in this place is done.
     Work(u32),
     /// The first attempt on this route may have waited long enough.
@@ -232,7 +235,7 @@ impl Durable for Installed {
 }
 
 impl Protocol for Msg {
-    type Timer = Alarm;
+    type Timer = Timer;
     type Op = Visit;
     type Ret = Status;
     type Disk = Installed;
@@ -271,7 +274,7 @@ impl Protocol for Msg {
         ]
     }
 
-    fn is_work(timer: &Alarm) -> bool {
-        matches!(timer, Alarm::Work(_))
+    fn is_work(timer: &Timer) -> bool {
+        matches!(timer, Timer::Work(_))
     }
 }

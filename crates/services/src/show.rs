@@ -27,7 +27,8 @@ impl Client {
 
 impl Instance {
     pub(super) fn describe(&self, lines: &mut StateLines) {
-        let (busy, workers) = (u64::from(self.busy()), u64::from(self.workers()));
+        let busy = u64::from(self.busy());
+        let workers = u64::from(self.workers());
         lines.line("busy workers", (busy, workers), |words| words.number(busy).text(" of ").number(workers));
         lines.number("waiting requests", self.waiting() as u64);
         if self.calling() > 0 {

@@ -1,7 +1,7 @@
 //! From the names in a scenario file to the nodes of a run.
 //!
 //! Clients come first, then the instances of each service, callers before those whom they call, then the controllers, and after them the nodes of
-//! meshes, directories and runbooks. Chance is drawn by
+//! meshes, directories and runbooks. Random numbers are drawn by
 //! the number of a node, so the same visitors come to a graph with more instances or another balancer.
 
 mod ways;
@@ -138,6 +138,7 @@ impl<'c> Topology<'c> {
     /// The cluster.
     pub fn cluster(&self) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
+        cluster.keep_last_exchange();
         for client in 0..self.load.clients {
             let mut ways = Ways::new(self, client, None);
             let settings = self.load.call.or(&self.config.calls);
@@ -208,7 +209,8 @@ impl<'c> Topology<'c> {
             return Vec::new();
         };
         let plan = |(number, (name, table)): (usize, (&'c String, &healing::settings::Runbook))| {
-            let (to, zones) = (self.instances(service), self.config.zones);
+            let to = self.instances(service);
+            let zones = self.config.zones;
             (&**name, runbook::Plan { number: number as u32, table: table.clone(), to, zones, controller })
         };
         healing.runbooks.iter().enumerate().map(plan).collect()
@@ -295,7 +297,8 @@ impl<'c> Topology<'c> {
 
     /// Where requests wait while there is no instance.
     fn activator(&self, service: u32, controller: NodeId) -> Activator {
-        let (table, to) = (self.table(service), self.instances(service));
+        let table = self.table(service);
+        let to = self.instances(service);
         let plan = activator::Plan {
             controller,
             places: to.len() as u32,
@@ -429,7 +432,8 @@ fn callers_first(config: &Config) -> Vec<&str> {
         }
         order.push(name);
     }
-    let (mut seen, mut order) = (Vec::new(), Vec::new());
+    let mut seen = Vec::new();
+    let mut order = Vec::new();
     config.services.keys().for_each(|name| visit(name, config, &mut seen, &mut order));
     order.reverse();
     order

@@ -1,7 +1,7 @@
 //! The outbound side of a node: for each service that it calls a [`Route`], and the calls and attempts under way.
 //!
 //! Clients and instances hold the same [`Calls`], so a retry behaves alike at the edge and deep in the graph. A *call* is what the node
-//! needs; an *attempt* is one request for it. A call ends once, with its first good answer or when nothing more can be tried; an
+//! needs; an *attempt* is one request for it. A call ends once, with its first success or when nothing more can be tried; an
 //! attempt that was overtaken goes on at the instance that works on it, and counts as open there until it ends.
 
 mod route;
@@ -9,9 +9,9 @@ mod split;
 
 use super::bugs::Bug;
 use super::context::{Aside, Nth, Served, SpanContext};
-use super::deeds::{Deed, Transcript};
-use super::message::{Alarm, Asked, Attempt, Msg, Status};
-use super::places::{Places, Ticket};
+use super::events::NodeEvent;
+use super::message::{Asked, Attempt, Msg, Status, Timer};
+use super::slab::{Slab, SlabKey};
 use super::{CALLS, HEDGES, HELD_BACK, RETRIES};
 use faultlab_core::actor::{Context, Counter};
 use faultlab_core::engine::LocalTime;
@@ -50,7 +50,7 @@ struct Call<T> {
 /// An attempt that has not ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Open {
-    call: Ticket,
+    call: SlabKey,
     route: u32,
     instance: u32,
     began: LocalTime,
@@ -61,28 +61,25 @@ struct Open {
 pub struct Calls<T> {
     /// The services that it calls.
     pub routes: Vec<Route>,
-    calls: Places<Call<T>>,
-    attempts: Places<Open>,
-    pub(super) ended: VecDeque<(T, Status)>,
+    calls: Slab<Call<T>>,
+    attempts: Slab<Open>,
+    ended: VecDeque<(T, Status)>,
     /// The request that needs the calls that begin now, for the spans of a trace.
     pub(super) serving: Aside<Option<Served>>,
-    /// What the node did during the last event, for properties.
-    pub deeds: Vec<Deed>,
-    pub(super) transcript: Transcript,
+    /// What the node decided during its last step.
+    pub deeds: Vec<NodeEvent>,
 }
 
 impl<T: Copy> Calls<T> {
     /// No calls yet, on these routes.
     pub fn new(routes: Vec<Route>) -> Self {
-        let (calls, attempts) = (Places::default(), Places::default());
         Self {
             routes,
-            calls,
-            attempts,
+            calls: Slab::default(),
+            attempts: Slab::default(),
             ended: VecDeque::new(),
             serving: Aside(None),
             deeds: Vec::new(),
-            transcript: Transcript::default(),
         }
     }
 
@@ -90,6 +87,16 @@ impl<T: Copy> Calls<T> {
     pub fn start(&mut self, ctx: &mut Context<Msg>) {
         let number = ctx.choose(1 << 32) as u32;
         self.attempts.count_from(number);
+    }
+
+    /// A step of the node begins, with this message if one caused it.
+    #[inline]
+    pub(super) fn begin_step(&mut self, message: Option<&Msg>) {
+        assert!(self.ended.is_empty(), "a node acts on each call in the step in which it ends");
+        self.deeds.clear();
+        if let Some(Msg::Reply { attempt, .. }) = message {
+            self.deeds.push(NodeEvent::Answered { attempt: *attempt });
+        }
     }
 
     /// How many attempts have not ended.
@@ -121,12 +128,13 @@ impl<T: Copy> Calls<T> {
         let now = ctx.steady();
         let route = &mut self.routes[need.route as usize];
         route.refresh(now);
+        // Only calls pay into the budget. If retries did, they would pay for each other.
         if let Some(budget) = &mut route.budget {
             budget.deposit(now);
         }
         if route.open >= route.plan.at_once || route.limit.as_mut().is_some_and(|limit| !limit.take(now)) {
             ctx.count(HELD_BACK, 1);
-            self.deeds.push(Deed::Called { route: need.route, call: None });
+            self.deeds.push(NodeEvent::Called { route: need.route, call: None });
             return self.ended.push_back((what_for, Status::Refused));
         }
         route.open += 1;
@@ -142,15 +150,15 @@ impl<T: Copy> Calls<T> {
         if let Some(hedge) = route.plan.hedge
             && let Some(after) = route.hedges.begin(now, hedge, call)
         {
-            ctx.arm(Alarm::Hedge(need.route), after);
+            ctx.arm(Timer::Hedge(need.route), after);
         }
         ctx.count(CALLS, 1);
-        self.deeds.push(Deed::Called { route: need.route, call: Some(call) });
+        self.deeds.push(NodeEvent::Called { route: need.route, call: Some(call) });
         self.attempt(call, None, ctx);
     }
 
     /// Asks an instance, or ends the call if nothing can be asked and nothing is awaited. `counter` counts the request if it is sent.
-    fn attempt(&mut self, id: Ticket, counter: Option<Counter>, ctx: &mut Context<Msg>) {
+    fn attempt(&mut self, id: SlabKey, counter: Option<Counter>, ctx: &mut Context<Msg>) {
         let now = ctx.steady();
         let call = self.calls.get_mut(id).expect("a call that goes on has not ended");
         let route = &mut self.routes[call.need.route as usize];
@@ -167,7 +175,7 @@ impl<T: Copy> Calls<T> {
             None
         };
         if let Some(status) = refused {
-            self.deeds.push(Deed::Withheld { call: id, status });
+            self.deeds.push(NodeEvent::Withheld { call: id, status });
             if call.open == 0 {
                 self.finish(id, status, ctx);
             }
@@ -184,11 +192,15 @@ impl<T: Copy> Calls<T> {
             (_, 0) => Nth::Retry,
             _ => Nth::Hedge,
         };
-        (call.made, call.open, call.asked) = (call.made + 1, call.open + 1, instance);
+        call.made += 1;
+        call.open += 1;
+        call.asked = instance;
+        let most = route.plan.attempts.saturating_add(route.plan.hedge.is_some().into());
+        assert!(call.made <= most, "a call makes no more attempts than its settings allow");
         let need = call.need;
         let target = route.plan.targets[need.asked.endpoint as usize];
         let context = SpanContext { target, part_of: call.part_of.0, call: id.number, attempt: nth };
-        self.deeds.push(Deed::Asked {
+        self.deeds.push(NodeEvent::Asked {
             call: id,
             key: need.asked.key,
             route: need.route,
@@ -202,15 +214,16 @@ impl<T: Copy> Calls<T> {
         });
         let request = Msg::Request { attempt, asked: need.asked, left, context: Aside(context) };
         ctx.send(route.plan.to[instance as usize], request);
+        // One timer serves all attempts of a route, so it is only set if this one ends first.
         if let Some(after) = route.timeouts.begin(now, left, attempt) {
-            ctx.arm(Alarm::Late(need.route), after);
+            ctx.arm(Timer::Late(need.route), after);
         }
     }
 
     /// An instance has answered.
     pub fn answered(&mut self, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
         let attempt = match self.routes.first().is_some_and(|route| route.plan.has(Bug::LateReplyCounts)) {
-            true => self.attempts.ticket(attempt.place).unwrap_or(attempt),
+            true => self.attempts.key_at(attempt.place).unwrap_or(attempt),
             false => attempt,
         };
         self.end(attempt, status, ctx);
@@ -218,6 +231,7 @@ impl<T: Copy> Calls<T> {
 
     /// An attempt has ended: its call ends with it, goes on with another, or waits for one that is under way.
     fn end(&mut self, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
+        // An answer that comes after the timeout, or twice, finds no attempt.
         let Some(Open { call: id, route: at, instance, began, .. }) = self.attempts.take(attempt) else { return };
         let now = ctx.steady();
         let route = &mut self.routes[at as usize];
@@ -225,9 +239,9 @@ impl<T: Copy> Calls<T> {
         if !forgotten {
             route.record(now, instance, now.since(began), status == Status::Ok);
         }
-        self.deeds.push(Deed::Ended { route: at, instance, attempt, status });
+        self.deeds.push(NodeEvent::Ended { route: at, instance, attempt, status });
         if status == Status::TimedOut && route.plan.cancel {
-            self.transcript.send(route.plan.to[instance as usize], Msg::Cancel { attempt }, ctx);
+            ctx.send(route.plan.to[instance as usize], Msg::Cancel { attempt });
         }
         // A faster attempt may have ended the call already.
         let Some(call) = self.calls.get_mut(id) else { return };
@@ -242,14 +256,15 @@ impl<T: Copy> Calls<T> {
             call.retried = true;
             return self.retry(id, ctx);
         }
+        // A hedge that is still under way may yet succeed.
         if call.open == 0 {
             self.finish(id, status, ctx);
         }
     }
 
-    fn retry(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
+    fn retry(&mut self, id: SlabKey, ctx: &mut Context<Msg>) {
         let Call { need, made, .. } = *self.calls.get(id).expect("a call that goes on has not ended");
-        self.deeds.push(Deed::Repeats { route: need.route, call: id, hedge: false });
+        self.deeds.push(NodeEvent::Repeats { route: need.route, call: id, hedge: false });
         let route = &mut self.routes[need.route as usize];
         if let Some(budget) = route.budget.as_mut().filter(|_| route.plan.has(Bug::RetriesPayIn)) {
             budget.deposit(ctx.steady());
@@ -258,19 +273,19 @@ impl<T: Copy> Calls<T> {
             return self.attempt(id, Some(RETRIES), ctx);
         };
         if let Some(after) = route.retries.begin(ctx.steady(), wait, id) {
-            ctx.arm(Alarm::Again(need.route), after);
+            ctx.arm(Timer::Again(need.route), after);
         }
     }
 
-    fn finish(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
+    fn finish(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         let what_for = self.close(id, Some(status), ctx);
         self.ended.push_back((what_for, status));
     }
 
     /// Takes a call off the list. Returns what it was for.
-    fn close(&mut self, id: Ticket, status: Option<Status>, ctx: &mut Context<Msg>) -> T {
+    fn close(&mut self, id: SlabKey, status: Option<Status>, ctx: &mut Context<Msg>) -> T {
         let call = self.calls.take(id).expect("a call ends once");
-        self.deeds.push(Deed::Closed { call: id, status });
+        self.deeds.push(NodeEvent::Closed { call: id, status });
         let route = &mut self.routes[call.need.route as usize];
         route.open -= 1;
         if call.retried {
@@ -278,63 +293,67 @@ impl<T: Copy> Calls<T> {
         }
         if call.open > 0 && route.plan.cancel {
             for (attempt, open) in self.attempts.iter().filter(|(_, open)| open.call == id) {
-                self.transcript.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt }, ctx);
+                ctx.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt });
             }
         }
         call.what_for
     }
 
-    /// One of the alarms for calls went off.
-    pub fn ring(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        match alarm {
-            Alarm::Late(route) => self.late(route, ctx),
-            Alarm::Hedge(route) => self.hedge(route, ctx),
-            Alarm::Again(route) => self.again(route, ctx),
+    /// One of the timers for calls has fired.
+    pub fn fire(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        match timer {
+            Timer::Late(route) => self.late(route, ctx),
+            Timer::Hedge(route) => self.hedge(route, ctx),
+            Timer::Again(route) => self.again(route, ctx),
             _ => {}
         }
     }
 
     /// Ends the attempts on a route whose time is over.
     fn late(&mut self, route: u32, ctx: &mut Context<Msg>) {
-        let (now, at) = (ctx.steady(), route as usize);
+        let now = ctx.steady();
+        let at = route as usize;
         while let Some(attempt) = self.routes[at].timeouts.late(now, |attempt| self.attempts.get(attempt).is_some()) {
             self.end(attempt, Status::TimedOut, ctx);
         }
         if let Some(after) = self.routes[at].timeouts.again(now) {
-            ctx.arm(Alarm::Late(route), after);
+            ctx.arm(Timer::Late(route), after);
         }
     }
 
     /// Asks a second instance where the first takes long.
     fn hedge(&mut self, route: u32, ctx: &mut Context<Msg>) {
-        let (now, at) = (ctx.steady(), route as usize);
+        let now = ctx.steady();
+        let at = route as usize;
         while let Some(call) =
             self.routes[at].hedges.late(now, |call| self.calls.get(call).is_some_and(|call| call.open > 0))
         {
+            // A hedge adds load as a retry does, so it draws on the same budget.
             if self.routes[at].budget.as_mut().is_none_or(|budget| budget.withdraw(now)) {
-                self.deeds.push(Deed::Repeats { route, call, hedge: true });
+                self.deeds.push(NodeEvent::Repeats { route, call, hedge: true });
                 self.attempt(call, Some(HEDGES), ctx);
             }
         }
         if let Some(after) = self.routes[at].hedges.again(now) {
-            ctx.arm(Alarm::Hedge(route), after);
+            ctx.arm(Timer::Hedge(route), after);
         }
     }
 
     /// Makes the retries that have waited long enough.
     fn again(&mut self, route: u32, ctx: &mut Context<Msg>) {
-        let (now, at) = (ctx.steady(), route as usize);
+        let now = ctx.steady();
+        let at = route as usize;
         while let Some(call) = self.routes[at].retries.late(now, |call| self.calls.get(call).is_some()) {
             self.attempt(call, Some(RETRIES), ctx);
         }
         if let Some(after) = self.routes[at].retries.again(now) {
-            ctx.arm(Alarm::Again(route), after);
+            ctx.arm(Timer::Again(route), after);
         }
     }
 
     /// What a call was for is gone: its answer is not needed any more.
     pub fn abandon(&mut self, is: impl Fn(T) -> bool, ctx: &mut Context<Msg>) {
-        let gone: Vec<Ticket> = self.calls.iter().filter(|(_, call)| is(call.what_for)).map(|(id, _)| id).collect();
+        let gone: Vec<SlabKey> = self.calls.iter().filter(|(_, call)| is(call.what_for)).map(|(id, _)| id).collect();
         for id in gone {
             self.close(id, None, ctx);
         }

@@ -5,7 +5,7 @@ use super::super::config;
 use super::super::context::Target;
 use super::super::fixed::Fixed;
 use super::super::message::Attempt;
-use super::super::places::Ticket;
+use super::super::slab::SlabKey;
 use super::Split;
 use faultlab_core::actor::Choices;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
@@ -17,6 +17,7 @@ use faultlab_policy::serving::TokenBucket;
 
 /// What a route is, for the whole run.
 #[derive(Clone, Debug)]
+#[non_exhaustive]
 pub struct Plan {
     /// The service.
     pub service: u32,
@@ -42,8 +43,6 @@ pub struct Plan {
     pub budget: Option<config::calls::Budget>,
     /// When it stops asking.
     pub breaker: Option<config::calls::Breaker>,
-    /// What the scenario says, for properties.
-    pub(in super::super) settings: config::calls::CallSettings,
     /// The planted bug.
     pub bug: Option<Bug>,
 }
@@ -112,8 +111,8 @@ pub struct Route {
     pub(super) open: u32,
     /// Until when each attempt may take, and after which time each call deserves a second one or is tried again.
     pub(super) timeouts: Deadlines<Attempt>,
-    pub(super) hedges: Deadlines<Ticket>,
-    pub(super) retries: Deadlines<Ticket>,
+    pub(super) hedges: Deadlines<SlabKey>,
+    pub(super) retries: Deadlines<SlabKey>,
 }
 
 impl Route {
@@ -155,9 +154,9 @@ impl Route {
     /// A controller says which instances to use.
     pub fn list(&mut self, now: LocalTime, listed: &[u32]) {
         self.listed = listed.to_vec();
-        if let Some((outliers, well)) = &mut self.outliers {
+        if let Some((outliers, healthy)) = &mut self.outliers {
             outliers.exist(listed);
-            *well = outliers.usable(now).to_vec();
+            *healthy = outliers.usable(now).to_vec();
         }
         self.list_usable();
     }
@@ -170,10 +169,10 @@ impl Route {
     /// Leaves out the instances that fail.
     fn list_usable(&mut self) {
         self.usable.clone_from(&self.listed);
-        if let Some((outliers, well)) = &self.outliers {
+        if let Some((outliers, healthy)) = &self.outliers {
             match self.plan.has(Bug::EmptiesTheList) {
                 true => self.usable.retain(|place| !outliers.is_out(*place as usize)),
-                false => self.usable.clone_from(well),
+                false => self.usable.clone_from(healthy),
             }
         }
         if let Some(zones) = &mut self.zones {
@@ -189,9 +188,9 @@ impl Route {
     /// Looks whether other instances are left out than before.
     #[inline]
     pub(super) fn refresh(&mut self, now: LocalTime) {
-        let Some((outliers, well)) = &mut self.outliers else { return };
-        if outliers.usable(now) != &**well || self.plan.has(Bug::EmptiesTheList) {
-            *well = outliers.usable(now).to_vec();
+        let Some((outliers, healthy)) = &mut self.outliers else { return };
+        if outliers.usable(now) != &**healthy || self.plan.has(Bug::EmptiesTheList) {
+            *healthy = outliers.usable(now).to_vec();
             self.list_usable();
         }
     }

@@ -28,7 +28,7 @@ pub(in super::super) fn mistakes(config: &Config, load: &Load, latency: Span) ->
         found.service(name, table);
     }
     if found.mistakes.is_empty() {
-        found.circles();
+        found.cycles();
     }
     found.settings(load, latency);
     found.mistakes
@@ -250,7 +250,8 @@ impl Found<'_> {
         for (index, stage) in stages.iter().enumerate() {
             let stage_index = index.to_string();
             for (inner, call) in stage.calls().enumerate() {
-                let (inner, mut path) = (inner.to_string(), path.to_vec());
+                let inner = inner.to_string();
+                let mut path = path.to_vec();
                 path.push(&stage_index);
                 if stage.0.len() > 1 {
                     path.push(&inner);
@@ -274,7 +275,7 @@ impl Found<'_> {
     }
 
     /// Looks for requests that lead back to themselves, and for those that lead to too many others.
-    fn circles(&mut self) {
+    fn cycles(&mut self) {
         let mut sizes = OrderedMap::new();
         let names: Vec<String> = self
             .config
@@ -286,9 +287,9 @@ impl Found<'_> {
             })
             .collect();
         for name in &names {
-            if let Err(circle) = self.size(name, &mut Vec::new(), &mut sizes) {
-                let from = circle[0].split('/').next().unwrap_or_default().to_owned();
-                let message = format!("a request would never end: {}", circle.join(" calls "));
+            if let Err(cycle) = self.size(name, &mut Vec::new(), &mut sizes) {
+                let from = cycle[0].split('/').next().unwrap_or_default().to_owned();
+                let message = format!("a request would never end: {}", cycle.join(" calls "));
                 let help = "leave out one of these calls, or let it go to an endpoint that does not lead back";
                 return self.at(&["config", "services", &from, "calls"], message, help);
             }
@@ -300,7 +301,7 @@ impl Found<'_> {
         }
     }
 
-    /// How many calls a request leads to; an error names the circle.
+    /// How many calls a request leads to; an error names the cycle.
     fn size(
         &self,
         name: &str,

@@ -123,7 +123,8 @@ impl Probe {
             Some(ProbeProfile::Haproxy) => (2, 2, 3, 2),
             Some(ProbeProfile::Aws) => (30, 5, 2, 5),
         };
-        let (every, timeout) = (Span::from_secs(every), Span::from_secs(timeout));
+        let every = Span::from_secs(every);
+        let timeout = Span::from_secs(timeout);
         Self { profile, every, timeout, failures, successes, restart: false, deep: false }
     }
 }
@@ -145,7 +146,8 @@ impl Scale {
             None | Some(ScaleProfile::Kubernetes) => (800_000, 15, 300),
             Some(ScaleProfile::Knative) => (700_000, 2, 60),
         };
-        let (every, window) = (Span::from_secs(every), Span::from_secs(window));
+        let every = Span::from_secs(every);
+        let window = Span::from_secs(window);
         Self {
             profile,
             max: 10,

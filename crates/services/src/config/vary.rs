@@ -47,10 +47,12 @@ impl Config {
         if self.services != Self::default().services {
             return;
         }
-        let (share, times) = (percent(&[30, 100], rng), rng.one_of(&[1, 2]));
+        let share = percent(&[30, 100], rng);
+        let times = rng.one_of(&[1, 2]);
         let second = Call { share, times, optional: once_in(2, rng), ..Call::to("back") };
         let stages = [Some(Brief(Call::to("back"))), perhaps(second, 3, rng)];
-        let (ttl, stale) = (millis(&[100, 1_000], rng), millis(&[0, 500], rng));
+        let ttl = millis(&[100, 1_000], rng);
+        let stale = millis(&[0, 500], rng);
         let front = Service {
             calls: stages.into_iter().flatten().map(|call| Stage(vec![call])).collect(),
             cache: perhaps(Cache { ttl, stale, one_flight: !once_in(4, rng), ..Cache::default() }, 3, rng),
@@ -64,7 +66,8 @@ impl Config {
 
 fn calls(rng: &mut Stream) -> CallSettings {
     use Balancing::{Least, LeastOfTwo, Random, RingHash, RoundRobin};
-    let (retries, rest) = (rng.one_of(&[None, None, Some(1), Some(2), Some(4)]), Span::from_millis(500));
+    let retries = rng.one_of(&[None, None, Some(1), Some(2), Some(4)]);
+    let rest = Span::from_millis(500);
     let most = percent(&[10, 100], rng);
     CallSettings {
         timeout: Some(millis(&[50, 200, 1_000], rng)),
@@ -89,8 +92,11 @@ fn calls(rng: &mut Stream) -> CallSettings {
 /// A service that is small enough to be overloaded, and is operated in a hurry.
 fn service(rng: &mut Stream) -> Service {
     use Shedding::{Aimd, Codel, GoZero, Gradient, Vegas};
-    let (instances, every) = (rng.one_of(&[1, 2, 4]), Span::from_millis(500));
-    let (timeout, restart, deep) = (millis(&[200, 500], rng), once_in(2, rng), once_in(3, rng));
+    let instances = rng.one_of(&[1, 2, 4]);
+    let every = Span::from_millis(500);
+    let timeout = millis(&[200, 500], rng);
+    let restart = once_in(2, rng);
+    let deep = once_in(3, rng);
     let probe = Probe { every, timeout, restart, deep, successes: rng.one_of(&[1, 2]), ..Probe::default() };
     let sleeps = once_in(8, rng);
     let scale = Scale {
@@ -140,14 +146,18 @@ fn release(rng: &mut Stream) -> Release {
         ..Release::default()
     };
     if release.errors > Share::NEVER {
-        (release.errors_after, release.errors_above) = (millis(&[0, 1_000], rng), percent(&[0, 50], rng));
+        release.errors_after = millis(&[0, 1_000], rng);
+        release.errors_above = percent(&[0, 50], rng);
     }
     if !once_in(4, rng) {
         release.canary = Some(millis(&[1, 200], rng));
-        (release.tolerates, release.requests) = (percent(&[1, 40], rng), rng.one_of(&[1, 5]));
+        release.tolerates = percent(&[1, 40], rng);
+        release.requests = rng.one_of(&[1, 5]);
         if once_in(2, rng) {
-            (release.canary, release.step) = (Some(Span::from_millis(500)), Some(percent(&[20, 20, 100], rng)));
-            (release.sticky, release.failures) = (once_in(2, rng), rng.one_of(&[1, 2]));
+            release.canary = Some(Span::from_millis(500));
+            release.step = Some(percent(&[20, 20, 100], rng));
+            release.sticky = once_in(2, rng);
+            release.failures = rng.one_of(&[1, 2]);
         }
     }
     release
@@ -169,6 +179,7 @@ fn healing(service: &Service, rng: &mut Stream) -> Healing {
         ("slow".to_owned(), runbook(Gauge::Latency, Rule::Above(15_000), Action::ScaleUp)),
         ("idle".to_owned(), runbook(Gauge::Load, Rule::Below(900_000), Action::ScaleDown)),
     ]);
-    let (pause, drain) = (millis(&[0, 1_000], rng), millis(&[0, 200], rng));
+    let pause = millis(&[0, 1_000], rng);
+    let drain = millis(&[0, 200], rng);
     Healing { runbooks, limit, pause, drain, away: Span::from_secs(1), max: 6, ..Healing::default() }
 }

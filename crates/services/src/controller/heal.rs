@@ -1,10 +1,10 @@
 //! Actions that runbooks ask for.
 
-use super::super::deeds::Deed;
+use super::super::events::NodeEvent;
 use super::super::healing::Order;
 use super::super::healing::guard::Answer;
 use super::super::healing::settings::Action;
-use super::super::message::{Alarm, Msg};
+use super::super::message::{Msg, Timer};
 use super::super::{ACTIONS, ACTIONS_HELD_BACK, RESTARTS};
 use super::{Controller, Known};
 use faultlab_core::actor::Context;
@@ -15,7 +15,9 @@ impl Controller {
         let plan = self.guard.plan.clone();
         let Some(plan) = &*plan else { return };
         let Some((_, runbook)) = plan.runbook(order.runbook) else { return };
-        let (now, action, about) = (ctx.steady(), runbook.action, order.about);
+        let now = ctx.steady();
+        let action = runbook.action;
+        let about = order.about;
         let places: Vec<u32> = match action {
             Action::Restart => vec![about],
             Action::LeaveZone => (0..self.known.len() as u32).filter(|place| place % plan.zones == about).collect(),
@@ -30,6 +32,7 @@ impl Controller {
             Action::RollBack => self.version > 1,
             Action::Restart | Action::LeaveZone | Action::FailOver => !places.is_empty(),
         };
+        // An impossible order is not recorded, so that it does not use up the limit.
         if !possible {
             return;
         }
@@ -38,7 +41,7 @@ impl Controller {
             return ctx.count(ACTIONS_HELD_BACK, 1);
         }
         ctx.count(ACTIONS, 1);
-        self.calls.deeds.push(Deed::Acted { action, instances });
+        self.calls.deeds.push(NodeEvent::Acted { action, instances });
         match action {
             Action::Restart if plan.table.drain.is_zero() => self.restart_for_runbook(about, ctx),
             Action::Restart => self.guard.leave(about, now + plan.table.drain, true),
@@ -71,7 +74,7 @@ impl Controller {
 
     fn wait_for_the_next(&self, ctx: &mut Context<Msg>) {
         if let Some(after) = self.guard.next(ctx.steady()) {
-            ctx.arm(Alarm::Heal, after);
+            ctx.arm(Timer::Heal, after);
         }
     }
 

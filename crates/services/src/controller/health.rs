@@ -4,7 +4,7 @@
 //! calls. So it notices more, and it also fails when the instance is merely busy or when something behind it is slow.
 
 use super::super::calls::Need;
-use super::super::message::{Alarm, Asked, Msg, Status};
+use super::super::message::{Asked, Msg, Status, Timer};
 use super::super::{PROBES_FAILED, RESTARTS};
 use super::{Controller, Known};
 use faultlab_core::actor::Context;
@@ -20,7 +20,7 @@ pub struct Probing {
     pub timeout: Span,
     /// After how many failures in a row something is done.
     pub failures: u32,
-    /// After how many successes in a row an instance counts as well again.
+    /// After how many successes in a row an instance counts as healthy again.
     pub successes: u32,
     /// Whether the instance is restarted then.
     pub restart: bool,
@@ -69,13 +69,13 @@ impl Controller {
     /// Begins a round of probes.
     pub(super) fn probe(&mut self, ctx: &mut Context<Msg>) {
         let Some(probing) = self.plan.probing else { return };
-        // A probe may take until the next one, and then both alarms go off at the same time.
+        // A probe may take until the next one, and then both timers fire at the same time.
         if self.health.awaits {
             self.judge_probes(ctx);
         }
         self.health.awaits = true;
-        ctx.arm(Alarm::Probe, probing.every);
-        ctx.arm(Alarm::Unanswered, probing.timeout);
+        ctx.arm(Timer::Probe, probing.every);
+        ctx.arm(Timer::Unanswered, probing.timeout);
         self.health.round += 1;
         let number = self.health.round;
         for place in 0..self.known.len() {
@@ -87,7 +87,7 @@ impl Controller {
                 let need = Need { route: place as u32, asked, until: LocalTime::from_nanos(u64::MAX) };
                 self.calls.begin(need, place as u32, ctx);
             } else {
-                self.calls.transcript.send(self.plan.to[place], Msg::Probe { number }, ctx);
+                ctx.send(self.plan.to[place], Msg::Probe { number });
             }
         }
     }

@@ -22,11 +22,11 @@ mod spec;
 
 use super::bugs::Bug;
 use super::calls::Calls;
-use super::deeds::Deed;
+use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::guard::{self, Guard};
 use super::healing::{self, Talk};
-use super::message::{Alarm, Installed, Msg, Version};
+use super::message::{Installed, Msg, Timer, Version};
 use super::{ENDPOINT_CHANGES, PROMOTED};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
@@ -117,9 +117,9 @@ pub enum Known {
 pub enum Stage {
     /// There is none, or it has not begun.
     Before,
-    /// One instance runs the new version and is watched. It has answered so many requests well, and failed so many.
+    /// One instance runs the new version and is watched. So many of its requests have succeeded, and so many have failed.
     Canary {
-        /// Well.
+        /// Succeeded.
         ok: u64,
         /// Failed.
         failed: u64,
@@ -225,7 +225,7 @@ impl Controller {
             if self.plan.known_after.is_zero() {
                 self.announce(ctx);
             } else if !std::mem::replace(&mut self.telling, true) {
-                ctx.arm(Alarm::Tell, self.plan.known_after);
+                ctx.arm(Timer::Tell, self.plan.known_after);
             }
         }
     }
@@ -237,14 +237,10 @@ impl Controller {
         }
         for worker in &self.plan.workers {
             let plan = healing::Plan { number: ctx.steady().as_nanos(), usable: Arc::clone(&self.usable) };
-            self.calls.transcript.send(*worker, Msg::Heal(Talk::Plan(plan)), ctx);
+            ctx.send(*worker, Msg::Heal(Talk::Plan(plan)));
         }
         for caller in &self.plan.callers {
-            self.calls.transcript.send(
-                *caller,
-                Msg::Endpoints { service: self.plan.service, usable: Arc::clone(&self.usable) },
-                ctx,
-            );
+            ctx.send(*caller, Msg::Endpoints { service: self.plan.service, usable: Arc::clone(&self.usable) });
         }
         self.tell_shares(ctx);
     }
@@ -276,8 +272,8 @@ impl Controller {
             Stage::Canary { over, .. } => {
                 *over = true;
                 match self.known.iter().position(|known| *known == Known::Ready(self.version)) {
-                    Some(place) => self.calls.transcript.send(self.plan.to[place], Msg::Measure, ctx),
-                    None => ctx.arm(Alarm::Release, REPEAT),
+                    Some(place) => ctx.send(self.plan.to[place], Msg::Measure),
+                    None => ctx.arm(Timer::Release, REPEAT),
                 }
             }
             Stage::Shift => self.ask_new_ones(ctx),
@@ -301,13 +297,13 @@ impl Controller {
         if requests < u64::from(release.requests.max(1)) && !self.has(Bug::SilenceIsHealth) {
             // Too little was asked of it, so too little is known.
             self.stage = Stage::Canary { ok, failed, over: false };
-            return ctx.arm(Alarm::Release, release.canary.unwrap_or(REPEAT));
+            return ctx.arm(Timer::Release, release.canary.unwrap_or(REPEAT));
         }
         if Canary::new(release.tolerates, 1).check(requests, failed) == Verdict::RollBack {
             self.roll_back(ctx);
         } else {
             ctx.count(PROMOTED, 1);
-            self.calls.deeds.push(Deed::Promoted { requests });
+            self.calls.deeds.push(NodeEvent::Promoted { requests });
             self.stage = Stage::Rolling;
         }
         self.reconcile(ctx);
@@ -315,13 +311,14 @@ impl Controller {
 
     /// An instance serves a version.
     fn ready(&mut self, place: usize, version: u32, ctx: &mut Context<Msg>) {
+        // A report may be a copy, or older than the order to stop.
         let begins = !matches!(self.known[place], Known::Ready(_) | Known::Stopping);
         if begins {
             self.known[place] = Known::Ready(version);
             self.health.begin(place);
         }
         if begins && version == self.version && matches!(self.stage, Stage::Canary { .. }) {
-            ctx.arm(Alarm::Release, self.plan.release.and_then(|release| release.canary).unwrap_or(REPEAT));
+            ctx.arm(Timer::Release, self.plan.release.and_then(|release| release.canary).unwrap_or(REPEAT));
         }
         self.begin_shift(ctx);
     }
@@ -337,31 +334,17 @@ impl Controller {
         if let Stage::Canary { ok, failed, over } = &mut self.stage
             && self.known[place] == Known::Ready(self.version)
         {
-            (*ok, *failed) = (*ok + counts.0, *failed + counts.1);
-            let (ok, failed) = (*ok, *failed);
+            *ok += counts.0;
+            *failed += counts.1;
+            let ok = *ok;
+            let failed = *failed;
             if *over {
                 self.judge(ok, failed, ctx);
             }
         }
     }
-}
 
-impl Actor<Msg> for Controller {
-    fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.calls.start(ctx);
-        self.restore(ctx);
-        if let (Some(release), Stage::Before) = (self.plan.release, self.stage) {
-            ctx.arm(Alarm::Release, (LocalTime::default() + release.at).since(ctx.clock()));
-        }
-        if let Some(probing) = self.plan.probing {
-            ctx.arm(Alarm::Probe, probing.every);
-        }
-        ctx.arm(Alarm::Repeat, REPEAT);
-        self.look_at_load(ctx);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.record(Some((from, &message)), None);
+    fn receive(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         if let Msg::Heal(Talk::Order(order)) = message {
             return self.heal(order, ctx);
         }
@@ -381,23 +364,45 @@ impl Actor<Msg> for Controller {
         self.end_probes(ctx);
         self.reconcile(ctx);
     }
+}
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.record(None, Some(alarm));
-        match alarm {
-            Alarm::Look => self.look_at_load(ctx),
-            Alarm::Release => self.release(ctx),
-            Alarm::Probe => self.probe(ctx),
-            Alarm::Unanswered => self.judge_probes(ctx),
-            Alarm::Repeat => self.repeat(ctx),
-            Alarm::Heal => self.come_back(ctx),
-            Alarm::Tell => {
+impl Actor<Msg> for Controller {
+    fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        self.calls.start(ctx);
+        self.restore(ctx);
+        if let (Some(release), Stage::Before) = (self.plan.release, self.stage) {
+            ctx.arm(Timer::Release, (LocalTime::default() + release.at).since(ctx.clock()));
+        }
+        if let Some(probing) = self.plan.probing {
+            ctx.arm(Timer::Probe, probing.every);
+        }
+        ctx.arm(Timer::Repeat, REPEAT);
+        self.look_at_load(ctx);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(Some(&message));
+        self.receive(from, message, ctx);
+        self.assert_saved(ctx);
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(None);
+        match timer {
+            Timer::Look => self.look_at_load(ctx),
+            Timer::Release => self.release(ctx),
+            Timer::Probe => self.probe(ctx),
+            Timer::Unanswered => self.judge_probes(ctx),
+            Timer::Repeat => self.repeat(ctx),
+            Timer::Heal => self.come_back(ctx),
+            Timer::Tell => {
                 self.telling = false;
                 self.announce(ctx);
             }
-            calls => self.calls.ring(calls, ctx),
+            calls => self.calls.fire(calls, ctx),
         }
         self.end_probes(ctx);
+        self.assert_saved(ctx);
     }
 
     fn role(&self) -> &'static str {

@@ -1,7 +1,7 @@
 //! From what is there to what should be there, within the bounds of a release.
 
 use super::super::bugs::Bug;
-use super::super::message::{Alarm, Msg};
+use super::super::message::{Msg, Timer};
 use super::{Controller, Known, REPEAT, Stage};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{Share, Span};
@@ -55,6 +55,7 @@ impl Controller {
     /// Starts and stops what brings the service nearer to what it should be.
     pub(super) fn reconcile(&mut self, ctx: &mut Context<Msg>) {
         self.save(ctx);
+        // An instance that has not reported may still run, so no count can be trusted until all have.
         while !self.known.contains(&Known::Unknown) {
             let place = match self.next_step() {
                 Step::Start => {
@@ -85,12 +86,12 @@ impl Controller {
             Known::Unknown => Msg::Report,
             Known::Ready(_) | Known::Absent => return,
         };
-        self.calls.transcript.send(self.plan.to[place], message, ctx);
+        ctx.send(self.plan.to[place], message);
     }
 
     /// Repeats what was not confirmed, and the list of instances.
     pub(super) fn repeat(&mut self, ctx: &mut Context<Msg>) {
-        ctx.arm(Alarm::Repeat, REPEAT);
+        ctx.arm(Timer::Repeat, REPEAT);
         (0..self.known.len()).for_each(|place| self.command(place, ctx));
         if let Stage::Canary { over: true, .. } = self.stage {
             // The question to the canary or its answer may be lost.
@@ -109,7 +110,7 @@ impl Controller {
     pub(super) fn restart(&mut self, place: usize, ctx: &mut Context<Msg>) {
         if let Known::Ready(version) = self.known[place] {
             self.known[place] = Known::Starting(version);
-            self.calls.transcript.send(self.plan.to[place], Msg::Restart(self.installed(version)), ctx);
+            ctx.send(self.plan.to[place], Msg::Restart(self.installed(version)));
         }
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! What it is told at one look decides at the next one, or later if the numbers take a while to arrive.
 
-use super::super::deeds::Deed;
-use super::super::message::{Alarm, Msg};
+use super::super::events::NodeEvent;
+use super::super::message::{Msg, Timer};
 use super::{Controller, Known};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, Share, Span};
@@ -48,9 +48,10 @@ impl Controller {
     /// Decides by what it was told, and asks for the next look.
     pub(super) fn look_at_load(&mut self, ctx: &mut Context<Msg>) {
         let Some(scaling) = self.plan.scaling else { return };
-        ctx.arm(Alarm::Look, scaling.every);
+        ctx.arm(Timer::Look, scaling.every);
         let now = ctx.steady();
-        let (told, held) = (std::mem::take(&mut self.look.told), self.look.held.take());
+        let told = std::mem::take(&mut self.look.told);
+        let held = self.look.held.take();
         self.look.before.push((now, told, held));
         let arrived = self.look.before.iter().rposition(|(at, ..)| now.since(*at) >= scaling.lag);
         if let Some((_, told, held)) = arrived.and_then(|place| self.look.before.drain(..=place).next_back()) {
@@ -59,11 +60,11 @@ impl Controller {
         let question = if matches!(self.scaler, Some(Scaler::Kpa(_))) { Msg::Count } else { Msg::Measure };
         for (place, known) in self.known.iter().enumerate() {
             if matches!(known, Known::Ready(_)) {
-                self.calls.transcript.send(self.plan.to[place], question.clone(), ctx);
+                ctx.send(self.plan.to[place], question.clone());
             }
         }
         if let Some(activator) = self.plan.activator {
-            self.calls.transcript.send(activator, question, ctx);
+            ctx.send(activator, question);
         }
     }
 
@@ -71,7 +72,8 @@ impl Controller {
         if told.is_empty() && held.is_none() {
             return;
         }
-        let (now, sum) = (ctx.steady(), told.iter().sum::<u64>() + held.unwrap_or(0));
+        let now = ctx.steady();
+        let sum = told.iter().sum::<u64>() + held.unwrap_or(0);
         let ready = match held {
             Some(_) => self.known.iter().filter(|known| matches!(known, Known::Ready(_))).count() as u32,
             None => told.len() as u32,
@@ -79,11 +81,11 @@ impl Controller {
         self.wanted = match &mut self.scaler {
             Some(Scaler::Hpa(hpa)) => {
                 let busy = (sum / u64::from(ready.max(1))) as u32;
-                self.calls.deeds.push(Deed::Looked { ready, busy });
+                self.calls.deeds.push(NodeEvent::Looked { ready, busy });
                 hpa.desired(now, ready, Share::from_ppm(busy))
             }
             Some(Scaler::Kpa(kpa)) => {
-                self.calls.deeds.push(Deed::Counted { ready, requests: sum });
+                self.calls.deeds.push(NodeEvent::Counted { ready, requests: sum });
                 kpa.record(now, sum);
                 kpa.desired(now, ready)
             }

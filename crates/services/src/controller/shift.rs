@@ -5,8 +5,8 @@
 
 use super::super::PROMOTED;
 use super::super::bugs::Bug;
-use super::super::deeds::Deed;
-use super::super::message::{Alarm, Msg};
+use super::super::events::NodeEvent;
+use super::super::message::{Msg, Timer};
 use super::{Controller, Known, ReleasePlan, Stage};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::Share;
@@ -28,7 +28,8 @@ pub(super) struct Shift {
 impl Shift {
     pub(super) fn new(release: Option<ReleasePlan>) -> Self {
         let canary = release.and_then(|release| {
-            let (step, most) = (release.step?.as_ppm().max(1), release.most.as_ppm());
+            let step = release.step?.as_ppm().max(1);
+            let most = release.most.as_ppm();
             let canary = Canary::new(release.tolerates, release.requests.into());
             Some(canary.with_checks(most.div_ceil(step)).forgiving(release.failures.saturating_sub(1)))
         });
@@ -67,7 +68,7 @@ impl Controller {
         if self.stage == Stage::Shift && self.shift.share == Share::NEVER && ready >= self.wanted as usize {
             self.shift.share = step;
             self.tell_shares(ctx);
-            ctx.arm(Alarm::Release, every);
+            ctx.arm(Timer::Release, every);
         }
     }
 
@@ -83,24 +84,21 @@ impl Controller {
         let is_new = |place: &u32| both && matches!(self.known[*place as usize], Known::Ready(version) if version > 1);
         let new: Arc<[u32]> = (0..self.known.len() as u32).filter(is_new).collect::<Vec<_>>().into();
         for caller in &self.plan.callers {
-            let (service, new) = (self.plan.service, Arc::clone(&new));
-            self.calls.transcript.send(
-                *caller,
-                Msg::Split { service, new, share: self.shift.share, sticky: release.sticky },
-                ctx,
-            );
+            let service = self.plan.service;
+            let new = Arc::clone(&new);
+            ctx.send(*caller, Msg::Split { service, new, share: self.shift.share, sticky: release.sticky });
         }
     }
 
     /// It is time for a check: asks the new instances what they have done.
     pub(super) fn ask_new_ones(&mut self, ctx: &mut Context<Msg>) {
         let Some(every) = self.plan.release.and_then(|release| release.canary) else { return };
-        ctx.arm(Alarm::Release, every);
+        ctx.arm(Timer::Release, every);
         self.shift.awaited = 0;
         for (place, known) in self.known.iter().enumerate() {
             if *known == Known::Ready(self.version) {
                 self.shift.awaited += 1;
-                self.calls.transcript.send(self.plan.to[place], Msg::Measure, ctx);
+                ctx.send(self.plan.to[place], Msg::Measure);
             }
         }
     }
@@ -109,15 +107,18 @@ impl Controller {
     pub(super) fn check(&mut self, (ok, failed): (u64, u64), ctx: &mut Context<Msg>) {
         let Some(release) = self.plan.release else { return };
         let shift = &mut self.shift;
-        (shift.answered, shift.failed) = (shift.answered + ok + failed, shift.failed + failed);
+        shift.answered += ok + failed;
+        shift.failed += failed;
+        // The autoscaler asks too. Its answers count for the next check, and do not start one.
         if shift.awaited == 0 {
             return;
         }
         shift.awaited -= 1;
         let enough = shift.answered >= u64::from(release.requests.max(1));
         let Some(canary) = shift.canary.as_mut().filter(|_| shift.awaited == 0 && enough) else { return };
-        let (requests, failed) = (std::mem::take(&mut shift.answered), std::mem::take(&mut shift.failed));
-        self.calls.deeds.push(Deed::Checked { requests, failed });
+        let requests = std::mem::take(&mut shift.answered);
+        let failed = std::mem::take(&mut shift.failed);
+        self.calls.deeds.push(NodeEvent::Checked { requests, failed });
         match canary.check(requests, failed) {
             Verdict::Wait => return,
             Verdict::GoOn => {
@@ -126,7 +127,7 @@ impl Controller {
             }
             Verdict::Promote => {
                 ctx.count(PROMOTED, 1);
-                self.calls.deeds.push(Deed::Promoted { requests });
+                self.calls.deeds.push(NodeEvent::Promoted { requests });
                 self.stage = Stage::Rolling;
                 shift.finish();
             }

@@ -9,31 +9,40 @@ use super::{Controller, Known, Stage};
 use faultlab_core::actor::Context;
 
 impl Controller {
-    /// Writes down what has changed, before any instance is told of it.
-    pub(super) fn save(&self, ctx: &mut Context<Msg>) {
+    fn spec(&self) -> Installed {
         let release = match self.stage {
             Stage::Before => Progress::Pending,
             Stage::Canary { .. } | Stage::Shift => Progress::Watched,
             Stage::Rolling => Progress::Promoted,
             Stage::RolledBack => Progress::RolledBack,
         };
-        let spec = Installed::Spec { instances: self.wanted, release };
-        if *ctx.disk() != spec {
-            ctx.write(spec);
+        Installed::Spec { instances: self.wanted, release }
+    }
+
+    /// Writes down what has changed, before any instance is told of it.
+    pub(super) fn save(&self, ctx: &mut Context<Msg>) {
+        if *ctx.disk() != self.spec() {
+            ctx.write(self.spec());
         }
+    }
+
+    /// A controller that forgot a rollback in a crash would release the bad version again.
+    pub(super) fn assert_saved(&self, ctx: &Context<Msg>) {
+        assert_eq!(*ctx.disk(), self.spec(), "a controller writes down each decision in the step in which it makes it");
     }
 
     /// Goes on with what it had decided before a crash.
     pub(super) fn restore(&mut self, ctx: &mut Context<Msg>) {
         let Installed::Spec { instances, release } = *ctx.disk() else { return self.save(ctx) };
         self.wanted = instances;
-        (self.version, self.stage) = match release {
-            Progress::Pending => (1, Stage::Before),
+        self.stage = match release {
+            Progress::Pending => Stage::Before,
             // The counts of the checks are lost, so the version is watched from the beginning.
-            Progress::Watched => (2, self.first_stage()),
-            Progress::Promoted => (2, Stage::Rolling),
-            Progress::RolledBack => (1, Stage::RolledBack),
+            Progress::Watched => self.first_stage(),
+            Progress::Promoted => Stage::Rolling,
+            Progress::RolledBack => Stage::RolledBack,
         };
+        self.version = if matches!(release, Progress::Watched | Progress::Promoted) { 2 } else { 1 };
         if release == Progress::Promoted {
             self.shift.finish();
         }
@@ -46,7 +55,8 @@ impl Controller {
     /// Returns to the version before, for good.
     pub(super) fn roll_back(&mut self, ctx: &mut Context<Msg>) {
         ctx.count(ROLLED_BACK, 1);
-        (self.version, self.stage) = (self.version - 1, Stage::RolledBack);
+        self.version = self.version - 1;
+        self.stage = Stage::RolledBack;
         self.shift.take_back(self.plan.bug);
         self.save(ctx);
     }

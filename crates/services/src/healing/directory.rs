@@ -16,7 +16,7 @@
 use super::settings::Directory as Table;
 use super::{Plan, Talk};
 use crate::fixed::Fixed;
-use crate::message::{Alarm, Installed, Msg};
+use crate::message::{Installed, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
@@ -78,20 +78,20 @@ impl Actor<Msg> for Worker {
                 }
             }
             (Talk::InUse(Some(number)), Work::Compares(plan)) if number < plan.number => {
-                ctx.arm(Alarm::Phase, self.table.takes);
+                ctx.arm(Timer::Phase, self.table.takes);
                 self.work = Work::Writes(plan);
             }
             // Without a plan in use there is nothing to compare with, and the worker leaves it to people.
             (Talk::InUse(_), Work::Compares(_)) => self.begin(ctx),
             (Talk::Applied(number), Work::Waits) => {
-                ctx.arm(Alarm::Phase, self.table.takes);
+                ctx.arm(Timer::Phase, self.table.takes);
                 self.work = Work::CleansUp(number);
             }
             (_, work) => self.work = work,
         }
     }
 
-    fn on_timer(&mut self, _: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, _: Timer, ctx: &mut Context<Msg>) {
         match std::mem::replace(&mut self.work, Work::Waits) {
             Work::Writes(plan) => ctx.send(self.directory, Msg::Heal(Talk::Apply(plan))),
             Work::CleansUp(number) => {
@@ -163,7 +163,7 @@ impl Actor<Msg> for Directory {
         }
     }
 
-    fn on_timer(&mut self, _: Alarm, _: &mut Context<Msg>) {}
+    fn on_timer(&mut self, _: Timer, _: &mut Context<Msg>) {}
 
     fn role(&self) -> &'static str {
         "directory"

@@ -3,7 +3,7 @@
 use super::guard::{Answer, Entry};
 use super::settings::Action;
 use crate::controller::Controller;
-use crate::deeds::Deed;
+use crate::events::NodeEvent;
 use crate::message::Msg;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -50,22 +50,26 @@ impl Monitor<Msg> for Healing {
         for node in world.acted() {
             let Some(controller) = world.actor::<Controller>(*node) else { continue };
             let Some(plan) = &*controller.guard.plan else { continue };
-            let (now, incarnation, name) =
-                (world.steady_clock(*node), world.incarnation(*node), &world.info(*node).name);
+            let now = world.steady_clock(*node);
+            let incarnation = world.incarnation(*node);
+            let name = &world.info(*node).name;
             let seen = self.seen.entry(*node).or_default();
             if seen.incarnation != incarnation {
-                (seen.incarnation, seen.count) = (incarnation, 0);
+                seen.incarnation = incarnation;
+                seen.count = 0;
             }
-            for deed in &controller.calls.deeds {
-                let Deed::Acted { action, instances } = deed else { continue };
+            for event in &controller.calls.deeds {
+                let NodeEvent::Acted { action, instances } = event else { continue };
                 seen.count += 1;
                 let pause = plan.table.pause;
                 let undone =
                     |(at, before, _): &&(LocalTime, Action, u32)| now.since(*at) < pause && action.undoes(*before);
                 if let Some((at, before, _)) = seen.actions.iter().find(undone) {
-                    let (now, before, since) = (action.words(), before.words(), now.since(*at));
+                    let since = now.since(*at);
                     let text = format!(
-                        "{name} has the order to {now} {since} after that to {before}, and the pause is {pause}"
+                        "{name} has the order to {} {since} after that to {}, and the pause is {pause}",
+                        action.words(),
+                        before.words()
                     );
                     findings.violated(&OPPOSITE, text);
                 }

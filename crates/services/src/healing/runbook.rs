@@ -4,7 +4,7 @@ use super::settings::{Action, Runbook as Table};
 use super::watch::{Watch, sums};
 use super::{Groups, Order, Talk, Told};
 use crate::fixed::Fixed;
-use crate::message::{Alarm, Installed, Msg};
+use crate::message::{Installed, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
@@ -59,8 +59,8 @@ impl Runbook {
     }
 
     fn look(&mut self, ctx: &mut Context<Msg>) {
-        ctx.arm(Alarm::Look, self.plan.table.every);
-        ctx.arm(Alarm::Unanswered, self.plan.patience());
+        ctx.arm(Timer::Look, self.plan.table.every);
+        ctx.arm(Timer::Unanswered, self.plan.patience());
         self.now.fill(None);
         for instance in &self.plan.to {
             ctx.send(*instance, Msg::Heal(Talk::Ask));
@@ -97,10 +97,10 @@ impl Actor<Msg> for Runbook {
         }
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        match alarm {
-            Alarm::Look => self.look(ctx),
-            Alarm::Unanswered => self.judge(ctx),
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        match timer {
+            Timer::Look => self.look(ctx),
+            Timer::Unanswered => self.judge(ctx),
             _ => {}
         }
     }

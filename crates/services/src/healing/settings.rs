@@ -230,7 +230,9 @@ impl When {
         let at = text.find([':', '<', '>']).ok_or_else(|| {
             format!("`{text}` is no condition: write it as in \"latency > 200ms\" or \"latency: cusum\"")
         })?;
-        let (name, sign, value) = (text[..at].trim(), &text[at..=at], text[at + 1..].trim());
+        let name = text[..at].trim();
+        let sign = &text[at..=at];
+        let value = text[at + 1..].trim();
         let Some((gauge, _, example)) = Gauge::ALL.into_iter().find(|known| known.1 == name) else {
             let known = Gauge::ALL.map(|known| known.1).join("`, `");
             return Err(format!("there is no gauge `{name}`: choose one of `{known}`"));

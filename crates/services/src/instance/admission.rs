@@ -42,7 +42,8 @@ impl Admission {
     /// The rules that a scenario file gives a service.
     pub fn new(table: &Service, bug: Option<Bug>) -> Self {
         let bucket = |limit: &Limit| TokenBucket::new(limit.rate, limit.burst.into());
-        let (workers, most) = (table.workers as usize, (table.workers.saturating_add(table.queue)) as usize);
+        let workers = table.workers as usize;
+        let most = (table.workers.saturating_add(table.queue)) as usize;
         let shedder = |shed| match shed {
             Shedding::Codel => Shedder::Codel(Codel::default()),
             Shedding::Aimd => Shedder::Aimd(Aimd::new(1, most, Span::from_secs(1))),
@@ -78,6 +79,7 @@ impl Admission {
             true => LocalTime::from_nanos(now.as_nanos() / 1_000_000_000 * 1_000_000_000),
             false => now,
         };
+        // The limit of the caller comes first, so that a greedy one does not use up the tokens of all.
         let full = self.each.as_ref();
         let own = full.is_none_or(|full| self.callers.entry(from).or_insert_with(|| *full).take(now));
         if !own || self.limit.as_mut().is_some_and(|limit| !limit.take(tokens)) {
@@ -104,7 +106,7 @@ impl Admission {
     }
 
     /// How many requests an adaptive limit allows at once just now.
-    pub(in super::super) fn most(&self) -> Option<usize> {
+    fn most(&self) -> Option<usize> {
         match self.shedder.as_ref()? {
             Shedder::Aimd(aimd) => Some(aimd.limit()),
             Shedder::Vegas(vegas) => Some(vegas.limit()),

@@ -8,9 +8,9 @@ use faultlab_core::engine::LocalTime;
 pub struct Books {
     /// Requests that came.
     pub came: u64,
-    /// Requests that were answered well.
+    /// Requests that succeeded.
     pub ok: u64,
-    /// Requests that were answered otherwise.
+    /// Requests that failed or were refused.
     pub failed: u64,
     /// How long those who have left had been here, all together, less the moments at which the others came. Sums of readings of the
     /// clock that wrap around: with the number of those who are here they give the time that all of them have spent.
@@ -33,7 +33,7 @@ impl Books {
         self.balance = self.balance.wrapping_add(now.as_nanos());
     }
 
-    /// What was answered well and otherwise since the last call.
+    /// How many requests succeeded and how many failed since the last call.
     pub(super) fn news(&mut self) -> (u64, u64) {
         let told = std::mem::replace(&mut self.told, (self.ok, self.failed));
         (self.ok - told.0, self.failed - told.1)

@@ -1,9 +1,9 @@
 //! Answers that an instance keeps, and requests that wait for one that another request fetches.
 
 use super::super::config::Cache as Table;
-use super::super::deeds::Deed;
+use super::super::events::NodeEvent;
 use super::super::message::{Attempt, Msg, Status};
-use super::super::places::Ticket;
+use super::super::slab::SlabKey;
 use super::super::{CACHE_HITS, CACHE_MISSES};
 use super::{Instance, Job};
 use faultlab_core::actor::Context;
@@ -12,7 +12,7 @@ use faultlab_policy::serving::{Cache, Found};
 /// The answers, by endpoint and key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answers {
-    cache: Cache<(u32, u32), (), Ticket>,
+    cache: Cache<(u32, u32), (), SlabKey>,
     one_flight: bool,
 }
 
@@ -32,7 +32,7 @@ impl Answers {
 
 impl Instance {
     /// Answers a request from the cache, or lets it make its calls, or lets it wait for another one that makes them.
-    pub(super) fn look_up(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
+    pub(super) fn look_up(&mut self, id: SlabKey, ctx: &mut Context<Msg>) {
         let job = *self.jobs.get(id).expect("its work has just been done");
         let calls = !self.plan.endpoints[job.asked.endpoint as usize].stages.is_empty();
         let Some(answers) = self.answers.as_mut().filter(|_| calls) else { return self.go_on(id, ctx) };
@@ -62,18 +62,20 @@ impl Instance {
 
     /// Fetches an answer anew for a request that got the old one: a request of the instance to itself.
     fn refresh(&mut self, job: Job, ctx: &mut Context<Msg>) {
-        let (now, attempt) = (ctx.steady(), Attempt { number: 0, place: u32::MAX });
+        let now = ctx.steady();
+        let attempt = Attempt { number: 0, place: u32::MAX };
         self.books.came(now);
         let own = Job { from: ctx.id(), attempt, came: now, fetches: true, has_worker: false, ..job };
         let id = self.jobs.add(own);
-        self.calls.deeds.push(Deed::Worked { job: id, asked: job.asked });
+        self.calls.deeds.push(NodeEvent::Worked { job: id, asked: job.asked });
         self.go_on(id, ctx);
     }
 
     /// A request that fetched an answer has ended: those that waited for it end with it.
     pub(super) fn fetched(&mut self, job: &Job, status: Status, ctx: &mut Context<Msg>) {
         let Some(answers) = &mut self.answers else { return };
-        let (now, key) = (ctx.steady(), (job.asked.endpoint, job.asked.key));
+        let now = ctx.steady();
+        let key = (job.asked.endpoint, job.asked.key);
         let waiting = match status {
             Status::Ok => answers.cache.fetched(now, key, Some(()), ctx),
             _ => answers.cache.failed(&key),

@@ -1,8 +1,8 @@
 //! How an instance starts and stops.
 
 use super::super::CUT_OFF;
-use super::super::message::{Alarm, Installed, Msg, Status, Version};
-use super::super::places::Ticket;
+use super::super::message::{Installed, Msg, Status, Timer, Version};
+use super::super::slab::SlabKey;
 use super::Instance;
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{NodeId, Span};
@@ -62,12 +62,14 @@ impl Instance {
     }
 
     fn begin(&mut self, version: Version, ctx: &mut Context<Msg>) {
-        (self.version, self.errors, self.phase) = (version.number, version.errors, Phase::Starting);
-        ctx.arm(Alarm::Phase, self.plan.startup);
+        self.version = version.number;
+        self.errors = version.errors;
+        self.phase = Phase::Starting;
+        ctx.arm(Timer::Phase, self.plan.startup);
         self.recover(ctx);
         self.connected = false;
         if let Some(sidecar) = self.plan.sidecar {
-            self.calls.transcript.send(sidecar, Msg::Restart(Version { errors: None, ..version }), ctx);
+            ctx.send(sidecar, Msg::Restart(Version { errors: None, ..version }));
         }
     }
 
@@ -76,7 +78,7 @@ impl Instance {
         let plan = self.plan.clone();
         if let Some((after, _)) = plan.breaks.as_ref().filter(|_| !self.broken) {
             let after = after.draw(ctx.choose(u64::MAX));
-            ctx.arm(Alarm::Break, after);
+            ctx.arm(Timer::Break, after);
         }
     }
 
@@ -84,7 +86,7 @@ impl Instance {
     fn recover(&mut self, ctx: &mut Context<Msg>) {
         if let Some((_, helps)) = self.plan.breaks.as_ref() {
             self.broken = self.broken && ctx.choose(1_000_000) >= u64::from(helps.as_ppm());
-            ctx.disarm(Alarm::Break);
+            ctx.disarm(Timer::Break);
         }
     }
 
@@ -96,8 +98,8 @@ impl Instance {
             (None, None) => return true,
         };
         if !self.connected {
-            self.calls.transcript.send(question.0, question.1, ctx);
-            ctx.arm(Alarm::Phase, ASK_AGAIN);
+            ctx.send(question.0, question.1);
+            ctx.arm(Timer::Phase, ASK_AGAIN);
         }
         self.connected
     }
@@ -109,7 +111,8 @@ impl Instance {
         }
         match self.phase {
             Phase::Starting => {
-                (self.phase, self.since) = (Phase::Ready, ctx.steady());
+                self.phase = Phase::Ready;
+                self.since = ctx.steady();
                 self.wear_out(ctx);
                 self.announce(Msg::Ready { version: self.version }, ctx);
             }
@@ -121,23 +124,23 @@ impl Instance {
 
     fn announce(&mut self, message: Msg, ctx: &mut Context<Msg>) {
         if let Some(controller) = self.plan.controller {
-            self.calls.transcript.send(controller, message, ctx);
+            ctx.send(controller, message);
         }
     }
 
     /// The program ends. Its connections break, which is an answer too.
     fn stop(&mut self, ctx: &mut Context<Msg>) {
-        let jobs: Vec<Ticket> = self.jobs.iter().map(|(id, _)| id).collect();
+        let jobs: Vec<SlabKey> = self.jobs.iter().map(|(id, _)| id).collect();
         ctx.count(CUT_OFF, (jobs.len() + self.queue.len()) as u64);
         for id in jobs {
-            ctx.disarm(Alarm::Work(id.place));
+            ctx.disarm(Timer::Work(id.place));
             self.leave(id, Status::Failed, ctx);
         }
         while let Some(job) = self.queue.remove(|_| true) {
             self.dismiss(&job, Status::Failed, ctx);
         }
         self.answers = self.answers.take().map(super::Answers::emptied);
-        self.plan.connected.iter().for_each(|node| self.calls.transcript.send(*node, Msg::Disconnect, ctx));
+        self.plan.connected.iter().for_each(|node| ctx.send(*node, Msg::Disconnect));
     }
 
     /// It takes no more requests, and stops when it has answered those that it has.
@@ -146,7 +149,7 @@ impl Instance {
             return self.exit(ctx);
         }
         self.phase = Phase::Finishing;
-        ctx.arm(Alarm::Phase, self.plan.finish);
+        ctx.arm(Timer::Phase, self.plan.finish);
     }
 
     /// Stops if it was only finishing its requests, and has none.
@@ -159,7 +162,7 @@ impl Instance {
     fn exit(&mut self, ctx: &mut Context<Msg>) {
         self.stop(ctx);
         self.phase = Phase::Absent;
-        ctx.disarm(Alarm::Phase);
+        ctx.disarm(Timer::Phase);
         ctx.write(Installed::Nothing);
         self.announce(Msg::Gone, ctx);
     }
@@ -167,33 +170,34 @@ impl Instance {
     /// A message from its controller.
     pub(super) fn operate(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
+            // Orders are repeated until they are confirmed, so a copy must not begin anything anew.
             Msg::Start(version) if self.version == version.number && self.phase != Phase::Absent => self.report(ctx),
             Msg::Start(version) | Msg::Restart(version) => {
                 self.stop(ctx);
+                // After a crash the machine must start this version, and not the one before.
                 ctx.write(Installed::Version(version));
                 self.begin(version, ctx);
             }
             Msg::Stop { .. } if self.phase == Phase::Absent => self.announce(Msg::Gone, ctx),
             Msg::Stop { .. } if matches!(self.phase, Phase::Draining | Phase::Finishing) => {}
             Msg::Stop { drain } if drain.is_zero() || !self.phase.serves() => self.finish(ctx),
+            // Callers learn late that it stops, so it serves them meanwhile.
             Msg::Stop { drain } => {
                 self.phase = Phase::Draining;
-                ctx.arm(Alarm::Phase, drain);
+                ctx.arm(Timer::Phase, drain);
             }
             Msg::Report => self.report(ctx),
             Msg::Joined | Msg::Ready { .. } => self.connected = true,
             Msg::Measure => {
                 let busy = self.usage.take(ctx.steady(), self.plan.workers as usize);
                 let (ok, failed) = self.books.news();
-                self.calls.transcript.send(from, Msg::Measured { busy, ok, failed }, ctx);
+                ctx.send(from, Msg::Measured { busy, ok, failed });
             }
             Msg::Count => {
                 let requests = (self.jobs.len() + self.queue.len()) as u64;
-                self.calls.transcript.send(from, Msg::Counted { requests }, ctx);
+                ctx.send(from, Msg::Counted { requests });
             }
-            Msg::Probe { number } if self.phase.serves() => {
-                self.calls.transcript.send(from, Msg::Alive { number }, ctx)
-            }
+            Msg::Probe { number } if self.phase.serves() => ctx.send(from, Msg::Alive { number }),
             _ => {}
         }
     }

@@ -12,11 +12,11 @@ mod version;
 use super::bugs::Bug;
 use super::calls::{Calls, Need, Split};
 use super::context::{Aside, Spent};
-use super::deeds::Deed;
+use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::{Talk, Told};
-use super::message::{Alarm, Asked, Attempt, Installed, Msg, Status};
-use super::places::{Places, Ticket};
+use super::message::{Asked, Attempt, Installed, Msg, Status, Timer};
+use super::slab::{Slab, SlabKey};
 use super::{CANCELLED, DROPPED_LATE, OUT_OF_SERVICE, PROXIED, REFUSED};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::distribution::Distribution;
@@ -121,30 +121,30 @@ impl Job {
 /// What a call of this instance is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Purpose {
-    job: Ticket,
+    job: SlabKey,
     optional: bool,
 }
 
 /// An instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
-    pub(super) plan: Fixed<Plan>,
+    plan: Fixed<Plan>,
     phase: Phase,
     /// The version that runs, since when, and the share of requests that it fails if that differs.
     version: u32,
     since: LocalTime,
     errors: Option<Share>,
     /// Whether it fails all requests until it is restarted.
-    pub(super) broken: bool,
+    broken: bool,
     /// Whether its sidecar has started, or the control plane has answered.
     connected: bool,
     /// The keys whose data the new version has changed.
     converted: OrderedSet<u32>,
-    jobs: Places<Job>,
+    jobs: Slab<Job>,
     /// How many workers have a request.
     busy: u32,
     queue: Queue<Job>,
-    pub(super) admission: Admission,
+    admission: Admission,
     answers: Option<Answers>,
     usage: Usage,
     /// What it calls.
@@ -171,7 +171,7 @@ impl Instance {
             broken: false,
             connected: false,
             converted: OrderedSet::new(),
-            jobs: Places::default(),
+            jobs: Slab::default(),
             busy: 0,
             queue,
             admission,
@@ -207,12 +207,6 @@ impl Instance {
         self.jobs.len()
     }
 
-    /// Whether this request of a caller is here.
-    pub(super) fn holds(&self, from: NodeId, attempt: Attempt) -> bool {
-        let mut jobs = self.queue.iter().chain(self.jobs.iter().map(|(_, job)| job));
-        jobs.any(|job| (job.from, job.attempt) == (from, attempt))
-    }
-
     /// The version that runs, or ran last.
     pub fn version(&self) -> u32 {
         self.version
@@ -229,7 +223,8 @@ impl Instance {
 
     /// What runbooks want to know.
     fn told(&self, now: LocalTime) -> Told {
-        let (books, here) = (&self.books, self.jobs.len() + self.queue.len());
+        let books = &self.books;
+        let here = self.jobs.len() + self.queue.len();
         Told {
             serves: self.phase.serves(),
             done: books.ok + books.failed,
@@ -262,15 +257,15 @@ impl Instance {
         }
         if !self.phase.serves() {
             ctx.count(OUT_OF_SERVICE, 1);
-            self.calls.deeds.push(Deed::Rejected { from });
+            self.calls.deeds.push(NodeEvent::Rejected { from });
             return self.reply(&job, Status::Refused, ctx);
         }
         let here = self.jobs.len() + self.queue.len();
         if !self.admission.admits(from, (self.busy, self.plan.workers), here, ctx) {
-            self.calls.deeds.push(Deed::Rejected { from });
+            self.calls.deeds.push(NodeEvent::Rejected { from });
             return self.reply(&job, Status::Refused, ctx);
         }
-        self.calls.deeds.push(Deed::Accepted { from });
+        self.calls.deeds.push(NodeEvent::Accepted { from });
         if self.busy < self.plan.workers {
             self.work(job, ctx);
         } else if self.queue.push(now, left, job).is_err() {
@@ -281,19 +276,19 @@ impl Instance {
 
     /// A worker takes a request.
     fn work(&mut self, job: Job, ctx: &mut Context<Msg>) {
-        let takes = self.plan.endpoints[job.asked.endpoint as usize].time.draw(ctx.choose(u64::MAX));
-        let ticket = self.jobs.add(Job { has_worker: true, taken: Some(ctx.steady()), ..job });
+        let service_time = self.plan.endpoints[job.asked.endpoint as usize].time.draw(ctx.choose(u64::MAX));
+        let key = self.jobs.add(Job { has_worker: true, taken: Some(ctx.steady()), ..job });
         self.set_busy(self.busy + 1, ctx);
-        ctx.arm(Alarm::Work(ticket.place), takes);
+        ctx.arm(Timer::Work(key.place), service_time);
     }
 
     /// The work is done: the calls come next.
     fn worked(&mut self, place: u32, ctx: &mut Context<Msg>) {
-        let Some(id) = self.jobs.ticket(place) else { return };
-        let job = self.jobs.get_mut(id).expect("its ticket is valid");
+        let Some(id) = self.jobs.key_at(place) else { return };
+        let job = self.jobs.get_mut(id).expect("its key is valid");
         job.done = Some(ctx.steady());
         let asked = job.asked;
-        self.calls.deeds.push(Deed::Worked { job: id, asked });
+        self.calls.deeds.push(NodeEvent::Worked { job: id, asked });
         if !self.reads(asked.key, ctx) {
             return self.answer(id, Status::Failed, ctx);
         }
@@ -305,7 +300,7 @@ impl Instance {
     }
 
     /// Makes the calls of the next stage that has any. Without one the request is done.
-    fn go_on(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
+    fn go_on(&mut self, id: SlabKey, ctx: &mut Context<Msg>) {
         let plan = &*self.plan;
         loop {
             let Some(job) = self.jobs.get_mut(id) else { return };
@@ -313,20 +308,21 @@ impl Instance {
                 return self.answer(id, Status::Ok, ctx);
             };
             job.stage += 1;
-            let (asked, until, mut open) = (job.asked, job.until, 0);
+            let Job { asked, until, .. } = *job;
+            let mut open = 0;
             self.calls.serving = Aside(Some((job.from, job.attempt.number)));
             for step in stage {
                 for _ in 0..step.times {
                     let calls = step.share == Share::ALWAYS || ctx.choose(1_000_000) < u64::from(step.share.as_ppm());
                     if step.share < Share::ALWAYS {
-                        self.calls.deeds.push(Deed::Drew { share: step.share, calls });
+                        self.calls.deeds.push(NodeEvent::Drew { share: step.share, calls });
                     }
                     if !calls {
                         continue;
                     }
                     open += 1;
                     let need = Need { route: step.route, asked: Asked { endpoint: step.endpoint, ..asked }, until };
-                    self.calls.deeds.push(Deed::Needs { job: id, optional: step.optional });
+                    self.calls.deeds.push(NodeEvent::Needs { job: id, optional: step.optional });
                     self.calls.begin(need, Purpose { job: id, optional: step.optional }, ctx);
                 }
             }
@@ -343,6 +339,7 @@ impl Instance {
     /// The calls that have ended: each may be the last of its stage.
     fn take_answers(&mut self, ctx: &mut Context<Msg>) {
         while let Some((Purpose { job: id, optional }, status)) = self.calls.next_ended() {
+            // Another call of the same stage may have failed the request already.
             let Some(job) = self.jobs.get_mut(id) else { continue };
             job.open -= 1;
             if status != Status::Ok && !optional {
@@ -357,19 +354,21 @@ impl Instance {
     }
 
     /// A request is done, one way or the other.
-    fn answer(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
+    fn answer(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         self.leave(id, status, ctx);
         self.next(ctx);
     }
 
     /// The same without the next request.
-    fn leave(&mut self, id: Ticket, status: Status, ctx: &mut Context<Msg>) {
+    fn leave(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         let Some(job) = self.jobs.take(id) else { return };
+        assert!(status != Status::Ok || job.open == 0, "a request succeeds only after its calls have ended");
         let took = ctx.steady().since(job.came);
-        self.calls.deeds.push(Deed::Left { job: id, status, took });
+        self.calls.deeds.push(NodeEvent::Left { job: id, status, took });
         if job.has_worker {
             self.set_busy(self.busy - 1, ctx);
         }
+        // Its other calls are of no use now, and would go on retrying.
         if job.open > 0 {
             self.calls.abandon(|purpose| purpose.job == id, ctx);
         }
@@ -389,7 +388,7 @@ impl Instance {
         self.usage.set(ctx.steady(), busy as usize);
     }
 
-    fn free_worker(&mut self, id: Ticket, ctx: &mut Context<Msg>) {
+    fn free_worker(&mut self, id: SlabKey, ctx: &mut Context<Msg>) {
         if let Some(job) = self.jobs.get_mut(id).filter(|job| job.has_worker) {
             job.has_worker = false;
             self.set_busy(self.busy - 1, ctx);
@@ -428,9 +427,18 @@ impl Instance {
         if job.from == ctx.id() {
             return;
         }
-        self.calls.deeds.push(Deed::Replied { to: job.from, attempt: job.attempt, status });
+        self.calls.deeds.push(NodeEvent::Replied { to: job.from, attempt: job.attempt, status });
         let spent = Aside(job.spent(ctx.steady()));
         ctx.send(job.from, Msg::Reply { attempt: job.attempt, status, spent });
+    }
+
+    /// Goes on with the requests whose calls have ended in this step.
+    fn end_step(&mut self, ctx: &mut Context<Msg>) {
+        self.take_answers(ctx);
+        self.perhaps_exit(ctx);
+        assert!(self.queue.is_empty() || self.busy >= self.plan.workers, "no request waits while a worker is free");
+        let runs = !matches!(self.phase, Phase::Absent | Phase::Starting);
+        assert!(runs || self.jobs.is_empty() && self.queue.is_empty(), "an instance ends its requests when it stops");
     }
 
     /// The caller needs no answer any more.
@@ -443,7 +451,7 @@ impl Instance {
         let found = self.jobs.iter().find(|(_, job)| is(job)).map(|(id, _)| id);
         if let Some(id) = found {
             ctx.count(CANCELLED, 1);
-            ctx.disarm(Alarm::Work(id.place));
+            ctx.disarm(Timer::Work(id.place));
             self.answer(id, Status::Refused, ctx);
         }
     }
@@ -456,7 +464,7 @@ impl Actor<Msg> for Instance {
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.calls.record(Some((from, &message)), None);
+        self.calls.begin_step(Some(&message));
         match message {
             Msg::Request { attempt, asked, left, .. } => self.request(from, attempt, asked, left, ctx),
             Msg::Reply { attempt, status, .. } => self.calls.answered(attempt, status, ctx),
@@ -464,7 +472,7 @@ impl Actor<Msg> for Instance {
             Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
             Msg::Heal(Talk::Ask) => {
                 let told = self.told(ctx.steady());
-                self.calls.transcript.send(from, Msg::Heal(Talk::Told(told)), ctx);
+                ctx.send(from, Msg::Heal(Talk::Told(told)));
             }
             Msg::Split { service, new, share, sticky } => {
                 self.calls.split(service, &Split { new: new.to_vec(), share, sticky });
@@ -475,20 +483,18 @@ impl Actor<Msg> for Instance {
             Msg::Disconnect => self.admission.disconnect(from),
             other => self.operate(from, other, ctx),
         }
-        self.take_answers(ctx);
-        self.perhaps_exit(ctx);
+        self.end_step(ctx);
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        self.calls.record(None, Some(alarm));
-        match alarm {
-            Alarm::Work(place) => self.worked(place, ctx),
-            Alarm::Phase => self.change_phase(ctx),
-            Alarm::Break => self.broken = true,
-            calls => self.calls.ring(calls, ctx),
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.calls.begin_step(None);
+        match timer {
+            Timer::Work(place) => self.worked(place, ctx),
+            Timer::Phase => self.change_phase(ctx),
+            Timer::Break => self.broken = true,
+            calls => self.calls.fire(calls, ctx),
         }
-        self.take_answers(ctx);
-        self.perhaps_exit(ctx);
+        self.end_step(ctx);
     }
 
     fn role(&self) -> &'static str {

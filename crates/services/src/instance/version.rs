@@ -20,7 +20,8 @@ pub struct Flaw {
 impl Instance {
     /// Which share of the requests fails just now.
     pub(super) fn errors_now(&self, endpoint: u32, now: LocalTime) -> Share {
-        let (usual, flaw) = (self.plan.endpoints[endpoint as usize].errors, &self.plan.flaw);
+        let usual = self.plan.endpoints[endpoint as usize].errors;
+        let flaw = &self.plan.flaw;
         let busy = u64::from(self.busy) * 1_000_000 / u64::from(self.plan.workers.max(1));
         let shows = now.since(self.since) >= flaw.after && busy >= u64::from(flaw.above.as_ppm());
         self.errors.filter(|_| shows).unwrap_or(usual)
@@ -37,7 +38,7 @@ impl Instance {
         }
         if !self.plan.flaw.converts_for.is_empty() && self.converted.insert(key) {
             for other in &self.plan.flaw.converts_for {
-                self.calls.transcript.send(*other, Msg::Converted { key }, ctx);
+                ctx.send(*other, Msg::Converted { key });
             }
         }
         true

@@ -1,7 +1,7 @@
 //! The control plane: it tells proxies which instances there are.
 
 use crate::fixed::Fixed;
-use crate::message::{Alarm, Installed, Msg};
+use crate::message::{Installed, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -41,7 +41,7 @@ impl Actor<Msg> for ControlPlane {
         }
     }
 
-    fn on_timer(&mut self, _: Alarm, _: &mut Context<Msg>) {}
+    fn on_timer(&mut self, _: Timer, _: &mut Context<Msg>) {}
 
     fn role(&self) -> &'static str {
         "control plane"

@@ -1,130 +1,89 @@
 //! What must hold in every graph, whatever its settings and faults.
 //!
-//! One monitor hands each event to the judges of the node that handled it. They apply the rules of the settings themselves to what the node
-//! [did](super::deeds); none asks a policy whether it has kept its own rule. They are rules of single steps, so they hold under any fault
-//! and any load. [`Traces`] and [`OnCall`] tell what can be known about the services from outside, and are there only if a scenario asks.
+//! Each property is a promise that every correct implementation keeps, and a planted bug or a scenario breaks it. How this implementation
+//! answers in a single step is pinned by the files in `conversations/`. [`Traces`] and [`OnCall`] tell what can be known about the services
+//! from outside, and are there only if a scenario asks.
 //!
-//! | node | judges |
+//! | module | promises of |
 //! |---|---|
-//! | a caller | `attempts`, `callers`, `avoidance` |
-//! | an instance | `requests`, `answers`, `phases` |
-//! | a controller | `operations`, `automation`, `control`, `listing`, `verdicts`, `actions` |
+//! | `callers` | deadlines, retry budgets, circuit breakers and balancers |
+//! | `instances` | queues, workers and rate limits |
+//! | `releases` | rolling updates and canaries |
+//! | `scaling` | autoscalers and activators |
+//! | `recovery` | the whole system at the end of a run |
+//!
+//! Monitors read messages from [`World::last_exchange`]. What no message shows, such as a timeout, they read from the node's
+//! [events](crate::events).
 
-mod actions;
-mod answers;
-mod attempts;
-mod automation;
-mod avoidance;
 mod callers;
-mod control;
-mod listing;
+mod instances;
 mod nodes;
 mod on_call;
-mod operations;
-mod phases;
 mod recovery;
-mod requests;
+mod releases;
+mod scaling;
 mod traces;
-mod verdicts;
 
-use super::message::{Alarm, Msg};
-use super::places::Ticket;
+use crate::client::Client;
+use crate::context::{Served, SpanContext};
+use crate::instance::Instance;
+use crate::message::Msg;
 use faultlab_check::{Findings, Property};
-use faultlab_core::engine::{LocalTime, NodeId, Share};
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
-use std::fmt;
 
-pub(super) use nodes::Nodes;
+pub(crate) use nodes::Nodes;
 pub use on_call::OnCall;
 pub use traces::Traces;
 
-/// The event that a node has just handled.
-struct Event<'a> {
+/// The step that a node has just taken.
+struct Step<'a> {
     world: &'a World<Msg>,
     findings: &'a mut Findings,
     node: NodeId,
+    exchange: &'a Exchange<Msg>,
     /// By the node's steady clock.
     now: LocalTime,
 }
 
-impl<'a> Event<'a> {
+impl<'a> Step<'a> {
     fn name(&self, node: NodeId) -> &'a str {
         &self.world.info(node).name
     }
 
-    fn timers(&self) -> impl Iterator<Item = Alarm> {
-        self.world.timers(self.node).map(|(timer, _)| timer)
-    }
-
-    fn is_armed(&self, timer: Alarm) -> bool {
-        self.timers().any(|armed| armed == timer)
-    }
-
-    #[cold]
-    fn violates(&mut self, claim: &Property, seen: fmt::Arguments) {
-        self.findings.violated(claim, format!("{} {seen}", self.name(self.node)));
-    }
-}
-
-/// Reports a claim as broken unless a condition holds. The text follows the name of the node.
-macro_rules! demand {
-    ($event:ident, $claim:ident, $holds:expr, $($seen:tt)+) => {
-        match $holds {
-            true => {}
-            false => $event.violates(&$claim, format_args!($($seen)+)),
+    /// The message that caused the step, and its sender.
+    fn received(&self) -> Option<(NodeId, &'a Msg)> {
+        match &self.exchange.input {
+            Input::Message { from, message } => Some((*from, message)),
+            _ => None,
         }
-    };
-}
-use demand;
+    }
 
-/// The chance of a series of random choices that all went the same way, in parts per 10^18.
-struct Streak(u64);
-
-impl Default for Streak {
-    fn default() -> Self {
-        Self(10_u64.pow(18))
+    /// Reports a violation. `what` follows the name of the node.
+    fn violated(&mut self, property: &Property, what: impl std::fmt::Display) {
+        self.findings.violated(property, format!("{} {what}", self.name(self.node)));
     }
 }
 
-impl Streak {
-    /// Another choice either `continues` the series, which has this `chance`, or ends it. Returns whether the series can still be chance.
-    fn follow(&mut self, continues: bool, chance: Share) -> bool {
-        match continues {
-            true => self.0 = (u128::from(self.0) * u128::from(chance.as_ppm())).div_ceil(1_000_000) as u64,
-            false => *self = Self::default(),
-        }
-        self.0 > 100
-    }
+/// A request as a tracer sees it.
+struct Traced {
+    id: Served,
+    to: NodeId,
+    /// The operation of a client that needs it.
+    visit: u64,
+    context: SpanContext,
 }
 
-/// What a judge knows of the things that a node has tickets for.
-struct Ledger<T>(Vec<Option<(u32, T)>>);
-
-impl<T> Default for Ledger<T> {
-    fn default() -> Self {
-        Self(Vec::new())
-    }
-}
-
-impl<T> Ledger<T> {
-    fn put(&mut self, ticket: Ticket, entry: T) {
-        let place = ticket.place as usize;
-        if place >= self.0.len() {
-            self.0.resize_with(place + 1, || None);
-        }
-        self.0[place] = Some((ticket.number, entry));
-    }
-
-    fn get(&mut self, ticket: Ticket) -> Option<&mut T> {
-        let (number, entry) = self.0.get_mut(ticket.place as usize)?.as_mut()?;
-        (*number == ticket.number).then_some(entry)
-    }
-
-    fn take(&mut self, ticket: Ticket) -> Option<T> {
-        Some(self.0.get_mut(ticket.place as usize)?.take_if(|(number, _)| *number == ticket.number)?.1)
-    }
-
-    fn values(&self) -> impl Iterator<Item = &T> {
-        self.0.iter().flatten().map(|(_, entry)| entry)
-    }
+/// The requests that a client or an instance has sent in the last step. Activators and controllers have no tracer.
+fn traced_requests(world: &World<Msg>) -> impl Iterator<Item = Traced> {
+    let has_tracer = |node| world.actor::<Instance>(node).is_some() || world.actor::<Client>(node).is_some();
+    world.last_exchange().filter(|(node, _)| has_tracer(*node)).into_iter().flat_map(|(node, exchange)| {
+        exchange.sent().filter_map(move |(to, message)| match message {
+            Msg::Request { attempt, asked, context, .. } => {
+                Some(Traced { id: (node, attempt.number), to, visit: asked.visit, context: context.0 })
+            }
+            _ => None,
+        })
+    })
 }

@@ -13,18 +13,18 @@
 //! It tries the suspects in turn: a restart of the wrong one is no cure, and takes time. Metrics also raise the alert at once, where
 //! otherwise customers must complain. How long each step takes is for the scenario to say.
 
-use super::super::calls::Calls;
-use super::super::client::Client;
-use super::super::config::tracing::{OnCall as Table, Signal};
-use super::super::context::Served;
-use super::super::deeds::Deed;
-use super::super::instance::Instance;
-use super::super::message::{Msg, Status};
+use super::{Traced, traced_requests};
+use crate::client::Client;
+use crate::config::tracing::{OnCall as Table, Signal};
+use crate::context::Served;
+use crate::events::NodeEvent;
+use crate::instance::Instance;
+use crate::message::{Msg, Status};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 use std::cmp::Reverse;
 
@@ -47,7 +47,7 @@ struct Attempt {
     part_of: Option<Served>,
     to: usize,
     began: Time,
-    /// When it ended, and whether well.
+    /// When it ended, and whether it succeeded.
     ended: Option<(Time, bool)>,
 }
 
@@ -57,7 +57,7 @@ impl Attempt {
     }
 
     fn failed(&self) -> bool {
-        self.ended.is_some_and(|(_, well)| !well)
+        self.ended.is_some_and(|(_, ok)| !ok)
     }
 }
 
@@ -74,7 +74,7 @@ struct Seen {
     trace: Option<(u64, Vec<Attempt>, Time)>,
 }
 
-/// Watches what people on call could see.
+/// Watches what people on call could see. It reads [`World::last_exchange`], which the cluster of the pattern keeps.
 pub struct OnCall {
     settings: Table,
     /// The services by the alphabet, and that of each node.
@@ -116,35 +116,23 @@ impl OnCall {
         self.settings.signals.contains(&signal)
     }
 
-    fn look<T>(&mut self, node: NodeId, calls: &Calls<T>, now: Time) {
-        for deed in &calls.deeds {
-            match deed {
-                Deed::Asked { route, instance, attempt, visit, context, .. } => {
-                    let to = calls.routes[*route as usize].plan.to[*instance as usize];
-                    let (Some(to), Some(attempts)) = (self.nodes[to.index()], self.open.get_mut(visit)) else {
-                        continue;
-                    };
-                    let id = (node, attempt.number);
-                    self.attempts.insert(id, (to, now, *visit, attempts.len()));
-                    attempts.push(Attempt { id, part_of: context.0.part_of, to, began: now, ended: None });
-                }
-                Deed::Ended { attempt, status, .. } => {
-                    self.ended((node, attempt.number), *status == Status::Ok, now);
-                }
-                _ => {}
-            }
-        }
+    fn began(&mut self, Traced { id, to, visit, context }: Traced, now: Time) {
+        let Some((to, attempts)) = self.nodes[to.index()].zip(self.open.get_mut(&visit)) else { return };
+        self.attempts.insert(id, (to, now, visit, attempts.len()));
+        attempts.push(Attempt { id, part_of: context.part_of, to, began: now, ended: None });
     }
 
-    fn ended(&mut self, id: Served, well: bool, now: Time) {
+    fn ended(&mut self, id: Served, ok: bool, now: Time) {
         let Some((to, began, visit, place)) = self.attempts.remove(&id) else { return };
         if let Some(attempt) = self.open.get_mut(&visit).and_then(|attempts| attempts.get_mut(place)) {
-            attempt.ended = Some((now, well));
+            attempt.ended = Some((now, ok));
         }
         let took = now.since(began);
         let (answers, failures, waited) = self.now.services.entry(to).or_default();
-        (*answers, *failures, *waited) = (*answers + 1, *failures + u64::from(!well), *waited + took);
-        if !well || took > self.settings.slow {
+        *answers += 1;
+        *failures += u64::from(!ok);
+        *waited = *waited + took;
+        if !ok || took > self.settings.slow {
             *self.now.lines.entry((self.nodes[id.0.index()], to)).or_default() += 1;
         }
     }
@@ -198,7 +186,9 @@ impl OnCall {
     }
 
     fn read_logs(&self, seen: &Seen) -> Search {
-        let (mut who, mut path, mut looks) = (None, Vec::new(), 0);
+        let mut who = None;
+        let mut path = Vec::new();
+        let mut looks = 0;
         loop {
             let accused = seen.lines.iter().filter(|((from, to), _)| *from == who && !path.contains(to));
             let Some(((_, to), _)) = accused.max_by_key(|((_, to), lines)| (**lines, Reverse(*to))) else { break };
@@ -218,7 +208,8 @@ impl OnCall {
             (slow.as_nanos() / answers.max(1)).max(1_000)
         };
         let grown = |service: &usize| {
-            let (now, before) = (cost(seen.services.get(service)), cost(self.before.services.get(service)));
+            let now = cost(seen.services.get(service));
+            let before = cost(self.before.services.get(service));
             u128::from(now) * 1_000 / u128::from(before)
         };
         let mut suspects: Vec<usize> = (0..self.names.len()).collect();
@@ -229,7 +220,8 @@ impl OnCall {
 
 /// The services on the way to what failed or took most of the time, the last one first.
 fn follow(attempts: &[Attempt], end: Time) -> Vec<usize> {
-    let (mut at, mut path) = (None, Vec::new());
+    let mut at = None;
+    let mut path = Vec::new();
     let mut whole = Span::ZERO;
     loop {
         let within = attempts.iter().filter(|attempt| attempt.part_of == at);
@@ -238,7 +230,8 @@ fn follow(attempts: &[Attempt], end: Time) -> Vec<usize> {
         if !worst.failed() && took.times(2) < whole {
             break;
         }
-        (at, whole) = (Some(worst.id), took);
+        at = Some(worst.id);
+        whole = took;
         path.push(worst.to);
         if path.len() > attempts.len() {
             break;
@@ -265,11 +258,17 @@ impl Monitor<Msg> for OnCall {
                 self.open.insert(id.0, Vec::new());
             }
         }
-        for node in world.acted() {
-            if let Some(instance) = world.actor::<Instance>(*node) {
-                self.look(*node, &instance.calls, now);
-            } else if let Some(client) = world.actor::<Client>(*node) {
-                self.look(*node, &client.calls, now);
+        for request in traced_requests(world) {
+            self.began(request, now);
+        }
+        // An attempt that times out ends without a message.
+        for &node in world.acted() {
+            let of_instance = world.actor::<Instance>(node).map(|instance| &instance.calls.deeds);
+            let events = of_instance.or_else(|| world.actor::<Client>(node).map(|client| &client.calls.deeds));
+            for event in events.into_iter().flatten() {
+                if let NodeEvent::Ended { attempt, status, .. } = event {
+                    self.ended((node, attempt.number), *status == Status::Ok, now);
+                }
             }
         }
         for event in world.history() {

@@ -3,13 +3,10 @@
 //! Sampling decides nothing in a run, so it is applied from outside: this monitor is the tracer in all services and the collector behind
 //! them. It sees every request, also in sweeps, where no records are kept.
 
-use super::super::calls::Calls;
-use super::super::client::Client;
-use super::super::config::tracing::Tracing;
-use super::super::context::Served;
-use super::super::deeds::Deed;
-use super::super::instance::Instance;
-use super::super::message::Msg;
+use super::{Traced, traced_requests};
+use crate::config::tracing::Tracing;
+use crate::context::Served;
+use crate::message::Msg;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::digest::Digest;
@@ -75,7 +72,7 @@ impl Head {
 /// How a request ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Ended {
-    Well,
+    Ok,
     Slow,
     Failed,
 }
@@ -104,7 +101,7 @@ struct Count {
     whole: u64,
 }
 
-/// Watches the requests.
+/// Watches the requests. It reads [`World::last_exchange`], which the cluster of the pattern keeps.
 pub struct Traces {
     settings: Tracing,
     /// The samplers of the nodes that decide.
@@ -150,22 +147,19 @@ impl Traces {
         }
     }
 
-    fn called<T>(&mut self, node: NodeId, calls: &Calls<T>, now: LocalTime) {
-        for deed in &calls.deeds {
-            let Deed::Asked { route, instance, attempt, visit, context, .. } = deed else { continue };
-            let Some(request) = self.open.get(visit) else { continue };
-            let (root, is_read) = (request.root, context.0.target.is_read);
-            let callers = root != context.0.part_of.is_some_and(|parent| request.others.contains(&parent));
-            let to = calls.routes[*route as usize].plan.to[*instance as usize];
-            let follows = self.settings.parent_based && is_read;
-            let keeps = if follows { callers } else { self.decide(to, now, *visit) };
-            let Some(request) = self.open.get_mut(visit) else { continue };
-            request.places += 1;
-            request.kept += u32::from(keeps);
-            request.in_pieces |= !is_read;
-            if keeps != root {
-                request.others.push((node, attempt.number));
-            }
+    fn called(&mut self, Traced { id, to, visit, context }: Traced, now: LocalTime) {
+        let Some(request) = self.open.get(&visit) else { return };
+        let root = request.root;
+        let is_read = context.target.is_read;
+        let caller_keeps = root != context.part_of.is_some_and(|parent| request.others.contains(&parent));
+        let follows = self.settings.parent_based && is_read;
+        let keeps = if follows { caller_keeps } else { self.decide(to, now, visit) };
+        let Some(request) = self.open.get_mut(&visit) else { return };
+        request.places += 1;
+        request.kept += u32::from(keeps);
+        request.in_pieces |= !is_read;
+        if keeps != root {
+            request.others.push(id);
         }
     }
 
@@ -173,20 +167,21 @@ impl Traces {
         let Some(request) = self.open.get_mut(&operation) else { return };
         request.ended = Some(how);
         if let Some(tail) = self.tail.as_mut().filter(|_| request.decided.is_none()) {
-            tail.saw(now, operation.into(), how != Ended::Well);
+            tail.saw(now, operation.into(), how != Ended::Ok);
         }
     }
 
     /// Counts a request that has ended and about which the collector has decided.
     fn settle(&mut self, operation: u64, findings: &mut Findings) {
         let Some(Request { decided: Some(keeps), ended: Some(how), .. }) = self.open.get(&operation) else { return };
-        let (keeps, how) = (*keeps, *how);
+        let keeps = *keeps;
+        let how = *how;
         let request = self.open.remove(&operation).expect("it was just there");
         let kept = if keeps { request.kept } else { 0 };
         let whole = kept == request.places && !request.in_pieces;
         self.incomplete += u64::from(kept > 0 && !whole);
         let kind = match how {
-            Ended::Well => None,
+            Ended::Ok => None,
             Ended::Slow => Some(&mut self.slow),
             Ended::Failed => Some(&mut self.failed),
         };
@@ -194,7 +189,7 @@ impl Traces {
             count.all += 1;
             count.whole += u64::from(whole);
         }
-        if how != Ended::Well && !whole {
+        if how != Ended::Ok && !whole {
             let what = if how == Ended::Failed { "failed" } else { "was slow" };
             let trace = match kept {
                 0 => "its trace was not kept".to_owned(),
@@ -225,17 +220,13 @@ impl Monitor<Msg> for Traces {
                 self.begin(*client, now, id.0);
             }
         }
-        for node in world.acted() {
-            if let Some(instance) = world.actor::<Instance>(*node) {
-                self.called(*node, &instance.calls, now);
-            } else if let Some(client) = world.actor::<Client>(*node) {
-                self.called(*node, &client.calls, now);
-            }
+        for request in traced_requests(world) {
+            self.called(request, now);
         }
         for event in world.history() {
             let HistoryEvent::Return { id, outcome, invoked, time, .. } = event else { continue };
             let how = match outcome {
-                Outcome::Ok if time.since(*invoked) <= self.settings.slow => Ended::Well,
+                Outcome::Ok if time.since(*invoked) <= self.settings.slow => Ended::Ok,
                 Outcome::Ok => Ended::Slow,
                 Outcome::Failed | Outcome::Unknown => Ended::Failed,
             };

@@ -76,19 +76,19 @@ fn balanced(cluster: Cluster<Msg>, balancer: &Balancer) -> Cluster<Msg> {
 
 /// So many moments with gaps that remember nothing.
 pub(super) fn moments(gap: Span, count: u64, seed: u64) -> Vec<Time> {
-    let law = Distribution::memoryless(gap);
+    let gaps = Distribution::memoryless(gap);
     let mut rng = Stream::new(seed, Domain::Client, u64::MAX);
     let next = |now: &mut Time, _| {
-        *now += law.draw(rng.bits());
+        *now += gaps.draw(rng.bits());
         Some(*now)
     };
     (0..count).scan(Time::ZERO, next).collect()
 }
 
-/// The mean of a law, and of its square, in nanoseconds: what a table of quantiles says, and not what it stands for.
-pub(super) fn mean_and_square(law: &Distribution) -> (f64, f64) {
+/// The mean of a distribution, and of its square, in nanoseconds: what a table of quantiles says, and not what it stands for.
+pub(super) fn mean_and_square(distribution: &Distribution) -> (f64, f64) {
     const DRAWS: u64 = 1 << 18;
-    let draws = (0..DRAWS).map(|n| law.draw((2 * n + 1) << 45).as_nanos() as f64);
+    let draws = (0..DRAWS).map(|n| distribution.draw((2 * n + 1) << 45).as_nanos() as f64);
     let (sum, squares) = draws.fold((0.0, 0.0), |(sum, squares), drawn| (sum + drawn, squares + drawn * drawn));
     (sum / DRAWS as f64, squares / DRAWS as f64)
 }
@@ -111,7 +111,7 @@ impl Work {
         }
     }
 
-    /// The law with this mean, as a scenario file has it.
+    /// The distribution with this mean, as a scenario file has it.
     fn latency(self, mean: Span) -> Latency {
         let Self::LongTail(p99) = self else {
             return if self == Self::Constant {
@@ -125,7 +125,7 @@ impl Work {
             let numbers = serde_json::json!({ "median": format!("{median}ns"), "p99": format!("{p99}ns") });
             serde_json::from_value(numbers).expect("a median and a greater percentile")
         };
-        // The law scales with its median.
+        // The distribution scales with its median.
         let (of_the_same_median, _) = mean_and_square(with_median(mean.as_nanos()).law());
         with_median((mean.as_nanos() as f64 * mean.as_nanos() as f64 / of_the_same_median) as u64)
     }

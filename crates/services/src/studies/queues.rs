@@ -40,7 +40,7 @@ pub(super) const ERLANG_C: Model = Model::new(
 .with_parameters(&[WORKERS, BUSY])
 .with_trials(RUNS);
 
-/// How the wait depends on the law of the work.
+/// How the wait depends on the distribution of the work.
 pub(super) const POLLACZEK_KHINCHINE: Model = Model::new(
     "pollaczek-khinchine",
     "How long a request waits for a single worker, with even and with uneven work",
@@ -52,10 +52,10 @@ pub(super) const POLLACZEK_KHINCHINE: Model = Model::new(
             let within = rare(busy) + allowance(busy) * libm::sqrt(square.max(1.0) / 2.0);
             Prediction::new(work.name(), Measurement::Length).mean(100.0 * one_worker(busy, square), within, By::Formula)
         };
-        laws(values).map(case).to_vec()
+        distributions(values).map(case).to_vec()
     },
     |values, case, seed| {
-        let station = Station { work: laws(values)[case], ..Station::workers(1, values.parts("busy")) };
+        let station = Station { work: distributions(values)[case], ..Station::workers(1, values.parts("busy")) };
         station.run(None, seed).iter().map(Part::waiting).collect()
     },
 )
@@ -78,16 +78,16 @@ pub(super) const ERLANG_B: Model = Model::new(
         let workers = values.count("workers");
         let refused = erlang_b(workers, values.float("busy") * f64::from(workers));
         let case = |work: Work| Prediction::new(work.name(), Measurement::Happens).mean(refused, rare(refused), By::Formula);
-        laws(values).map(case).to_vec()
+        distributions(values).map(case).to_vec()
     },
     |values, case, seed| {
-        let station = Station { queue: 0, work: laws(values)[case], ..Station::workers(values.count("workers"), values.parts("busy")) };
+        let station = Station { queue: 0, work: distributions(values)[case], ..Station::workers(values.count("workers"), values.parts("busy")) };
         station.run(None, seed).iter().map(Part::refused).collect()
     },
 )
 .with_source(
     "Erlang (1917): a^c / c! divided by the sum over k from 0 to c of a^k / k!, for c workers and a load of a requests at once. Sevastyanov \
-     (1957) showed that only the mean of the work matters, and not its law",
+     (1957) showed that only the mean of the work matters, and not its distribution",
     "Requests come at random moments, and one that is refused does not come again",
 )
 .with_parameters(&[WORKERS, LOAD, TAIL])
@@ -121,7 +121,7 @@ pub(super) const BOUNDED_QUEUE: Model = Model::new(
 ])
 .with_trials(RUNS);
 
-fn laws(values: &Values) -> [Work; 3] {
+fn distributions(values: &Values) -> [Work; 3] {
     [Work::Constant, Work::Exponential, Work::LongTail(values.parts("tail"))]
 }
 

@@ -93,8 +93,8 @@ fn measure(values: &Values, case: usize, seed: u64) -> Span {
     let end = Time::from_nanos(length);
     let mut down = 0;
     while world.now() < end {
-        let well = |node: &u32| world.actor::<Instance>(NodeId(*node)).is_some_and(Instance::is_well);
-        let (since, up) = (world.now(), (1..=instances).filter(well).count() as u64);
+        let healthy = |node: &u32| world.actor::<Instance>(NodeId(*node)).is_some_and(Instance::is_well);
+        let (since, up) = (world.now(), (1..=instances).filter(healthy).count() as u64);
         if world.step().is_none() {
             break;
         }

@@ -177,8 +177,8 @@ fn knative(values: &Values, case: usize, _: u64) -> Vec<Span> {
             let surge = steady / TICK * TICK + TICK;
             run(surge..surge + 1, load * 1_000, &never);
             let before = instances.get();
-            let calm = run(surge + 1..surge + 3 * steady, load, &|instances| instances < before);
-            calm.map(|second| Span::from_secs(second - surge)).into_iter().collect()
+            let settled = run(surge + 1..surge + 3 * steady, load, &|instances| instances < before);
+            settled.map(|second| Span::from_secs(second - surge)).into_iter().collect()
         }
         _ => run(steady..3 * steady + 100, 0, &|instances| instances == 0)
             .map(|second| Span::from_secs(second - steady))

@@ -8,7 +8,7 @@ use faultlab_search::explore::study::measure_at;
 use faultlab_search::testing::conversations::Conversations;
 use faultlab_services::Services;
 use faultlab_services::config::Service;
-use faultlab_services::places::Places;
+use faultlab_services::slab::Slab;
 
 #[test]
 fn nodes_answer_as_recorded() {
@@ -134,13 +134,13 @@ fn a_product_fills_in_what_a_file_leaves_out() {
 }
 
 #[test]
-fn an_old_ticket_finds_nothing_in_a_place_that_is_taken_again() {
-    let mut places = Places::default();
-    let first = places.add("first");
-    assert_eq!(places.take(first), Some("first"));
-    let second = places.add("second");
-    assert_eq!((second.place, places.get(first), places.get(second)), (first.place, None, Some(&"second")));
-    assert_eq!((places.take(first), places.len()), (None, 1));
+fn an_old_key_finds_nothing_in_a_place_that_is_taken_again() {
+    let mut slab = Slab::default();
+    let first = slab.add("first");
+    assert_eq!(slab.take(first), Some("first"));
+    let second = slab.add("second");
+    assert_eq!((second.place, slab.get(first), slab.get(second)), (first.place, None, Some(&"second")));
+    assert_eq!((slab.take(first), slab.len()), (None, 1));
 }
 
 /// Some models at two points each, with few trials: `faultlab reproduce` runs all of them.
@@ -217,9 +217,9 @@ fn a_controller_that_restarts_keeps_its_verdict_on_a_release() {
         for (errors, verdict) in [("50%", "rolled_back"), ("0%", "promoted")] {
             let release = format!("{{ at = '2s', drain = '1s', canary = '3s', errors = '{errors}'{kind} }}");
             let shop = format!("[config.services]\nshop = {{ instances = 2, startup = '1s', release = {release} }}\n");
-            let (calm, restarted) = (run(1, &shop), run(1, &format!("{shop}{RESTART}")));
+            let (healthy, restarted) = (run(1, &shop), run(1, &format!("{shop}{RESTART}")));
             assert_eq!(count(&restarted, verdict), 1, "{release}");
-            assert_eq!(restarted.stats.failed, calm.stats.failed, "{release}");
+            assert_eq!(restarted.stats.failed, healthy.stats.failed, "{release}");
         }
     }
 }
@@ -239,8 +239,8 @@ fn scaled(settings: &str, fault: &str) -> RunReport {
 
 #[test]
 fn a_controller_that_restarts_keeps_the_instances_that_the_load_needs() {
-    let (restarted, calm) = (scaled("", RESTART).stats.failed, scaled("", "").stats.failed);
-    assert!(restarted <= calm + 5, "{restarted} against {calm}");
+    let (restarted, healthy) = (scaled("", RESTART).stats.failed, scaled("", "").stats.failed);
+    assert!(restarted <= healthy + 5, "{restarted} against {healthy}");
 }
 
 #[test]

@@ -31,7 +31,8 @@ pub(super) struct Ways<'t, 'c> {
 impl<'t, 'c> Ways<'t, 'c> {
     /// The routes of the node that is the `place`-th of its kind, and an instance of a service or not.
     pub(super) fn new(topology: &'t Topology<'c>, place: u32, service: Option<u32>) -> Self {
-        let (zone, headers) = (place % topology.config.zones, topology.headers(service));
+        let zone = place % topology.config.zones;
+        let headers = topology.headers(service);
         Self { topology, place, zone, headers, known: OrderedMap::new(), routes: Vec::new() }
     }
 
@@ -52,14 +53,16 @@ impl<'t, 'c> Ways<'t, 'c> {
             return *route;
         }
         let table = self.topology.table(service);
-        let (mut to, mut there) = (self.topology.instances(service), table.instances);
+        let mut to = self.topology.instances(service);
+        let mut there = table.instances;
         if table.healing.as_ref().is_some_and(Healing::stands_by) {
             there = 1;
         }
         let place = mesh::proxies(self.topology.config).map(|mesh| mesh.place);
         let proxied = mesh::is_proxy(self.topology.config, self.topology.names[service as usize]);
         if proxied && matches!(place, Some(Placing::Sidecar | Placing::NodeProxy)) {
-            (to, there) = (vec![to[self.place as usize % to.len()]], 1);
+            to = vec![to[self.place as usize % to.len()]];
+            there = 1;
         }
         // The activator comes after the instances. It holds the requests while there is none.
         let places = to.len() as u32;
@@ -78,7 +81,8 @@ impl<'t, 'c> Ways<'t, 'c> {
     fn targets(&self, service: u32) -> Vec<&'static Target> {
         let name = self.topology.names[service as usize];
         let endpoints = self.topology.table(service).endpoints.keys().map(|endpoint| format!("{name}/{endpoint}"));
-        let (headers, is_read) = (self.headers, self.topology.headers(Some(service)).reads(self.headers));
+        let headers = self.headers;
+        let is_read = self.topology.headers(Some(service)).reads(self.headers);
         let target = |name| Target { name, headers, is_read }.keep();
         std::iter::once(name.to_owned()).chain(endpoints).map(target).collect()
     }
@@ -89,7 +93,8 @@ impl<'t, 'c> Ways<'t, 'c> {
             None => settings.clone(),
         };
         let balancing = settings.balancer.unwrap_or(Balancing::RoundRobin);
-        let (places, zones) = (to.len(), self.topology.config.zones);
+        let places = to.len();
+        let zones = self.topology.config.zones;
         let in_zones: Vec<u32> = (0..places as u32).map(|place| place % zones).collect();
         let plan = calls::Plan {
             service,
@@ -104,7 +109,6 @@ impl<'t, 'c> Ways<'t, 'c> {
             breaker: settings.breaker.as_ref().map(|breaker| breaker.0),
             deadline: settings.deadline.unwrap_or(false),
             cancel: settings.cancel.unwrap_or(false),
-            settings: settings.clone(),
             bug: self.topology.config.bug,
         };
         let balancer = Balancer::new(balancing.choose().unwrap_or(Choose::First), places);

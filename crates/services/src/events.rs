@@ -1,90 +1,51 @@
-//! What a node did during one event, in the words that properties need.
+//! What a node decided during one step.
 //!
-//! A property must not ask a policy whether it has kept its own rule. It looks at what the node did and applies the rule itself.
+//! Monitors read messages from [`World::last_exchange`](faultlab_core::sim::World::last_exchange). These events add what no message shows:
+//! that an attempt timed out, that a retry was decided on, or which numbers an autoscaler used. No decision of a node reads them.
 
 use super::context::{Aside, SpanContext};
 use super::healing::settings::Action;
-use super::message::{Alarm, Asked, Attempt, Msg, Status};
-use super::places::Ticket;
-use faultlab_core::actor::Context;
+use super::message::{Asked, Attempt, Status};
+use super::slab::SlabKey;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
-
-/// What caused the last event of a node, and what the node sent. Requests and replies are left out: they are many, and [`Deed`]s describe them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Transcript {
-    pub(super) heard: Option<(NodeId, Msg)>,
-    pub(super) rang: Option<Alarm>,
-    pub(super) sent: Vec<(NodeId, Msg)>,
-}
-
-impl Transcript {
-    /// Sends a message and records it.
-    pub(super) fn send(&mut self, to: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.sent.push((to, message.clone()));
-        ctx.send(to, message);
-    }
-
-    /// Whether the node sent such a message to `to`.
-    pub(super) fn has_sent(&self, to: NodeId, is: &dyn Fn(&Msg) -> bool) -> bool {
-        self.sent.iter().any(|(node, message)| *node == to && is(message))
-    }
-}
-
-impl<T> super::calls::Calls<T> {
-    /// Begins the record of an event.
-    #[inline]
-    pub(super) fn record(&mut self, message: Option<(NodeId, &Msg)>, alarm: Option<Alarm>) {
-        self.deeds.clear();
-        self.transcript.sent.clear();
-        self.transcript.rang = alarm;
-        match message {
-            None | Some((_, Msg::Request { .. })) => self.transcript.heard = None,
-            Some((_, Msg::Reply { attempt, .. })) => {
-                self.transcript.heard = None;
-                self.deeds.push(Deed::Answered { attempt: *attempt });
-            }
-            Some((from, message)) => self.transcript.heard = Some((from, message.clone())),
-        }
-    }
-}
 
 /// One thing that a node did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Deed {
+pub enum NodeEvent {
     /// It began a call.
     Called {
         /// On which route.
         route: u32,
         /// The call; none if a limit refused it.
-        call: Option<Ticket>,
+        call: Option<SlabKey>,
     },
     /// It decided on another attempt.
     Repeats {
         /// On which route.
         route: u32,
         /// For which call.
-        call: Ticket,
+        call: SlabKey,
         /// Whether it is a hedge, and not a retry.
         hedge: bool,
     },
     /// It did not make an attempt that was due.
     Withheld {
         /// For which call.
-        call: Ticket,
+        call: SlabKey,
         /// Why.
         status: Status,
     },
     /// A call ended.
     Closed {
         /// Which.
-        call: Ticket,
+        call: SlabKey,
         /// How; none if it was abandoned.
         status: Option<Status>,
     },
     /// It finished the work on a request, or began to refresh a cached answer.
     Worked {
         /// The request.
-        job: Ticket,
+        job: SlabKey,
         /// What it asks for.
         asked: Asked,
     },
@@ -98,14 +59,14 @@ pub enum Deed {
     /// It needs the call that it begins next.
     Needs {
         /// For which request.
-        job: Ticket,
+        job: SlabKey,
         /// Whether the request goes on if the call fails.
         optional: bool,
     },
     /// A request ended that a worker had taken.
     Left {
         /// Which.
-        job: Ticket,
+        job: SlabKey,
         /// How.
         status: Status,
         /// How long it was here.
@@ -119,7 +80,7 @@ pub enum Deed {
     /// It asked an instance.
     Asked {
         /// For which call.
-        call: Ticket,
+        call: SlabKey,
         /// About which key.
         key: u32,
         /// On which route.
