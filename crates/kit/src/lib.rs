@@ -1,8 +1,8 @@
 //! What a pattern need not write itself.
 //!
 //! - [`settings!`](crate::settings) makes a table of settings from one text: its documentation, its default, the range that makes sense
-//!   and the values that sweeps try. [`planted_bugs!`](crate::planted_bugs) does the same for bugs, and [`counters!`](crate::counters) for
-//!   what nodes count.
+//!   and the values that sweeps try. A profile can replace the defaults.
+//! - [`planted_bugs!`](crate::planted_bugs) does the same for bugs, and [`counters!`](crate::counters) for what nodes count.
 //! - [`client`] is a client that repeats requests, gives up, changes servers and survives restarts. It serves tests of your own
 //!   actors as well.
 //!
@@ -11,7 +11,6 @@
 pub mod client;
 mod counters;
 mod planted;
-mod profiles;
 mod settings;
 
 pub use settings::{problem, vary};

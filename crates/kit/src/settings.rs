@@ -23,11 +23,51 @@ use std::fmt::Display;
 /// }
 /// assert_eq!(Config { lease: Span::ZERO, ..Config::default() }.problems().len(), 1);
 /// ```
+///
+/// Without `in "config"` there are no ranges, and the macro makes neither `problems` nor `vary`.
+///
+/// # Profiles
+///
+/// A profile names a well-known system whose defaults apply. A table `with profiles` has a setting `profile` and a function `of`.
+/// What a file leaves out comes from `of(profile)`. Its settings cannot be renamed with `#[serde(..)]`.
+///
+/// ```
+/// #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize, serde::Serialize, schemars::JsonSchema)]
+/// pub enum Profile {
+///     Etcd,
+/// }
+///
+/// faultlab::settings! {
+///     /// `[config]` of a cluster.
+///     pub struct Config in "config" with profiles {
+///         /// The system whose defaults apply.
+///         profile: Option<Profile> = None;
+///         /// How many servers there are.
+///         nodes: u32 = 5, from 1;
+///         /// How many appends may be in flight.
+///         window: u32 = 2;
+///     }
+/// }
+///
+/// impl Config {
+///     fn of(profile: Option<Profile>) -> Self {
+///         match profile {
+///             None => Self::default(),
+///             Some(Profile::Etcd) => Self { profile, nodes: 3, window: 512 },
+///         }
+///     }
+/// }
+///
+/// let config: Config = toml::from_str("profile = 'Etcd'\nnodes = 7").unwrap();
+/// assert_eq!((config.nodes, config.window), (7, 512));
+/// ```
+///
+/// If `of` computes all defaults, write the fields as in a plain struct: `pub nodes: u32,`. The macro then adds only `Deserialize`.
 #[macro_export]
 macro_rules! settings {
     (
         $(#[$about:meta])*
-        $public:vis struct $name:ident in $table:literal {
+        $public:vis struct $name:ident in $table:literal $(with $profiles:ident)? {
             $(
                 $(#[$doc:meta])*
                 $field:ident: $kind:ty = $default:expr
@@ -35,17 +75,9 @@ macro_rules! settings {
             )*
         }
     ) => {
-        $(#[$about])*
-        #[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize, serde::Serialize, schemars::JsonSchema)]
-        #[serde(deny_unknown_fields, default)]
-        $public struct $name {
-            $($(#[$doc])* pub $field: $kind,)*
-        }
-
-        impl Default for $name {
-            fn default() -> Self {
-                Self { $($field: $default,)* }
-            }
+        $crate::settings! {
+            $(#[$about])*
+            $public struct $name $(with $profiles)? { $($(#[$doc])* $field: $kind = $default;)* }
         }
 
         impl $name {
@@ -63,6 +95,50 @@ macro_rules! settings {
             pub fn vary(&mut self, class: $crate::__private::scenario::Class, rng: &mut $crate::__private::engine::random::Stream) {
                 let _ = (&class, &rng);
                 $($($crate::vary(&mut self.$field, &$values, class, rng);)?)*
+            }
+        }
+    };
+    (
+        $(#[$about:meta])*
+        $public:vis struct $name:ident $(with $profiles:ident)? {
+            $($(#[$doc:meta])* $field:ident: $kind:ty = $default:expr;)*
+        }
+    ) => {
+        $crate::settings! {
+            $(#[$about])*
+            #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, schemars::JsonSchema)]
+            #[serde(deny_unknown_fields, default)]
+            $public struct $name $(with $profiles)? { $($(#[$doc])* pub $field: $kind,)* }
+        }
+
+        impl Default for $name {
+            fn default() -> Self {
+                Self { $($field: $default,)* }
+            }
+        }
+    };
+    ($(#[$about:meta])* $public:vis struct $name:ident { $($(#[$doc:meta])* pub $field:ident: $kind:ty,)* }) => {
+        #[derive(serde::Deserialize)]
+        $(#[$about])*
+        $public struct $name { $($(#[$doc])* pub $field: $kind,)* }
+    };
+    (
+        $(#[$about:meta])*
+        $public:vis struct $name:ident with profiles { $($(#[$doc:meta])* pub $field:ident: $kind:ty,)* }
+    ) => {
+        $(#[$about])*
+        $public struct $name { $($(#[$doc])* pub $field: $kind,)* }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+                /// The settings that the file has.
+                #[derive(serde::Deserialize)]
+                #[serde(deny_unknown_fields, rename = "Config")]
+                struct Written { $($field: Option<$kind>,)* }
+
+                let written: Written = serde::Deserialize::deserialize(from)?;
+                let base = Self::of(written.profile.flatten());
+                Ok(Self { $($field: written.$field.unwrap_or(base.$field),)* })
             }
         }
     };

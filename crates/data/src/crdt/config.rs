@@ -45,59 +45,39 @@ pub enum Profile {
     Akka,
 }
 
-faultlab_kit::with_profiles! {
-/// Settings of the replicas and their clients.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct Config {
-    /// The system whose defaults apply to settings that are left out: "akka".
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub profile: Option<Profile>,
-    /// How many replicas there are. Client c1 uses n1, c2 uses n2, and so on in turn.
-    pub nodes: u32,
-    /// The data type: "counter", "set", "map" or "text". The writes of the workload increment, add, put or insert. Its deletions
-    /// decrement, remove, delete or erase.
-    pub data: Data,
-    /// What replicas send: "state", "deltas" or "operations".
-    pub replication: Replication,
-    /// Whether a replica sends each update to its peers at once. If not, only anti-entropy spreads it.
-    pub push: bool,
-    /// How often a replica asks all peers for the updates that it lacks.
-    pub anti_entropy: Span,
-    /// How many deltas or operations a replica keeps for its peers, and how many it holds back because they arrived early. A peer
-    /// that is further behind gets the whole state.
-    pub buffer: u32,
-    /// Whether replicas keep their data on disk. If not, a replica restarts empty and with a new identity.
-    pub durable: bool,
-    /// How many replicas must have an update before it is acknowledged.
-    pub copies: u32,
-    /// How long a client waits before it repeats a request.
-    pub retry: Span,
-    /// How long a client tries before it gives up.
-    pub give_up: Span,
-    /// A bug to plant: `faultlab explain crdt` lists them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bug: Option<Bug>,
-}
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self {
-            profile: None,
-            nodes: 3,
-            data: Data::Map,
-            replication: Replication::Deltas,
-            push: true,
-            anti_entropy: Span::from_millis(500),
-            buffer: 100,
-            durable: true,
-            copies: 1,
-            retry: Span::from_millis(200),
-            give_up: Span::from_secs(1),
-            bug: None,
-        }
+faultlab_kit::settings! {
+    /// Settings of the replicas and their clients.
+    #[derive(Hash)]
+    #[non_exhaustive]
+    pub struct Config with profiles {
+        /// The system whose defaults apply to settings that are left out: "akka".
+        #[serde(skip_serializing_if = "Option::is_none")]
+        profile: Option<Profile> = None;
+        /// How many replicas there are. Client c1 uses n1, c2 uses n2, and so on in turn.
+        nodes: u32 = 3;
+        /// The data type: "counter", "set", "map" or "text". The writes of the workload increment, add, put or insert. Its deletions
+        /// decrement, remove, delete or erase.
+        data: Data = Data::Map;
+        /// What replicas send: "state", "deltas" or "operations".
+        replication: Replication = Replication::Deltas;
+        /// Whether a replica sends each update to its peers at once. If not, only anti-entropy spreads it.
+        push: bool = true;
+        /// How often a replica asks all peers for the updates that it lacks.
+        anti_entropy: Span = Span::from_millis(500);
+        /// How many deltas or operations a replica keeps for its peers, and how many it holds back because they arrived early. A peer
+        /// that is further behind gets the whole state.
+        buffer: u32 = 100;
+        /// Whether replicas keep their data on disk. If not, a replica restarts empty and with a new identity.
+        durable: bool = true;
+        /// How many replicas must have an update before it is acknowledged.
+        copies: u32 = 1;
+        /// How long a client waits before it repeats a request.
+        retry: Span = Span::from_millis(200);
+        /// How long a client tries before it gives up.
+        give_up: Span = Span::from_secs(1);
+        /// A bug to plant: `faultlab explain crdt` lists them.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        bug: Option<Bug> = None;
     }
 }
 

@@ -20,62 +20,41 @@ pub enum Profile {
     Orchestrator,
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// `[config]` of a failover scenario.
-    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-    #[serde(deny_unknown_fields, default)]
+    #[derive(Hash)]
     #[non_exhaustive]
-    pub struct Config {
+    pub struct Config with profiles {
         /// A product whose defaults apply to the settings that are left out.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub profile: Option<Profile>,
+        profile: Option<Profile> = None;
         /// How many servers hold the data: n1, n2 and so on. n1 is the first primary.
-        pub servers: u32,
+        servers: u32 = 3;
         /// How many monitors watch them: s1, s2 and so on.
-        pub monitors: u32,
+        monitors: u32 = 3;
         /// How many monitors must agree to a failover. Default: a majority. With fewer, both sides of a partition can have one.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub quorum: Option<u32>,
+        quorum: Option<u32> = None;
         /// How many servers, counted from n1, may become the primary, such as those of one region. Default: all.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub promotable: Option<u32>,
+        promotable: Option<u32> = None;
         /// How long the primary must be silent until a monitor suspects it.
-        pub down_after: Span,
+        down_after: Span = Span::from_millis(300);
         /// How many replicas must have a write before it is acknowledged. 0 is asynchronous replication.
-        pub wait: u32,
+        wait: u32 = 1;
         /// Whether a failover first makes all but `wait` servers reject the old primary. Then no acknowledged write is lost.
-        pub fencing: bool,
+        fencing: bool = true;
         /// The primary refuses writes unless so many replicas have answered within `max_lag`: min-replicas-to-write in Redis.
-        pub min_replicas: u32,
+        min_replicas: u32 = 0;
         /// How long a silent replica still counts for `min_replicas`.
-        pub max_lag: Span,
+        max_lag: Span = Span::from_millis(300);
         /// How long a client waits until it asks the monitors for the primary, and repeats a read or a refused write.
-        pub retry: Span,
+        retry: Span = Span::from_millis(80);
         /// How long a client tries before it gives up.
-        pub give_up: Span,
+        give_up: Span = Span::from_millis(500);
         /// A bug to plant: `faultlab explain failover` lists them.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub bug: Option<Bug>,
-    }
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self {
-            profile: None,
-            servers: 3,
-            monitors: 3,
-            quorum: None,
-            promotable: None,
-            down_after: Span::from_millis(300),
-            wait: 1,
-            fencing: true,
-            min_replicas: 0,
-            max_lag: Span::from_millis(300),
-            retry: Span::from_millis(80),
-            give_up: Span::from_millis(500),
-            bug: None,
-        }
+        bug: Option<Bug> = None;
     }
 }
 

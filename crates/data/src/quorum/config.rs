@@ -45,83 +45,55 @@ pub enum ReadRepair {
     Blocking,
 }
 
-faultlab_kit::with_profiles! {
-/// Settings of the servers and their clients.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct Config {
-    /// The system whose defaults apply to settings that are left out: "dynamo", "cassandra" or "riak".
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub profile: Option<Profile>,
-    /// How many servers there are.
-    pub nodes: u32,
-    /// How many replicas each key has.
-    pub n: u32,
-    /// How many replicas must answer a read.
-    pub r: u32,
-    /// How many replicas must store a write.
-    pub w: u32,
-    /// Whether the next server on the ring stands in for a replica that does not answer, and counts towards the quorum.
-    pub sloppy: bool,
-    /// What becomes of two writes of a key: "timestamps" (the last writer wins), "siblings" or "newest-sibling".
-    pub conflicts: Conflicts,
-    /// Whose clock gives a write its timestamp: "client" or "coordinator".
-    pub timestamps: Timestamps,
-    /// What a read does about replicas that are out of date: "off", "background" or "blocking".
-    pub read_repair: ReadRepair,
-    /// A coordinator keeps hints for a replica until that has been silent for this long. With "0s" it keeps none. A stand-in of a
-    /// sloppy quorum always keeps them.
-    pub hint_window: Span,
-    /// How often a server delivers hints, probes silent servers and purges tombstones.
-    pub handoff_every: Span,
-    /// How often a server compares its Merkle trees with all other replicas. With "0s" it never does.
-    pub anti_entropy: Span,
-    /// The age at which a tombstone is purged. Default: never.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub tombstone_grace: Option<Span>,
-    /// How often a server syncs its disk. With "0s" it syncs each write before it confirms it.
-    pub sync_every: Span,
-    /// How long a coordinator waits for a replica.
-    pub timeout: Span,
-    /// A server that has not answered for this long is considered down. Requests that need it are then refused.
-    pub suspect_after: Span,
-    /// Whether a client stays with its coordinator when that fails. Client c1 begins with n1, c2 with n2, and so on in turn.
-    pub sticky: bool,
-    /// How long a client waits before it repeats a request.
-    pub retry: Span,
-    /// How long a client tries before it gives up.
-    pub give_up: Span,
-    /// A bug to plant: `faultlab explain quorum` lists them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bug: Option<Bug>,
-}
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self {
-            profile: None,
-            nodes: 5,
-            n: 3,
-            r: 2,
-            w: 2,
-            sloppy: false,
-            conflicts: Conflicts::Timestamps,
-            timestamps: Timestamps::Client,
-            read_repair: ReadRepair::Blocking,
-            hint_window: Span::from_secs(3 * 3_600),
-            handoff_every: Span::from_millis(250),
-            anti_entropy: Span::from_secs(1),
-            tombstone_grace: None,
-            sync_every: Span::ZERO,
-            timeout: Span::from_millis(200),
-            suspect_after: Span::from_millis(600),
-            sticky: false,
-            retry: Span::from_millis(300),
-            give_up: Span::from_secs(1),
-            bug: None,
-        }
+faultlab_kit::settings! {
+    /// Settings of the servers and their clients.
+    #[derive(Hash)]
+    #[non_exhaustive]
+    pub struct Config with profiles {
+        /// The system whose defaults apply to settings that are left out: "dynamo", "cassandra" or "riak".
+        #[serde(skip_serializing_if = "Option::is_none")]
+        profile: Option<Profile> = None;
+        /// How many servers there are.
+        nodes: u32 = 5;
+        /// How many replicas each key has.
+        n: u32 = 3;
+        /// How many replicas must answer a read.
+        r: u32 = 2;
+        /// How many replicas must store a write.
+        w: u32 = 2;
+        /// Whether the next server on the ring stands in for a replica that does not answer, and counts towards the quorum.
+        sloppy: bool = false;
+        /// What becomes of two writes of a key: "timestamps" (the last writer wins), "siblings" or "newest-sibling".
+        conflicts: Conflicts = Conflicts::Timestamps;
+        /// Whose clock gives a write its timestamp: "client" or "coordinator".
+        timestamps: Timestamps = Timestamps::Client;
+        /// What a read does about replicas that are out of date: "off", "background" or "blocking".
+        read_repair: ReadRepair = ReadRepair::Blocking;
+        /// A coordinator keeps hints for a replica until that has been silent for this long. With "0s" it keeps none. A stand-in of a
+        /// sloppy quorum always keeps them.
+        hint_window: Span = Span::from_secs(3 * 3_600);
+        /// How often a server delivers hints, probes silent servers and purges tombstones.
+        handoff_every: Span = Span::from_millis(250);
+        /// How often a server compares its Merkle trees with all other replicas. With "0s" it never does.
+        anti_entropy: Span = Span::from_secs(1);
+        /// The age at which a tombstone is purged. Default: never.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        tombstone_grace: Option<Span> = None;
+        /// How often a server syncs its disk. With "0s" it syncs each write before it confirms it.
+        sync_every: Span = Span::ZERO;
+        /// How long a coordinator waits for a replica.
+        timeout: Span = Span::from_millis(200);
+        /// A server that has not answered for this long is considered down. Requests that need it are then refused.
+        suspect_after: Span = Span::from_millis(600);
+        /// Whether a client stays with its coordinator when that fails. Client c1 begins with n1, c2 with n2, and so on in turn.
+        sticky: bool = false;
+        /// How long a client waits before it repeats a request.
+        retry: Span = Span::from_millis(300);
+        /// How long a client tries before it gives up.
+        give_up: Span = Span::from_secs(1);
+        /// A bug to plant: `faultlab explain quorum` lists them.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        bug: Option<Bug> = None;
     }
 }
 

@@ -34,69 +34,45 @@ pub struct Reshard {
     pub to: u32,
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// `[config]` of a scenario with shards.
-    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-    #[serde(deny_unknown_fields, default)]
+    #[derive(Hash)]
     #[non_exhaustive]
-    pub struct Config {
+    pub struct Config with profiles {
         /// A product whose defaults apply to the settings that are left out.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub profile: Option<Profile>,
+        profile: Option<Profile> = None;
         /// How many shards share the slots. Their first primaries are n1, n2 and so on. Without controllers a failover needs at least 3.
-        pub shards: u32,
+        shards: u32 = 3;
         /// How many replicas each shard has. With 3 shards, n4 and n7 are replicas of n1.
-        pub replicas: u32,
+        replicas: u32 = 1;
         /// How many controllers own the map and replicate it with Raft: m1, m2 and so on. With 0 the servers gossip and vote.
-        pub controllers: u32,
+        controllers: u32 = 0;
         /// How long a server may be silent until it is suspected.
-        pub node_timeout: Span,
+        node_timeout: Span = Span::from_millis(400);
         /// Without controllers: a replica waits one to two times this long before it asks for votes, and twice this for each better replica.
-        pub election_delay: Span,
+        election_delay: Span = Span::from_millis(30);
         /// Without controllers: whether all shards refuse requests while the primary of one has failed: cluster-require-full-coverage.
-        pub full_coverage: bool,
+        full_coverage: bool = true;
         /// How many replicas must have a write before it is acknowledged, as with WAIT after each write. 0 is asynchronous replication.
-        pub wait: u32,
+        wait: u32 = 0;
         /// A primary refuses writes unless so many replicas have answered within `max_lag`: min-replicas-to-write.
-        pub min_replicas: u32,
+        min_replicas: u32 = 0;
         /// How long a silent replica still counts for `min_replicas`.
-        pub max_lag: Span,
+        max_lag: Span = Span::from_millis(400);
         /// Slots that are moved, one entry after the other, as in [{ at = "2s", first = 0, last = 999, to = 2 }].
-        pub reshard: Vec<Reshard>,
+        reshard: Vec<Reshard> = Vec::new();
         /// How many keys a migration moves at a time.
-        pub batch: u32,
+        batch: u32 = 10;
         /// Whether a client also fetches the map when a request is not served in time. It always does after MOVED.
-        pub refresh_on_timeout: bool,
+        refresh_on_timeout: bool = true;
         /// How long a client waits until it repeats a read or a refused write.
-        pub retry: Span,
+        retry: Span = Span::from_millis(80);
         /// How long a client tries before it gives up.
-        pub give_up: Span,
+        give_up: Span = Span::from_millis(500);
         /// A bug to plant: `faultlab explain shards` lists them.
         #[serde(skip_serializing_if = "Option::is_none")]
-        pub bug: Option<Bug>,
-    }
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self {
-            profile: None,
-            shards: 3,
-            replicas: 1,
-            controllers: 0,
-            node_timeout: Span::from_millis(400),
-            election_delay: Span::from_millis(30),
-            full_coverage: true,
-            wait: 0,
-            min_replicas: 0,
-            max_lag: Span::from_millis(400),
-            reshard: Vec::new(),
-            batch: 10,
-            refresh_on_timeout: true,
-            retry: Span::from_millis(80),
-            give_up: Span::from_millis(500),
-            bug: None,
-        }
+        bug: Option<Bug> = None;
     }
 }
 

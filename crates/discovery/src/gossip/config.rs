@@ -74,12 +74,12 @@ pub enum Election {
     Ring,
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
 /// Settings of the members. The defaults are those of memberlist and Serf in a local network, unless `profile` names another system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
-pub struct Config {
+pub struct Config with profiles {
     /// The system whose defaults apply to settings that are left out: "consul", "consul-wan", "swim", "akka" or "cassandra".
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<Profile>,

@@ -51,7 +51,7 @@ struct Request<P> {
     /// The server that was asked last.
     asked: Option<NodeId>,
     repeated: u32,
-    /// How many redirections it has followed since it last waited. Servers that point at each other must not keep it running in circles.
+    /// How many redirections it has followed since it last waited. Servers that point at each other must not redirect it for ever.
     redirected: usize,
     /// Whether it pauses before it is sent again.
     pausing: bool,
@@ -127,8 +127,8 @@ impl<P: Protocol<Timer: From<Timer>>> Requests<P> {
         if self.open.len() >= self.policy.in_flight && self.waiting.len() >= self.policy.queue {
             return false;
         }
-        let (asked, repeated, redirected, pausing) = (None, 0, 0, false);
-        self.waiting.push_back(Request { op, number, message, only, asked, repeated, redirected, pausing });
+        let request = Request { op, number, message, only, asked: None, repeated: 0, redirected: 0, pausing: false };
+        self.waiting.push_back(request);
         self.begin(ctx);
         true
     }
@@ -147,7 +147,8 @@ impl<P: Protocol<Timer: From<Timer>>> Requests<P> {
         let current = self.server();
         let request = &mut self.open[place];
         let server = request.only.or(current).expect("a client needs a server");
-        (request.asked, request.pausing) = (Some(server), false);
+        request.asked = Some(server);
+        request.pausing = false;
         ctx.send(server, request.message.clone());
         if self.policy.repeats {
             ctx.arm(Timer::Retry(request.number).into(), self.policy.timeout);
@@ -206,8 +207,7 @@ impl<P: Protocol<Timer: From<Timer>>> Requests<P> {
         if let Some(place) = self.open.iter().position(|request| is(Timer::Retry(request.number))) {
             return self.retry(place, ctx);
         }
-        let late = self.open.iter().find(|request| is(Timer::GiveUp(request.number)))?;
-        let (number, asked) = (late.number, late.asked);
+        let &Request { number, asked, .. } = self.open.iter().find(|request| is(Timer::GiveUp(request.number)))?;
         // Otherwise a client that gives up before its first timeout would stay with a dead server for ever.
         self.leave(asked);
         Some(Event::GaveUp(number))
@@ -225,7 +225,8 @@ impl<P: Protocol<Timer: From<Timer>>> Requests<P> {
             }
         }
         let request = &mut self.open[place];
-        (request.repeated, request.redirected) = (repeated + 1, 0);
+        request.repeated += 1;
+        request.redirected = 0;
         self.send(place, ctx);
         Some(Event::Repeated(number))
     }

@@ -126,15 +126,15 @@ fn a_client_that_never_repeats_has_no_retry_timer() {
 }
 
 #[test]
-fn a_redirection_is_followed_and_a_circle_is_left_after_a_while() {
+fn a_redirection_is_followed_and_a_cycle_is_left_after_a_while() {
     let script = "start\nop c 7\nstabilize\nop c 8";
     let right = [Server::Redirects(NodeId(1)), Server::Helps];
     assert_eq!(
         said(right, policy(), script),
         ["c -> s1 Ask(1, 7)", "c -> s2 Ask(1, 7)", "c returns op1 \"yes\"", "c -> s2 Ask(2, 8)"]
     );
-    let circle = [Server::Redirects(NodeId(1)), Server::Redirects(NodeId(0))];
-    assert_eq!(said(circle, policy(), "start\nop c 7\nstabilize").len(), 3);
+    let cycle = [Server::Redirects(NodeId(1)), Server::Redirects(NodeId(0))];
+    assert_eq!(said(cycle, policy(), "start\nop c 7\nstabilize").len(), 3);
 }
 
 #[test]

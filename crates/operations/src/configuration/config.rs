@@ -22,112 +22,76 @@ pub enum Follow {
     Watch,
 }
 
-faultlab_kit::with_profiles! {
-/// Settings of a configuration centre and of the instances that it configures. The defaults are those of a centre whose changes are watched,
-/// unless `profile` names a system whose defaults apply.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct Config {
-    /// The system whose defaults apply to settings that are left out: "etcd", "consul", "nacos" or "apollo".
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub profile: Option<Profile>,
-    /// How many servers the centre has. The first decides what is released, and the others copy from it.
-    #[schemars(range(min = 1, max = 99))]
-    pub servers: u32,
-    /// How often a server asks for a newer copy.
-    pub copy_every: Span,
-    /// Whether each server copies from the one before it, and instances ask only the last: a chain of caches.
-    pub chained: bool,
-    /// How many revisions a server keeps, for watches that fall behind and for rollbacks.
-    #[schemars(range(min = 2))]
-    pub retention: u32,
-    /// How many instances there are.
-    #[schemars(range(min = 1, max = 1000))]
-    pub instances: u32,
-    /// How long an instance needs to start before it asks for its settings.
-    pub startup: SpanRange,
-    /// How many settings a revision has.
-    #[schemars(range(min = 2, max = 100))]
-    pub keys: u32,
-    /// How instances learn of changes: "poll", "long-poll", "blocking" or "watch".
-    pub follow: Follow,
-    /// How long an instance that polls waits after an answer.
-    pub poll_every: Span,
-    /// How long a server holds a question if nothing changes: `follow` "long-poll" and "blocking".
-    pub wait: Span,
-    /// How often an instance checks that its watch is alive and complete.
-    pub ping_every: Span,
-    /// How often an instance asks for the settings besides, in case that a notification was lost; never if left out.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub pull_every: Option<Span>,
-    /// How long instances, operators and servers wait for an answer.
-    pub request_timeout: Span,
-    /// How long an instance pauses before it asks again after it got no answer. A range such as "0s..10s" spreads those that lost the centre
-    /// at the same moment.
-    pub reconnect: SpanRange,
-    /// Whether instances keep their last good settings in a file, and start with them if the centre does not answer.
-    pub file: bool,
-    /// How long settings must have worked before they go into the file.
-    pub trial: Span,
-    /// Whether the centre refuses values that cannot be read.
-    pub validate: bool,
-    /// Whether an instance that cannot read new settings continues with those that it has.
-    pub keep_last_good: bool,
-    /// How long a harmful value takes to stop an instance.
-    pub shows_after: Span,
-    /// The shares of the instances that get new values first, as in ["5%", "25%"]. After the last stage all instances get them. If empty,
-    /// all instances get them at once.
-    pub stages: Vec<Share>,
-    /// How many groups of instances there are, such as regions. A stage then has whole groups. If left out, it has single instances.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub groups: Option<u32>,
-    /// How long a stage lasts at least.
-    pub stage_time: Span,
-    /// Whether the instances of a stage are asked how they are. One that is not well ends the rollout, and the settings before come back.
-    pub check: bool,
-    /// How often they are asked.
-    pub check_every: Span,
-    /// How much longer a stage may last if not all of its instances report that they are well. After that the rollout ends.
-    pub stalls_after: Span,
-    /// A bug to plant.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bug: Option<Bug>,
-}
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        let (millis, secs) = (Span::from_millis, Span::from_secs);
-        Self {
-            profile: None,
-            servers: 3,
-            copy_every: millis(100),
-            chained: false,
-            retention: 100,
-            instances: 10,
-            startup: SpanRange::new(millis(100), millis(500)),
-            keys: 4,
-            follow: Follow::Watch,
-            poll_every: secs(30),
-            wait: secs(30),
-            ping_every: secs(5),
-            pull_every: None,
-            request_timeout: millis(500),
-            reconnect: SpanRange::new(Span::ZERO, secs(1)),
-            file: true,
-            trial: Span::ZERO,
-            validate: true,
-            keep_last_good: true,
-            shows_after: secs(1),
-            stages: Vec::new(),
-            groups: None,
-            stage_time: secs(30),
-            check: true,
-            check_every: secs(5),
-            stalls_after: secs(30),
-            bug: None,
-        }
+faultlab_kit::settings! {
+    /// Settings of a configuration centre and of the instances that it configures. The defaults are those of a centre whose changes are watched,
+    /// unless `profile` names a system whose defaults apply.
+    #[derive(Hash)]
+    #[non_exhaustive]
+    pub struct Config with profiles {
+        /// The system whose defaults apply to settings that are left out: "etcd", "consul", "nacos" or "apollo".
+        #[serde(skip_serializing_if = "Option::is_none")]
+        profile: Option<Profile> = None;
+        /// How many servers the centre has. The first decides what is released, and the others copy from it.
+        #[schemars(range(min = 1, max = 99))]
+        servers: u32 = 3;
+        /// How often a server asks for a newer copy.
+        copy_every: Span = Span::from_millis(100);
+        /// Whether each server copies from the one before it, and instances ask only the last: a chain of caches.
+        chained: bool = false;
+        /// How many revisions a server keeps, for watches that fall behind and for rollbacks.
+        #[schemars(range(min = 2))]
+        retention: u32 = 100;
+        /// How many instances there are.
+        #[schemars(range(min = 1, max = 1000))]
+        instances: u32 = 10;
+        /// How long an instance needs to start before it asks for its settings.
+        startup: SpanRange = SpanRange::new(Span::from_millis(100), Span::from_millis(500));
+        /// How many settings a revision has.
+        #[schemars(range(min = 2, max = 100))]
+        keys: u32 = 4;
+        /// How instances learn of changes: "poll", "long-poll", "blocking" or "watch".
+        follow: Follow = Follow::Watch;
+        /// How long an instance that polls waits after an answer.
+        poll_every: Span = Span::from_secs(30);
+        /// How long a server holds a question if nothing changes: `follow` "long-poll" and "blocking".
+        wait: Span = Span::from_secs(30);
+        /// How often an instance checks that its watch is alive and complete.
+        ping_every: Span = Span::from_secs(5);
+        /// How often an instance asks for the settings besides, in case that a notification was lost; never if left out.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pull_every: Option<Span> = None;
+        /// How long instances, operators and servers wait for an answer.
+        request_timeout: Span = Span::from_millis(500);
+        /// How long an instance pauses before it asks again after it got no answer. A range such as "0s..10s" spreads those that lost the centre
+        /// at the same moment.
+        reconnect: SpanRange = SpanRange::new(Span::ZERO, Span::from_secs(1));
+        /// Whether instances keep their last good settings in a file, and start with them if the centre does not answer.
+        file: bool = true;
+        /// How long settings must have worked before they go into the file.
+        trial: Span = Span::ZERO;
+        /// Whether the centre refuses values that cannot be read.
+        validate: bool = true;
+        /// Whether an instance that cannot read new settings continues with those that it has.
+        keep_last_good: bool = true;
+        /// How long a harmful value takes to stop an instance.
+        shows_after: Span = Span::from_secs(1);
+        /// The shares of the instances that get new values first, as in ["5%", "25%"]. After the last stage all instances get them. If empty,
+        /// all instances get them at once.
+        stages: Vec<Share> = Vec::new();
+        /// How many groups of instances there are, such as regions. A stage then has whole groups. If left out, it has single instances.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        groups: Option<u32> = None;
+        /// How long a stage lasts at least.
+        stage_time: Span = Span::from_secs(30);
+        /// Whether the instances of a stage are asked how they are. One that is not well ends the rollout, and the settings before come back.
+        check: bool = true;
+        /// How often they are asked.
+        check_every: Span = Span::from_secs(5);
+        /// How much longer a stage may last if not all of its instances report that they are well. After that the rollout ends.
+        stalls_after: Span = Span::from_secs(30);
+        /// A bug to plant.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        bug: Option<Bug> = None;
     }
 }
 

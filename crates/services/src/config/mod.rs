@@ -61,11 +61,11 @@ impl Default for Config {
     }
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// A service.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
-    pub struct Service {
+    pub struct Service with profiles {
         /// The product that answers requests, whose defaults apply to what is left out: "go-zero", "grpc-go" or "tomcat".
         #[serde(skip_serializing_if = "Option::is_none")]
         pub profile: Option<ServiceProfile>,

@@ -5,13 +5,13 @@ use super::profile::{ProbeProfile, ScaleProfile};
 use faultlab_core::engine::{Share, Span};
 use faultlab_policy::scaling::{Change, Hpa, Rules};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// How instances are probed. The defaults are those of Kubernetes, unless `profile` names another product.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
-    pub struct Probe {
+    pub struct Probe with profiles {
         /// The product whose defaults apply to what is left out: "kubernetes", "haproxy" or "aws", for its load balancers.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub profile: Option<ProbeProfile>,
@@ -38,11 +38,11 @@ impl Default for Probe {
 
 short_form! { Probe, every: Span, as in "\"10s\" or { every = \"10s\", restart = true }" }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// How the number of instances follows their load.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
-    pub struct Scale {
+    pub struct Scale with profiles {
         /// The autoscaler whose rule and defaults apply: "kubernetes" for its HorizontalPodAutoscaler (the default), or "knative".
         #[serde(skip_serializing_if = "Option::is_none")]
         pub profile: Option<ScaleProfile>,

@@ -55,12 +55,12 @@ impl MeshProfile {
     }
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
     /// Proxies that make the calls of services, with the settings of `[config.calls]`.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
     #[non_exhaustive]
-    pub struct Mesh {
+    pub struct Mesh with profiles {
         /// The product whose defaults apply to what is left out, here and in `[config.calls]`: "istio", "istio-ambient" or "linkerd".
         #[serde(skip_serializing_if = "Option::is_none")]
         pub profile: Option<MeshProfile>,

@@ -4,14 +4,14 @@ use super::profile::Profile;
 use crate::raft::{Bug, CatchUp, Changes, Reads, Settings};
 use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_scenario::SettingProblem;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
 /// Settings of a Raft cluster and its clients. The defaults are the paper's, with pre-votes and quorum checks on, unless
 /// `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct Config {
+pub struct Config with profiles {
     /// The system whose timers, limits and defaults apply to settings that are left out: `etcd` or `hashicorp`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<Profile>,

@@ -7,84 +7,83 @@ use faultlab_core::engine::{NodeId, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-faultlab_kit::with_profiles! {
-/// Settings of a replicated log. The defaults are safe and have short timeouts, unless `profile` names a product whose defaults apply.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct Config {
-    /// The product whose defaults apply to settings that are left out: "kafka".
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub profile: Option<Profile>,
-    /// How many brokers there are.
-    pub brokers: u32,
-    /// How many partitions the topic has. At first b1 leads partition 0, b2 leads partition 1, and so on.
-    pub partitions: u32,
-    /// How many brokers store each partition. Default: 3, or all brokers if there are fewer.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub replication_factor: Option<u32>,
-    /// How many replicas must be in sync for a record to be committed. A value above the replication factor means all of them.
-    pub min_insync_replicas: u32,
-    /// Whether a replica that is not in sync may lead when no other can.
-    pub unclean_election: bool,
-    /// Whether replicas stay eligible as leaders if they leave too few in-sync replicas behind (KIP-966).
-    pub eligible_leaders: bool,
-    /// How often a broker flushes its page cache. A crash loses the rest. With "0s" it syncs each record before it confirms it.
-    pub flush_every: Span,
-    /// How often a broker sends a heartbeat to the controller.
-    pub heartbeat: Span,
-    /// How long the controller waits for a heartbeat before it takes a broker for dead.
-    pub session_timeout: Span,
-    /// How long a follower may fail to catch up and still be in sync: `replica.lag.time.max.ms`.
-    pub replica_lag: Span,
-    /// How long followers and consumers wait for records before they ask again.
-    pub fetch_wait: Span,
-    /// How many batches they get at most in one answer.
-    pub fetch_size: u32,
-    /// What a producer waits for: nothing ("0"), the leader ("1"), or "all" in-sync replicas.
-    pub acks: Acks,
-    /// Whether leaders check sequence numbers, so that retries neither duplicate nor reorder records. Default: true with acks = "all".
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub idempotence: Option<bool>,
-    /// How many records a batch has at most.
-    pub batch_size: u32,
-    /// How long a producer waits for more records before it sends a batch that is not full.
-    pub linger: Span,
-    /// How many batches a producer sends to a partition without waiting for an acknowledgement.
-    pub max_in_flight: u32,
-    /// How many operations may wait in a producer. Further ones fail at once.
-    pub buffer: u32,
-    /// How long producers and the coordinator wait for an answer before they repeat a request.
-    pub request_timeout: Span,
-    /// How long they wait after an error.
-    pub retry_backoff: Span,
-    /// How long a producer tries before it gives an operation up.
-    pub delivery_timeout: Span,
-    /// Whether each operation is a transaction.
-    pub transactions: bool,
-    /// How many transactional ids the producers share. Producers with the same id fence each other. Default: each has its own.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub transactional_ids: Option<u32>,
-    /// How long a transaction may be open before the coordinator aborts it.
-    pub transaction_timeout: Span,
-    /// How many consumers read the topic as a group.
-    pub consumers: u32,
-    /// What they see of transactions: "read-committed" or "read-uncommitted".
-    pub isolation: Isolation,
-    /// Which partitions they give up in a rebalance: all ("eager"), or those that move ("cooperative").
-    pub rebalance: Rebalance,
-    /// How long a consumer needs to give partitions up.
-    pub revoke_time: SpanRange,
-    /// How often a consumer sends a heartbeat, which also commits its offsets.
-    pub group_heartbeat: Span,
-    /// How long the coordinator waits for a heartbeat before it expels a consumer.
-    pub group_session_timeout: Span,
-    /// How long a rebalance waits for consumers to join: `max.poll.interval.ms`.
-    pub rebalance_timeout: Span,
-    /// A bug to plant: `faultlab explain log` lists them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bug: Option<Bug>,
-}
+faultlab_kit::settings! {
+    /// Settings of a replicated log. The defaults are safe and have short timeouts, unless `profile` names a product whose defaults apply.
+    #[derive(Hash)]
+    #[non_exhaustive]
+    pub struct Config with profiles {
+        /// The product whose defaults apply to settings that are left out: "kafka".
+        #[serde(skip_serializing_if = "Option::is_none")]
+        profile: Option<Profile> = None;
+        /// How many brokers there are.
+        brokers: u32 = 3;
+        /// How many partitions the topic has. At first b1 leads partition 0, b2 leads partition 1, and so on.
+        partitions: u32 = 2;
+        /// How many brokers store each partition. Default: 3, or all brokers if there are fewer.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        replication_factor: Option<u32> = None;
+        /// How many replicas must be in sync for a record to be committed. A value above the replication factor means all of them.
+        min_insync_replicas: u32 = 2;
+        /// Whether a replica that is not in sync may lead when no other can.
+        unclean_election: bool = false;
+        /// Whether replicas stay eligible as leaders if they leave too few in-sync replicas behind (KIP-966).
+        eligible_leaders: bool = true;
+        /// How often a broker flushes its page cache. A crash loses the rest. With "0s" it syncs each record before it confirms it.
+        flush_every: Span = Span::ZERO;
+        /// How often a broker sends a heartbeat to the controller.
+        heartbeat: Span = Span::from_millis(150);
+        /// How long the controller waits for a heartbeat before it takes a broker for dead.
+        session_timeout: Span = Span::from_millis(400);
+        /// How long a follower may fail to catch up and still be in sync: `replica.lag.time.max.ms`.
+        replica_lag: Span = Span::from_millis(400);
+        /// How long followers and consumers wait for records before they ask again.
+        fetch_wait: Span = Span::from_millis(150);
+        /// How many batches they get at most in one answer.
+        fetch_size: u32 = 100;
+        /// What a producer waits for: nothing ("0"), the leader ("1"), or "all" in-sync replicas.
+        acks: Acks = Acks::All;
+        /// Whether leaders check sequence numbers, so that retries neither duplicate nor reorder records. Default: true with acks = "all".
+        #[serde(skip_serializing_if = "Option::is_none")]
+        idempotence: Option<bool> = None;
+        /// How many records a batch has at most.
+        batch_size: u32 = 160;
+        /// How long a producer waits for more records before it sends a batch that is not full.
+        linger: Span = Span::ZERO;
+        /// How many batches a producer sends to a partition without waiting for an acknowledgement.
+        max_in_flight: u32 = Self::REMEMBERED_BATCHES;
+        /// How many operations may wait in a producer. Further ones fail at once.
+        buffer: u32 = 10_000;
+        /// How long producers and the coordinator wait for an answer before they repeat a request.
+        request_timeout: Span = Span::from_millis(200);
+        /// How long they wait after an error.
+        retry_backoff: Span = Span::from_millis(50);
+        /// How long a producer tries before it gives an operation up.
+        delivery_timeout: Span = Span::from_millis(2_000);
+        /// Whether each operation is a transaction.
+        transactions: bool = false;
+        /// How many transactional ids the producers share. Producers with the same id fence each other. Default: each has its own.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        transactional_ids: Option<u32> = None;
+        /// How long a transaction may be open before the coordinator aborts it.
+        transaction_timeout: Span = Span::from_millis(1_000);
+        /// How many consumers read the topic as a group.
+        consumers: u32 = 2;
+        /// What they see of transactions: "read-committed" or "read-uncommitted".
+        isolation: Isolation = Isolation::ReadCommitted;
+        /// Which partitions they give up in a rebalance: all ("eager"), or those that move ("cooperative").
+        rebalance: Rebalance = Rebalance::Cooperative;
+        /// How long a consumer needs to give partitions up.
+        revoke_time: SpanRange = SpanRange::new(Span::from_millis(5), Span::from_millis(50));
+        /// How often a consumer sends a heartbeat, which also commits its offsets.
+        group_heartbeat: Span = Span::from_millis(150);
+        /// How long the coordinator waits for a heartbeat before it expels a consumer.
+        group_session_timeout: Span = Span::from_millis(400);
+        /// How long a rebalance waits for consumers to join: `max.poll.interval.ms`.
+        rebalance_timeout: Span = Span::from_millis(600);
+        /// A bug to plant: `faultlab explain log` lists them.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        bug: Option<Bug> = None;
+    }
 }
 
 /// What a producer waits for.

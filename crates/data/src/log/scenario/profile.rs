@@ -1,7 +1,7 @@
-//! The defaults of this pattern, and those of Kafka.
+//! The defaults of Kafka.
 
-use super::config::{Acks, Config, Isolation, Rebalance};
-use faultlab_core::engine::{Span, SpanRange};
+use super::config::{Config, Isolation, Rebalance};
+use faultlab_core::engine::Span;
 use serde::{Deserialize, Serialize};
 
 /// A product whose defaults apply.
@@ -11,47 +11,6 @@ use serde::{Deserialize, Serialize};
 pub enum Profile {
     /// Apache Kafka of October 2024, before version 4, with a topic of three replicas. Kafka's own default is a single replica.
     Kafka,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        let millis = Span::from_millis;
-        Self {
-            profile: None,
-            brokers: 3,
-            partitions: 2,
-            replication_factor: None,
-            min_insync_replicas: 2,
-            unclean_election: false,
-            eligible_leaders: true,
-            flush_every: Span::ZERO,
-            heartbeat: millis(150),
-            session_timeout: millis(400),
-            replica_lag: millis(400),
-            fetch_wait: millis(150),
-            fetch_size: 100,
-            acks: Acks::All,
-            idempotence: None,
-            batch_size: 160,
-            linger: Span::ZERO,
-            max_in_flight: Self::REMEMBERED_BATCHES,
-            buffer: 10_000,
-            request_timeout: millis(200),
-            retry_backoff: millis(50),
-            delivery_timeout: millis(2_000),
-            transactions: false,
-            transactional_ids: None,
-            transaction_timeout: millis(1_000),
-            consumers: 2,
-            isolation: Isolation::ReadCommitted,
-            rebalance: Rebalance::Cooperative,
-            revoke_time: SpanRange::new(millis(5), millis(50)),
-            group_heartbeat: millis(150),
-            group_session_timeout: millis(400),
-            rebalance_timeout: millis(600),
-            bug: None,
-        }
-    }
 }
 
 impl Config {

@@ -89,12 +89,12 @@ impl Default for Checks {
     }
 }
 
-faultlab_kit::with_profiles! {
+faultlab_kit::settings! {
 /// Settings of a registry, its instances and its clients. The defaults are those of a registry in the manner of etcd, with
 /// the leases of go-zero's discovery, unless `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct Config {
+pub struct Config with profiles {
     /// The system whose defaults apply to settings that are left out: "etcd", "consul", "eureka" or "nacos".
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<Profile>,
