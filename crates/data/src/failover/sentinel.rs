@@ -36,8 +36,8 @@ pub(super) struct Sentinel {
 
 impl Sentinel {
     pub(super) fn new(config: &Config) -> Self {
-        let (heard, deadline) = Default::default();
-        Self { config: config.clone(), heard, fence: 0, epoch: 0, deadline, stage: Stage::Watching }
+        let never = LocalTime::default();
+        Self { config: config.clone(), heard: never, fence: 0, epoch: 0, deadline: never, stage: Stage::Watching }
     }
 
     fn suspects(&self, ctx: &Context<Msg>) -> bool {
@@ -49,12 +49,14 @@ impl Sentinel {
         if term > ctx.disk().term {
             ctx.write(Write::Term(term));
         }
-        (self.heard, self.stage) = (ctx.steady(), Stage::Watching);
+        self.heard = ctx.steady();
+        self.stage = Stage::Watching;
     }
 
     fn on_status(&mut self, server: NodeId, term: Term, fence: u64, ctx: &mut Context<Msg>) {
         let known = ctx.disk().term;
         self.fence = self.fence.max(fence);
+        // A primary behind a fence no longer gets its writes confirmed, so its answer is no sign of health.
         if term > known || (server, term) == (known.primary, known) && self.fence <= term.epoch {
             self.trust(term, ctx);
         }
@@ -64,7 +66,8 @@ impl Sentinel {
         ctx.write(Write::Vote(epoch, candidate));
         // The random part keeps candidates from splitting the votes again.
         let jitter = Span::from_nanos(ctx.choose(self.config.down_after.as_nanos()));
-        (self.deadline, self.stage) = (ctx.steady() + self.config.down_after + jitter, stage);
+        self.deadline = ctx.steady() + self.config.down_after + jitter;
+        self.stage = stage;
     }
 
     fn on_request_vote(&mut self, candidate: NodeId, epoch: u64, ctx: &mut Context<Msg>) {
@@ -73,9 +76,11 @@ impl Sentinel {
         if self.config.has(Bug::VotesTwice) && epoch == voted_in && candidate != voted_for {
             ctx.write(Write::Vote(epoch, candidate));
         }
+        // A monitor that still hears the primary refuses, so a candidate that is cut off cannot replace it.
         if epoch > voted_in && self.suspects(ctx) {
             self.vote(epoch, candidate, Stage::Watching, ctx);
         }
+        // A refusal carries the last vote too. The candidate then knows which epoch it must exceed.
         ctx.send(candidate, Msg::Vote(ctx.disk().vote.0, ctx.disk().vote.1));
     }
 

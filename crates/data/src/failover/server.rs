@@ -42,6 +42,7 @@ impl Server {
     }
 
     fn on_request(&mut self, client: NodeId, number: u64, op: Op, ctx: &mut Context<Msg>) {
+        // A second copy of a write could overwrite a later value.
         if op.written().is_some() {
             if ctx.disk().received.contains(client, number) {
                 return;
@@ -50,6 +51,7 @@ impl Server {
         }
         match &mut self.primary {
             Some(primary) => primary.execute(client, number, op, ctx),
+            // The refusal tells the client that it may safely send the write again.
             None => ctx.send(client, Msg::Call(Call::Response(number, Reply::Refused("READONLY")))),
         }
     }

@@ -65,7 +65,8 @@ impl Consumer {
     /// Sends a heartbeat, or the request to join while that is not answered.
     fn report(&self, ctx: &mut Context<Msg>) {
         let revoked = if self.config.has(Bug::RevokesWithoutCommit) { Set::EMPTY } else { self.revoked };
-        let (generation, offsets) = (self.generation, self.offsets(self.owned | revoked));
+        let generation = self.generation;
+        let offsets = self.offsets(self.owned | revoked);
         let message = match self.stage {
             Stage::Joining => Msg::Join { ticket: self.ticket(ctx), generation, offsets },
             Stage::Stable | Stage::Revoking => Msg::Commit { generation, offsets },
@@ -85,7 +86,9 @@ impl Consumer {
             return self.join(ctx);
         }
         ctx.count(REVOKED, partitions.len().into());
-        (self.owned, self.revoked, self.stage) = (self.owned - partitions, partitions, Stage::Revoking);
+        self.owned = self.owned - partitions;
+        self.revoked = partitions;
+        self.stage = Stage::Revoking;
         ctx.arm(Timer::Revoked, self.config.revoke_time);
     }
 
@@ -93,11 +96,15 @@ impl Consumer {
         let assigned: Set = offsets.iter().map(|(partition, _)| *partition).collect();
         // If it has missed a generation, other consumers have read its partitions meanwhile.
         let kept = if generation == self.generation + 1 { self.owned } else { Set::EMPTY };
-        (self.generation, self.owned, self.revoked, self.stage) = (generation, assigned, Set::EMPTY, Stage::Stable);
+        self.generation = generation;
+        self.owned = assigned;
+        self.revoked = Set::EMPTY;
+        self.stage = Stage::Stable;
         for &(partition, committed) in offsets.iter().filter(|(partition, _)| !kept.contains(*partition)) {
             self.positions[partition as usize] = committed;
             self.poll(partition, ctx);
         }
+        // A partition that moves gets its new owner only after this consumer has released it and joined again.
         if !(kept - assigned).is_empty() {
             self.revoke(kept - assigned, ctx);
         }
@@ -109,11 +116,13 @@ impl Consumer {
 
     fn on_records(&mut self, delivery: Delivery, ctx: &mut Context<Msg>) {
         let position = &mut self.positions[delivery.partition as usize];
+        // Polls are repeated, so the same records can arrive twice.
         if self.owned.contains(delivery.partition) && *position == delivery.from {
             *position = delivery.next;
             ctx.count(CONSUMED, records::count(&delivery.entries) as u64);
             self.poll(delivery.partition, ctx);
-            (self.processed, self.deliveries) = (Some(delivery), self.deliveries + 1);
+            self.processed = Some(delivery);
+            self.deliveries += 1;
         }
     }
 }

@@ -29,6 +29,7 @@ impl Controller {
     fn on_heartbeat(&self, broker: NodeId, incarnation: Incarnation, ctx: &mut Context<Msg>) {
         let metadata = self.metadata(ctx.disk());
         let known = metadata.registered[broker.index()];
+        // This heartbeat was sent before the broker's last restart.
         if known > Some(incarnation) {
             return;
         }
@@ -60,6 +61,7 @@ impl Controller {
     fn on_alter_isr(&self, partition: Partition, version: u32, isr: Set, ctx: &mut Context<Msg>) {
         let mut next = Arc::unwrap_or_clone(self.metadata(ctx.disk()));
         let state = &mut next.partitions[partition as usize];
+        // A proposal for an older version may come from a deposed leader.
         if state.version == version {
             // The leader waits for a new version, even if all that it has asked for is to add a dead broker.
             state.version += 1;
@@ -117,6 +119,7 @@ impl Controller {
 
 impl Actor<Msg> for Controller {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        // Sessions are not on disk, so each broker gets a whole new one.
         for broker in self.metadata(ctx.disk()).live.iter() {
             ctx.arm(Timer::Session(NodeId(broker)), self.config.session_timeout);
         }

@@ -55,7 +55,7 @@ impl Client {
     }
 
     fn begin(&mut self, ctx: &mut Context<Msg>) {
-        let (None, Some((_, op))) = (&self.request, self.ops.front()) else { return };
+        let Some((_, op)) = self.ops.front().filter(|_| self.request.is_none()) else { return };
         ctx.arm(Timer::GiveUp, self.config.give_up);
         self.ask(op.written().filter(|_| !self.config.has_vector_clocks()), ctx);
     }
@@ -63,13 +63,15 @@ impl Client {
     /// Sends a new request: a read, or the write of a value or of a tombstone.
     fn ask(&mut self, write: Option<Option<Value>>, ctx: &mut Context<Msg>) {
         self.number += 1;
-        let (timestamp, dot) = (ctx.clock(), Dot { client: self.name, number: self.number });
+        let timestamp = ctx.clock();
+        let dot = Dot { client: self.name, number: self.number };
         let write = write.map(|value| Object::written(Version { timestamp, dot, value }, &self.read, &self.config));
         self.send(Request { write, repeated: false }, ctx);
     }
 
     fn send(&mut self, request: Request, ctx: &mut Context<Msg>) {
-        let (number, key) = (self.number, self.ops[0].1.key());
+        let number = self.number;
+        let key = self.ops[0].1.key();
         ctx.send(self.coordinator, Msg::Request { number, key, write: request.write.clone() });
         ctx.arm(Timer::Retry, self.config.retry);
         self.request = Some(request);
@@ -92,6 +94,7 @@ impl Client {
 
 impl Actor<Msg> for Client {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        // Request numbers name versions, so none may be used again after a crash.
         ctx.write(Record::Start);
         self.number = numbers_after(ctx.disk().starts);
     }

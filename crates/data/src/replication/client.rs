@@ -95,6 +95,7 @@ impl Calls {
                 (server, None)
             }
         };
+        // Servers with different maps can point at each other. The retry timer then tries again.
         if redirections < MOST_REDIRECTIONS {
             self.send(id, op, redirections + 1, target, ctx);
         }
@@ -117,6 +118,7 @@ impl Calls {
                 ctx.count(RETRIES, 1);
                 ctx.send(server, P::call(Call::Request(number, op, None)));
             }
+            // The write may have been executed, so it is not sent again.
             (Some(_), _) => {}
         }
     }

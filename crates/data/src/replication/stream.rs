@@ -117,13 +117,16 @@ impl<P: Replicated> Primary<P> {
         let Some(replica) = self.replicas.iter_mut().find(|replica| replica.node == from) else { return };
         match *stream {
             Stream::Ack(position) => {
-                (replica.position, replica.heard) = (replica.position.max(position), Some(ctx.steady()));
+                // Acknowledgements can overtake each other.
+                replica.position = replica.position.max(position);
+                replica.heard = Some(ctx.steady());
                 self.release(ctx);
             }
             Stream::Resync(position) => {
                 let log = P::log(ctx.disk());
                 let missing = match log.after(position) {
                     Some(entries) => Stream::Entries(log.position(), entries.cloned().collect()),
+                    // The replica is behind the backlog, or has entries that this log lacks.
                     None => Stream::FullCopy(Arc::new(log.clone())),
                 };
                 send(from, missing, ctx);
@@ -149,6 +152,7 @@ pub(crate) fn follow<P: Replicated>(term: Term, stream: Stream<P::Contents>, ctx
     match stream {
         Stream::Entries(_, entries) => {
             let position = own(ctx);
+            // Only an entry that continues this log fits. Others are duplicates, or follow a gap.
             for entry in entries.into_iter().skip_while(|entry| entry.after != position) {
                 ctx.write(P::write(LogWrite::Append(entry)));
             }

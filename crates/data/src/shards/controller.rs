@@ -79,7 +79,8 @@ impl Controller {
     }
 
     fn propose(&mut self, command: Command, ctx: &mut Context<Msg>) {
-        let (client, sequence) = (ctx.id(), ctx.disk().raft.last_index());
+        let client = ctx.id();
+        let sequence = ctx.disk().raft.last_index();
         self.drive(ctx, |core, inner| core.on_op(OpId(sequence), CoreOp::Propose { client, sequence, command }, inner));
     }
 
@@ -110,6 +111,7 @@ impl Actor<Msg> for Controller {
             _ if !self.core.leads() => {}
             Msg::Renew(sent, position) => {
                 self.renewals.insert(from, (ctx.steady(), position));
+                // The lease counts from the server's request, so it ends there before it ends here.
                 ctx.send(from, Msg::Lease(Arc::new(self.core.machine().clone()), sent));
             }
             Msg::Reshard(layout) => self.propose(Command::Reshard(layout), ctx),

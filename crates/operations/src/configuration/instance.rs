@@ -79,7 +79,8 @@ impl Instance {
         ctx.disarm(Timer::Ask);
         self.question += 1;
         ctx.count(QUESTIONS, 1);
-        let (by, server) = (self.config.follow, self.servers[self.server]);
+        let by = self.config.follow;
+        let server = self.servers[self.server];
         let fetches = self.fetches || by == Follow::Poll;
         let held = if fetches || by == Follow::Watch { Span::ZERO } else { self.config.wait };
         ctx.arm(Timer::Timeout, held + self.config.request_timeout);
@@ -110,6 +111,7 @@ impl Instance {
         ctx.disarm(Timer::Timeout);
         self.server = (self.server + 1) % self.servers.len();
         ctx.arm(Timer::Ask, self.config.reconnect);
+        // The file is only for a start. It may be older than the settings that run.
         if self.running.is_some() {
             return;
         }
@@ -190,7 +192,8 @@ impl Actor<Msg> for Instance {
             }
             Msg::Settings(question, None) if question == self.question => {
                 if self.config.has(Bug::BelievesEmpty) {
-                    (self.held, self.running) = (None, None);
+                    self.held = None;
+                    self.running = None;
                 }
                 self.turn_away(ctx);
             }

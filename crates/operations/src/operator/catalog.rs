@@ -77,7 +77,8 @@ impl Catalog {
     pub fn replace(&mut self, revision: Revision, objects: &[Object]) {
         self.objects = objects.iter().map(|object| (object.key, *object)).collect();
         self.log.clear();
-        (self.revision, self.forgotten) = (revision, revision);
+        self.revision = revision;
+        self.forgotten = revision;
     }
 
     /// The changes after this revision; `None` if some of them are forgotten.

@@ -34,7 +34,8 @@ fn cluster_changed(
     hosts: &[NodeId],
     config: &Config,
 ) -> Vec<Write> {
-    let (Some(cluster), Some((spec, status))) = (owner.key.cluster(), owner.cluster()) else { return Vec::new() };
+    let Some(cluster) = owner.key.cluster() else { return Vec::new() };
+    let Some((spec, status)) = owner.cluster() else { return Vec::new() };
     let old = before.and_then(Object::cluster);
     let size = old.map_or(0, |(_, status)| status.size);
     if owner.deleting {
@@ -68,7 +69,8 @@ fn member_changed(
     hosts: &[NodeId],
     config: &Config,
 ) -> Vec<Write> {
-    let (Some(cluster), Some((spec, status))) = (owner.key.cluster(), owner.cluster()) else { return Vec::new() };
+    let Some(cluster) = owner.key.cluster() else { return Vec::new() };
+    let Some((spec, status)) = owner.cluster() else { return Vec::new() };
     let ready = |object: Option<&Object>| object.and_then(Object::member).is_some_and(|member| member.ready);
     match (before, after) {
         // It is gone: its volume goes too, or another member takes its place.

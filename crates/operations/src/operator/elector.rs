@@ -109,6 +109,7 @@ impl Elector {
         let lease = lease.map_or(Lease { holder: id, turns: 1, renewals: 0 }, |lease| next(lease, id));
         let object = Object { key: Key::Lease, uid: 0, version, owner: 0, deleting: false, body: Body::Lease(lease) };
         self.seen = Some((object, ctx.steady()));
+        // The others count from when they see the renewal, which is after it was sent.
         self.until = Some(sent + config.deadline());
         true
     }

@@ -62,7 +62,8 @@ impl Feed {
     /// fall so far behind that it must list again.
     pub fn bookmark(&mut self, catalog: &Catalog) -> News {
         let bookmark = |(node, watcher): (&NodeId, &mut Watcher)| {
-            let (after, upto) = (watcher.told, catalog.revision.max(watcher.told));
+            let after = watcher.told;
+            let upto = catalog.revision.max(watcher.told);
             watcher.told = upto;
             (*node, Msg::Events { after, upto, events: Vec::new() })
         };

@@ -144,7 +144,8 @@ impl Informer {
         let other =
             after.values().map(|new| (before.get(&new.key).copied(), Some(*new))).filter(|(old, new)| old != new);
         let changed = gone.chain(other).collect();
-        (self.state, self.failures) = (State::Watching, 0);
+        self.state = State::Watching;
+        self.failures = 0;
         self.watch(config, ctx);
         Some(changed)
     }
@@ -166,6 +167,7 @@ impl Informer {
         if let State::Listing(_) = self.state {
             return Vec::new();
         }
+        // A message was lost. Later ones show the same gap, so only the first asks again.
         if after > self.catalog.revision {
             if self.state == State::Watching {
                 self.state = State::Mending;

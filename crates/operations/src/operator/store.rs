@@ -25,6 +25,7 @@ impl Store {
     }
 
     fn write(&mut self, from: NodeId, by: Ticket, write: Write, ctx: &mut Context<Msg>) {
+        // A late copy of a refused write could succeed now, after its user was told that it failed.
         if ctx.disk().knows(by) {
             return;
         }
@@ -102,7 +103,8 @@ impl Actor<Msg> for Store {
             Msg::Write { by, write } => self.write(from, by, write, ctx),
             Msg::List { by, interest, .. } => {
                 ctx.work(self.config.list_cost);
-                let (revision, objects) = (ctx.disk().catalog.revision, ctx.disk().catalog.select(interest));
+                let revision = ctx.disk().catalog.revision;
+                let objects = ctx.disk().catalog.select(interest);
                 ctx.send(from, Msg::Listed { by, revision, objects });
             }
             Msg::Watch { after, interest } => {

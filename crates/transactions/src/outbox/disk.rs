@@ -144,7 +144,10 @@ pub enum Write {
 impl Bank {
     fn apply(&mut self, write: &Write) {
         match write {
-            Write::Open { ledger } => (self.opened, self.ledger) = (true, (**ledger).clone()),
+            Write::Open { ledger } => {
+                self.opened = true;
+                self.ledger = (**ledger).clone();
+            }
             Write::Commit { deal, lines, events, keep } => {
                 self.ledger.apply(lines);
                 self.answered.insert(*deal, true);

@@ -131,7 +131,8 @@ fn before(me: &Participant, parcel: &Parcel, ctx: &mut Context<Msg>) {
     }
     let deal = parcel.deal;
     let Some((client, _)) = ctx.disk().hops.begun.get(&deal) else { return };
-    let (client, done) = (*client, parcel.phase == Phase::Onward);
+    let client = *client;
+    let done = parcel.phase == Phase::Onward;
     ctx.write(Write::Back { deal, done });
     ctx.count(if done { SAGAS_DONE } else { SAGAS_COMPENSATED }, 1);
     ctx.send(client, Msg::Ended { deal, done });

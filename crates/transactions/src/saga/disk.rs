@@ -244,20 +244,23 @@ impl Log {
     fn apply(&mut self, write: &Write) {
         match write {
             Write::Start { deal, client, slip, due } => {
-                let (slip, left) = (slip.clone(), slip.all());
-                let saga = Saga { client: *client, slip, phase: Phase::Forward, left, due: *due };
+                let saga =
+                    Saga { client: *client, slip: slip.clone(), phase: Phase::Forward, left: slip.all(), due: *due };
                 self.open.insert(*deal, saga);
             }
             Write::Answered { deal, place, due } => {
                 let Some(saga) = self.open.get_mut(*deal) else { return };
-                (saga.left, saga.due) = (saga.left & !(1 << place), *due);
+                saga.left &= !(1 << place);
+                saga.due = *due;
             }
             Write::Turn { deal, phase, left, due } => {
                 let Some(saga) = self.open.get_mut(*deal) else { return };
                 if *phase == Phase::Back {
                     self.journal.push((*deal, Mark::Turned(saga.left)));
                 }
-                (saga.phase, saga.left, saga.due) = (*phase, *left, *due);
+                saga.phase = *phase;
+                saga.left = *left;
+                saga.due = *due;
             }
             Write::Later { deal, due } => {
                 let Some(saga) = self.open.get_mut(*deal) else { return };
@@ -323,7 +326,10 @@ impl Durable for Disk {
 
     fn apply(&mut self, write: &Write) {
         match write {
-            Write::Open { ledger } => (self.books.opened, self.books.ledger) = (true, (**ledger).clone()),
+            Write::Open { ledger } => {
+                self.books.opened = true;
+                self.books.ledger = (**ledger).clone();
+            }
             Write::Call { deal, phase, place, lines, runs, locks, now } => {
                 self.books.barrier.pass(*deal, *phase, *now);
                 if *runs {

@@ -51,13 +51,14 @@ impl Orchestrator {
     /// Calls whose turn it is.
     fn call(&self, deal: DealId, ctx: &mut Context<Msg>) {
         let Some(saga) = ctx.disk().log.open.get(deal) else { return };
-        let (turn, phase, slip) = (self.turn_of(saga), saga.phase, saga.slip.clone());
-        self.call_these(deal, turn, phase, &slip, ctx);
+        let slip = saga.slip.clone();
+        self.call_these(deal, self.turn_of(saga), saga.phase, &slip, ctx);
     }
 
     fn call_these(&self, deal: DealId, these: u128, phase: Phase, slip: &Slip, ctx: &mut Context<Msg>) {
         for place in places(these) {
-            let (lines, retriable) = (slip.steps[place].lines.clone(), slip.retriable(place));
+            let lines = slip.steps[place].lines.clone();
+            let retriable = slip.retriable(place);
             let call = Msg::Call { deal, phase, place: place as u8, lines, retriable };
             ctx.send(slip.node(place), call);
         }
@@ -84,13 +85,13 @@ impl Orchestrator {
     /// Calls whose turn it is for the first time, which is what counts.
     fn called_first(&self, deal: DealId, ctx: &mut Context<Msg>) {
         let Some(saga) = ctx.disk().log.open.get(deal) else { return };
-        let (turn, phase, slip) = (self.turn_of(saga), saga.phase, saga.slip.clone());
-        match phase {
+        let turn = self.turn_of(saga);
+        match saga.phase {
             Phase::Forward => ctx.count(STEPS_TRIED, turn.count_ones().into()),
             Phase::Back => ctx.count(COMPENSATIONS, turn.count_ones().into()),
             Phase::Onward => {}
         }
-        self.call_these(deal, turn, phase, &slip, ctx);
+        self.call(deal, ctx);
     }
 
     /// A participant has answered.
@@ -139,6 +140,7 @@ impl Orchestrator {
     /// Turns back: every participant that was called is compensated, unless it is known to have changed nothing.
     fn turn_back(&mut self, deal: DealId, failed: Option<usize>, ctx: &mut Context<Msg>) {
         let Some(saga) = ctx.disk().log.open.get(deal) else { return };
+        // A step without an answer may have been taken, so it is compensated too.
         let unknown = self.turn_of(saga);
         let mut left = (saga.slip.all() & !saga.left) | unknown;
         if let Some(place) = failed.filter(|_| !self.config.compensate_failed) {
@@ -178,6 +180,7 @@ impl Orchestrator {
             let turn = self.turn_of(&saga);
             let past = places(turn).any(|place| saga.slip.retriable(place));
             let enough = self.config.retry_limit.is_some_and(|limit| again >= limit);
+            // Past the pivot there is no way back, so the limit does not apply.
             if saga.phase == Phase::Forward && enough && !past {
                 ctx.count(STEPS_UNKNOWN, 1);
                 self.turn_back(deal, None, ctx);

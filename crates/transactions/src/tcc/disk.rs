@@ -182,12 +182,14 @@ impl Log {
             Write::Decide { deal, confirm, due, interval } => {
                 let Some(global) = self.open.get_mut(*deal) else { return };
                 global.status = if *confirm { Status::Confirming } else { Status::Cancelling };
-                (global.due, global.interval) = (*due, *interval);
+                global.due = *due;
+                global.interval = *interval;
                 self.journal.push((*deal, Mark::Decided(*confirm)));
             }
             Write::Later { deal, due, interval } => {
                 let Some(global) = self.open.get_mut(*deal) else { return };
-                (global.due, global.interval) = (*due, *interval);
+                global.due = *due;
+                global.interval = *interval;
             }
             Write::End { deal, now } => {
                 let Some(global) = self.open.remove(*deal) else { return };
@@ -224,7 +226,8 @@ impl Durable for Disk {
     fn apply(&mut self, write: &Write) {
         match write {
             Write::Open { ledger } => {
-                (self.books.opened, self.books.ledger) = (true, (**ledger).clone());
+                self.books.opened = true;
+                self.books.ledger = (**ledger).clone();
             }
             Write::Call { deal, phase, lines, runs, now } => {
                 self.books.barrier.pass(*deal, *phase, *now);

@@ -74,7 +74,8 @@ impl Manager {
     /// Decides, and calls all participants once the decision is on disk.
     fn decide(&mut self, deal: DealId, confirm: bool, ctx: &mut Context<Msg>) {
         ctx.count(if confirm { CONFIRMATIONS } else { CANCELLATIONS }, 1);
-        let (due, interval) = (ctx.clock() + self.config.retry_interval, self.config.retry_interval.times(2));
+        let due = ctx.clock() + self.config.retry_interval;
+        let interval = self.config.retry_interval.times(2);
         if self.config.has(Bug::CallBeforeDurable) {
             self.call(deal, confirm, ctx);
         }
@@ -101,6 +102,7 @@ impl Manager {
     fn on_done(&mut self, from: NodeId, deal: DealId, kept: bool, ctx: &mut Context<Msg>) {
         let Some(Global { parts, status, .. }) = ctx.disk().log.open.get(deal) else { return };
         let Some(place) = parts.iter().position(|part| node_of(part) == from) else { return };
+        // Before the decision no participant was called, so this answers nothing.
         if *status == Status::Trying {
             return;
         }

@@ -67,6 +67,7 @@ impl Participant {
             Entry::First => self.answer(deal, Phase::Back, lines, true, ctx),
             Entry::Empty => {
                 ctx.count(EMPTY_CANCELS, 1);
+                // The try may still be in flight. The row makes the barrier reject it.
                 if !self.config.has(Bug::HangingTry) {
                     self.answer(deal, Phase::Back, lines, self.config.has(Bug::EmptyCancelRuns), ctx);
                 }

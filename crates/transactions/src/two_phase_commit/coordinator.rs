@@ -228,7 +228,10 @@ impl Coordinator {
         match vote {
             Vote::No(why) => return self.abort(txn, Some(from), why, ctx),
             Vote::Yes(seen) => member.seen = seen,
-            Vote::ReadOnly(seen) => (member.seen, member.left) = (seen, true),
+            Vote::ReadOnly(seen) => {
+                member.seen = seen;
+                member.left = true;
+            }
         }
         if active.last_one(from) {
             self.all_voted_yes(txn, ctx);

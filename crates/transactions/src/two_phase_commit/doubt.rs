@@ -47,7 +47,8 @@ impl Doubt {
         let now = ctx.clock();
         ctx.count(LOCK_TIME_US, micros(self.since, now));
         ctx.count(IN_DOUBT_US, micros(self.voted, now));
-        (self.since, self.voted) = (now, now);
+        self.since = now;
+        self.voted = now;
     }
 }
 
@@ -68,7 +69,8 @@ impl Participant {
     /// Asks those who may know.
     pub(super) fn inquire(&mut self, txn: Txn, ctx: &mut Context<Msg>) {
         let Some(branch) = ctx.disk().branches.get(txn) else { return };
-        let (coordinator, peers) = (branch.coordinator, branch.peers.clone());
+        let coordinator = branch.coordinator;
+        let peers = branch.peers.clone();
         ctx.count(INQUIRIES, 1);
         if let Some(doubt) = self.doubts.get_mut(txn) {
             doubt.count(ctx);

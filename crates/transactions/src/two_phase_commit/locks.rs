@@ -100,7 +100,8 @@ impl Locks {
         let places = self.places(item);
         let claims = &mut self.claims[places];
         for place in 0..claims.len() {
-            let (before, claim) = (&claims[..place], &claims[place]);
+            let before = &claims[..place];
+            let claim = &claims[place];
             if claim.held {
                 continue;
             }

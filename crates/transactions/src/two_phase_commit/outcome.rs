@@ -26,7 +26,9 @@ impl Coordinator {
         self.touched.push(txn);
         self.stage(txn, Stage::Committing);
         let Some(active) = self.active.get(txn) else { return };
-        let (client, looks, seen) = (active.client, active.looks, active.seen());
+        let client = active.client;
+        let looks = active.looks;
+        let seen = active.seen();
         let participants = active.parts.iter().map(|member| member.node).collect();
         let answer = Answer::Committed { txn, seen };
         if self.config.has(Bug::ReplyBeforeDecision)
@@ -97,6 +99,7 @@ impl Coordinator {
         self.touched.push(txn);
         self.active.remove(txn);
         ctx.disarm(Alarm::Coordinate(txn));
+        // If a crash loses this record, the decision is only sent once more.
         ctx.write_lazily(Write::Ended(txn));
     }
 

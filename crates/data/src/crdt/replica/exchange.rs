@@ -23,6 +23,7 @@ impl Replica {
         if seen.covers(self.document.seen()) {
             return;
         }
+        // A peer that is behind the log would get a gap, so it gets the whole state.
         if self.log.reaches(seen) || self.config.has(Bug::TruncatedLog) {
             send(peer, self.log.since(seen), ctx);
         } else {
@@ -61,6 +62,7 @@ impl Replica {
     }
 
     fn deliver(&mut self, peer: NodeId, change: &Arc<Change>, ctx: &mut Context<Msg>) {
+        // Operations are not idempotent: a second increment would count.
         if change.is_new_to(self.document.seen()) || self.config.has(Bug::AppliedTwice) {
             change.apply_to(&mut self.document);
             self.keep(change, None, ctx);

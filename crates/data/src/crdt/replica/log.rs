@@ -46,7 +46,8 @@ impl Log {
 
     /// The changes that a peer lacks: operations one by one, deltas merged into one.
     pub(super) fn since(&self, peer: &Dots) -> Vec<Arc<Change>> {
-        let (mut changes, mut merged) = (Vec::new(), None::<Document>);
+        let mut changes = Vec::new();
+        let mut merged = None::<Document>;
         for change in self.changes.iter().filter(|change| change.is_new_to(peer)) {
             match &**change {
                 Change::Delta(delta, _) => merged.get_or_insert_default().merge(delta),

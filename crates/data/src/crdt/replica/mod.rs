@@ -59,7 +59,8 @@ impl Replica {
 
     fn update(&mut self, client: NodeId, number: u64, op: Op, ctx: &mut Context<Msg>) {
         ctx.count(UPDATES, 1);
-        let (update, after) = (self.document.prepare(op, self.identity, ctx.clock()), self.document.seen().clone());
+        let update = self.document.prepare(op, self.identity, ctx.clock());
+        let after = self.document.seen().clone();
         let session = (number, update.dot);
         self.document.apply(&update);
         self.sessions.insert(client, session);

@@ -76,7 +76,8 @@ impl Dots {
         let from = self.0.partition_point(|own| (own.author, own.last + 1) < (run.author, run.first));
         let to = self.0.partition_point(|own| (own.author, own.first) <= (run.author, run.last + 1));
         for own in self.0.drain(from..to) {
-            (run.first, run.last) = (run.first.min(own.first), run.last.max(own.last));
+            run.first = run.first.min(own.first);
+            run.last = run.last.max(own.last);
         }
         self.0.insert(from, run);
     }

@@ -31,12 +31,13 @@ struct Follower {
     /// Whether it keeps up outside of the ISR. The high watermark then waits for it, or it might never reach it.
     joins: bool,
     /// Its fetch that is not answered yet.
-    waits: Option<Position>,
+    pending_fetch: Option<Position>,
 }
 
 impl Isr {
     pub(super) fn new(replica: &Replica, ctx: &mut Context<Msg>) -> Self {
-        let (leader, epoch_start) = (ctx.id(), replica.log(ctx).end().offset);
+        let leader = ctx.id();
+        let epoch_start = replica.log(ctx).end().offset;
         let mut followers = Vec::new();
         for node in replica.config.replicas(replica.partition).map(NodeId).filter(|node| *node != leader) {
             followers.push(Follower { node, target: epoch_start, ..Follower::default() });
@@ -55,12 +56,17 @@ impl Isr {
         }
         // A new leader's high watermark may be too low. All that earlier leaders committed lies before its epoch.
         let inherited = if replica.config.has(Bug::JoinsAtWatermark) { 0 } else { self.epoch_start };
+        // A fetch from before the known end was overtaken by a later one.
         let Some(follower) = self.follower(node).filter(|follower| from.offset >= follower.end) else { return };
         if from.offset >= follower.target {
-            (follower.lags, follower.joins) = (false, !replica.state.isr.contains(node.0));
+            follower.lags = false;
+            follower.joins = !replica.state.isr.contains(node.0);
             ctx.arm(Timer::Lag(replica.partition, node), replica.config.replica_lag);
         }
-        (follower.end, follower.target, follower.waits) = (from.offset, replica.log(ctx).end().offset, Some(from));
+        follower.end = from.offset;
+        follower.target = replica.log(ctx).end().offset;
+        follower.pending_fetch = Some(from);
+        // A member of the ISR can be elected, so it must have every committed record before it joins.
         if !follower.lags && from.offset >= replica.watermark.max(inherited) {
             follower.joins = false;
             self.propose(replica, replica.state.isr | Set::of(node.0), ctx);
@@ -69,7 +75,8 @@ impl Isr {
 
     pub(super) fn on_lag(&mut self, node: NodeId) {
         if let Some(follower) = self.follower(node) {
-            (follower.lags, follower.joins) = (true, false);
+            follower.lags = true;
+            follower.joins = false;
         }
     }
 
@@ -114,7 +121,7 @@ impl Isr {
     pub(super) fn feed(&mut self, replica: &Replica, ctx: &mut Context<Msg>) {
         let end = replica.log(ctx).end().offset;
         for follower in &mut self.followers {
-            let Some(from) = follower.waits.take_if(|from| from.offset < end) else { continue };
+            let Some(from) = follower.pending_fetch.take_if(|from| from.offset < end) else { continue };
             let entries = replica.log(ctx).since(from.offset).iter().take(replica.config.fetch_size as usize);
             answer(replica, follower.node, from, Fetched::Entries(entries.cloned().collect(), replica.watermark), ctx);
         }

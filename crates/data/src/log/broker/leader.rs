@@ -42,7 +42,8 @@ impl Leader {
         oldest: bool,
         ctx: &mut Context<Msg>,
     ) -> Result<(), Error> {
-        let (config, id) = (&replica.config, batch.id);
+        let config = &replica.config;
+        let id = batch.id;
         if config.acks == Acks::All && !replica.has_enough_in_sync() {
             return Err(Error::NotEnoughReplicas);
         }
@@ -58,6 +59,7 @@ impl Leader {
         if config.acks == Acks::Leader || (config.has(Bug::AcksDuplicateEarly) && known.is_some()) {
             ctx.send(sender, Msg::Produced { partition: replica.partition, batch: id, result: Ok(offset) });
         } else if config.acks == Acks::All {
+            // A duplicate waits too, because its first copy may not be committed yet.
             self.uncommitted.insert(offset, (sender, id));
         }
         self.advance(replica, ctx);
@@ -73,6 +75,7 @@ impl Leader {
     /// Does all that a change of the log, of a follower or of the ISR has made possible.
     pub(super) fn advance(&mut self, replica: &mut Replica, ctx: &mut Context<Msg>) {
         self.isr.shrink(replica, ctx);
+        // With too few replicas in sync, a committed record would have fewer copies than promised.
         if replica.has_enough_in_sync() {
             replica.watermark = replica.watermark.max(self.isr.replicated(replica, ctx));
         }

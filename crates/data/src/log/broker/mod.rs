@@ -157,8 +157,8 @@ impl Actor<Msg> for Broker {
     fn show(&self, disk: &Disk) -> Vec<Line> {
         let mut lines = Vec::new();
         for partition in 0..self.config.partitions {
-            let (entries, replica) =
-                (&disk.log(partition).entries, self.replicas().find(|it| it.partition == partition));
+            let entries = &disk.log(partition).entries;
+            let replica = self.replicas().find(|it| it.partition == partition);
             if let Some(Replica { state, watermark, .. }) = replica {
                 lines.push(Line::new(format!("t-{partition}"), state.to_string()));
                 lines.push(Line::new(format!("t-{partition} high watermark"), watermark.to_string()));

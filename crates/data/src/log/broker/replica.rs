@@ -62,12 +62,14 @@ impl Replica {
     }
 
     pub(super) fn on_fetched(&mut self, from: Position, result: Fetched, ctx: &mut Context<Msg>) {
+        // The log has changed since this fetch, so the answer no longer fits.
         if from != self.log(ctx).end() {
             return;
         }
         match result {
             Fetched::Entries(entries, watermark) => {
                 for entry in entries {
+                    // The leader's high watermark may lie beyond what this replica has.
                     self.watermark = watermark.min(entry.end());
                     self.append(entry, ctx);
                 }

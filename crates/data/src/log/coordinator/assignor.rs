@@ -11,7 +11,8 @@ use std::cmp::Reverse;
 /// In an eager rebalance no member owns anything, so each gets a range. In a cooperative one a partition that has to move is assigned
 /// to no member at first. Its owner gives it up and joins again, and the second round finds it free.
 pub(super) fn assign(config: &Config, members: &mut [Member]) {
-    let (partitions, count) = (config.partitions as usize, members.len());
+    let partitions = config.partitions as usize;
+    let count = members.len();
     let quota = |rank: usize| partitions / count + usize::from(rank < partitions % count);
     // The larger quotas go to those who own most, so that the fewest partitions move.
     members.order_by_key(|member| (Reverse(member.owned.len()), member.node));

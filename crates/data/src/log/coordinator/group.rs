@@ -25,6 +25,7 @@ fn commit(node: NodeId, generation: u32, offsets: &Offsets, ctx: &mut Context<Ms
     let group = &ctx.disk().group;
     let member = group.member(node).filter(|_| group.number == generation)?;
     for &(partition, offset) in offsets {
+        // Heartbeats can overtake each other, and an offset must not go back.
         if (member.assigned | member.owned).contains(partition) && offset > ctx.disk().committed(partition) {
             ctx.write(Change::Commit(partition, offset));
         }
@@ -71,6 +72,7 @@ impl Group {
         ctx: &mut Context<Msg>,
     ) {
         self.extend_session(node, ctx);
+        // A repeated join must not start another rebalance.
         if let Some(member) = ctx.disk().group.member(node).filter(|member| ticket <= member.ticket) {
             return announce(member, ctx);
         }

@@ -49,6 +49,7 @@ impl Transactions {
         let id = self.config.producer_id(producer);
         let state = stored(id, ctx);
         match (step, state.phase) {
+            // Only a newer session takes the id over. A late copy would fence its own successor.
             (Step::Init, _) if ctx.disk().sessions.get(&producer) < Some(&session) => {
                 self.take_over(id, Transaction { owner: producer, session, ..state }, ctx)
             }
@@ -108,7 +109,8 @@ impl Transactions {
         result: Result<Offset, Error>,
         ctx: &mut Context<Msg>,
     ) {
-        let (id, state) = (marker.producer, stored(marker.producer, ctx));
+        let id = marker.producer;
+        let state = stored(marker.producer, ctx);
         let Some(unmarked) = self.unmarked.get_mut(&id).filter(|_| marker.epoch == state.epoch) else { return };
         if result.is_err() {
             return ctx.arm(Timer::Transaction(id), self.config.retry_backoff);

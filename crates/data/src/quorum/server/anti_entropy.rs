@@ -11,7 +11,8 @@ use faultlab_core::engine::NodeId;
 
 impl Server {
     pub(super) fn offer_roots(&self, ctx: &mut Context<Msg>) {
-        let (config, me) = (&self.config, ctx.id());
+        let config = &self.config;
+        let me = ctx.id();
         for peer in config.servers().filter(|peer| *peer != me) {
             let shared = (0..config.nodes).filter(|range| [me, peer].iter().all(|it| config.is_replica(*it, *range)));
             let roots = shared.map(Branch::root).map(|root| (root, self.trees.hash(root)));

@@ -23,12 +23,14 @@ impl Server {
         write: Option<Object>,
         ctx: &mut Context<Msg>,
     ) {
+        // A refusal promises that the write has no effect, so a late copy must be refused too.
         if ctx.disk().refused.get(&client) >= Some(&number) {
             return reply((client, number), Reply::Unavailable, ctx);
         }
         let mut round = self.plan((client, number), key, write, ctx);
         let unreachable = self.replace(&mut round, &|slot| self.is_down(slot.server, ctx), ctx);
         let accepted = self.accepted.entry(client).or_default();
+        // A request that was accepted once may have reached a replica, and can no longer be refused.
         if round.slots.len() < round.missing && *accepted < number {
             ctx.count(UNAVAILABLE, 1);
             self.refusals += 1;

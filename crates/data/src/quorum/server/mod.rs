@@ -44,7 +44,9 @@ pub(super) struct Server {
 
 impl Server {
     pub(super) fn new(config: &Arc<Config>) -> Self {
-        let (rounds, accepted, detector) = (OrderedMap::new(), OrderedMap::new(), Detector::default());
+        let rounds = OrderedMap::new();
+        let accepted = OrderedMap::new();
+        let detector = Detector::default();
         Self { config: config.clone(), trees: Trees::default(), rounds, last_round: 0, accepted, detector, refusals: 0 }
     }
 

@@ -64,6 +64,7 @@ impl Server {
     pub(super) fn on_answer(&mut self, number: u64, from: NodeId, answer: Object, ctx: &mut Context<Msg>) {
         let Some(mut round) = self.rounds.remove(&number) else { return };
         let slot = round.slots.iter_mut().find(|slot| slot.server == from);
+        // A duplicated answer must not count twice towards the quorum.
         if let Some(slot) = slot.filter(|slot| slot.answer.is_none() || self.config.has(Bug::CountedTwice)) {
             match round.purpose {
                 Purpose::Read if self.config.has(Bug::LastAnswerWins) => round.object = answer.clone(),

@@ -40,7 +40,8 @@ impl Server {
         if !self.has_failed(self.term(ctx).primary) {
             self.candidacy = None;
         } else if self.candidacy.is_none() {
-            let (delay, rank) = (self.config.election_delay, self.rank(ctx));
+            let delay = self.config.election_delay;
+            let rank = self.rank(ctx);
             ctx.arm(Timer::Election, delay.times(2 * rank + 1)..=delay.times(2 * rank + 2));
             self.candidacy = Some(Candidacy::Waiting);
         }
@@ -64,11 +65,13 @@ impl Server {
     }
 
     pub(super) fn on_request_vote(&mut self, candidate: NodeId, replaces: Term, epoch: u64, ctx: &mut Context<Msg>) {
-        let (shard, now) = (self.config.shard_of(candidate), ctx.steady());
+        let shard = self.config.shard_of(candidate);
+        let now = ctx.steady();
         self.epoch = self.epoch.max(epoch);
         let is_needed = ctx.disk().map.terms[shard] == replaces && self.has_failed(replaces.primary);
         // The winner of the last vote needs time to announce itself.
         let too_soon = self.voted_at.get(&shard).is_some_and(|at| now.since(*at) < self.config.node_timeout.times(2));
+        // One vote in each epoch: two candidates cannot both get a majority.
         if self.primary.is_some() && epoch > ctx.disk().voted && is_needed && !too_soon {
             self.voted_at.insert(shard, now);
             ctx.write(Write::Vote(epoch, candidate));

@@ -63,7 +63,8 @@ impl Server {
     }
 
     pub(super) fn watch_peers(&mut self, ctx: &mut Context<Msg>) {
-        let (now, timeout) = (ctx.steady(), self.config.node_timeout);
+        let now = ctx.steady();
+        let timeout = self.config.node_timeout;
         let new =
             self.config.others(ctx.id()).filter(|server| self.peers[server.index()].advance(now, timeout)).count();
         if new > 0 {
@@ -77,6 +78,7 @@ impl Server {
             self.count_reports(server, ctx);
         }
         let reachable = ctx.disk().map.primaries().filter(|primary| self.peers[primary.index()].flag().is_none());
+        // The majority may be replacing this server, so it stops serving until it can have heard of that.
         if reachable.count() < self.config.majority() {
             self.rejoins = now + timeout.min(REJOIN_DELAY);
         }
@@ -114,7 +116,8 @@ impl Server {
     fn hear(&mut self, from: NodeId, gossip: Gossip, ctx: &Context<Msg>) {
         self.epoch = self.epoch.max(gossip.epoch);
         let peer = &mut self.peers[from.index()];
-        (peer.position, peer.report) = (gossip.position, (gossip.suspects, ctx.steady()));
+        peer.position = gossip.position;
+        peer.report = (gossip.suspects, ctx.steady());
     }
 
     /// Turns PFAIL into FAIL if enough primaries agree. A report counts for two node timeouts.

@@ -21,8 +21,8 @@ impl Server {
     /// The next step, if this server is the source of a migration.
     pub(super) fn migrate(&mut self, ctx: &mut Context<Msg>) {
         let map = ctx.disk().map.clone();
-        let migration = map.layout.migration.filter(|migration| migration.from == self.shard);
-        let (Some(primary), Some(migration)) = (&mut self.primary, migration) else { return };
+        let Some(primary) = &mut self.primary else { return };
+        let Some(migration) = map.layout.migration.filter(|migration| migration.from == self.shard) else { return };
         let left = ctx.disk().log.contents.values.iter().filter(|(key, _)| migration.contains(**key));
         let values: Values = left.take(self.config.batch as usize).map(|(key, value)| (*key, *value)).collect();
         let mut batch = outgoing(ctx.disk()).cloned();
@@ -45,10 +45,12 @@ impl Server {
     }
 
     pub(super) fn on_restore(&mut self, source: NodeId, batch: Arc<Batch>, ctx: &mut Context<Msg>) {
-        let (Some(primary), id) = (&mut self.primary, batch.id) else { return };
+        let Some(primary) = &mut self.primary else { return };
+        let id = batch.id;
         if self.config.has(Bug::RestoresTwice) && id <= ctx.disk().log.contents.imported {
             primary.append(Some(Change::Import(batch.clone())), ctx);
         }
+        // Importing a batch again would overwrite what clients have written here since.
         if id.version == ctx.disk().map.layout.version && id > ctx.disk().log.contents.imported {
             ctx.count(KEYS_MIGRATED, batch.values.len() as u64);
             primary.append(Some(Change::Import(batch)), ctx);

@@ -64,7 +64,8 @@ impl Server {
     }
 
     fn take_role(&mut self, ctx: &mut Context<Msg>) {
-        let (term, members) = (self.term(ctx), self.config.members(self.shard));
+        let term = self.term(ctx);
+        let members = self.config.members(self.shard);
         self.primary = (term.primary == ctx.id()).then(|| Primary::begin(term, members, self.config.durability(), ctx));
         self.candidacy = None;
     }

@@ -19,6 +19,7 @@ impl Server {
         asking: Option<u32>,
         ctx: &mut Context<Msg>,
     ) {
+        // A second copy of a write could overwrite a later value.
         if op.written().is_some() {
             if ctx.disk().received.contains(client, number) {
                 return;
@@ -57,6 +58,7 @@ impl Server {
         if self.config.has(Bug::NoAsk) {
             return None;
         }
+        // The key has left this server, and the target may not have it yet.
         if outgoing(ctx.disk()).is_some_and(|batch| batch.values.contains_key(&key)) {
             return Some(Reply::Refused("TRYAGAIN"));
         }

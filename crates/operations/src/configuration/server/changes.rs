@@ -49,8 +49,10 @@ impl Server {
 
     /// The revision that a change leads to, and the stage in which it begins; `None` if it is refused.
     fn next(&self, book: &Book, change: Change) -> Option<(Release, u32)> {
-        let (latest, last) = (book.latest(), self.config.last_stage());
+        let latest = book.latest();
+        let last = self.config.last_stage();
         match change {
+            // A second rollout would leave no tested revision to fall back to.
             Change::Publish(_) if book.stage() < last => None,
             Change::Publish(Quality::Malformed) if self.config.validate => None,
             Change::Publish(quality) => {
@@ -59,6 +61,7 @@ impl Server {
             }
             Change::Rollback => book.has_before().then(|| (self.back(book), last)),
             Change::Restore => {
+                // Revisions start again from the backup. The new history keeps the version above all earlier ones.
                 let Version { history, revision } = book.oldest().version;
                 Some((book.oldest().again(Version { history: history + 1, revision }), last))
             }

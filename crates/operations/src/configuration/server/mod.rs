@@ -51,8 +51,7 @@ impl Server {
     pub fn new(number: u32, config: &Arc<Config>) -> Self {
         let before = number.checked_sub(1).map(NodeId);
         let source = before.map(|before| if config.chained { before } else { FIRST });
-        let (config, held, rollout) = (Arc::clone(config), OrderedMap::new(), Rollout::default());
-        Self { config, source, copy: None, held, rollout }
+        Self { config: Arc::clone(config), source, copy: None, held: OrderedMap::new(), rollout: Rollout::default() }
     }
 
     /// The revisions that it knows.
@@ -76,6 +75,7 @@ impl Server {
             return ctx.send(instance, Msg::Settings(held.question, None));
         };
         self.held.insert(instance, held);
+        // The change may have happened between two questions of this instance.
         let has_news = self.meant(&book, instance).version > held.known;
         if has_news && !self.config.has(Bug::WaitsForNextChange) {
             return self.tell(instance, &book, ctx);
@@ -194,7 +194,8 @@ impl Actor<Msg> for Server {
         let Some(book) = self.book(disk) else { return vec![Line::new("settings", "none yet")] };
         let mut lines = vec![Line::new("latest", format!("{:?}", book.latest()))];
         if book.stage() < self.config.last_stage() {
-            let (stage, stages) = (book.stage() + 1, self.config.last_stage());
+            let stage = book.stage() + 1;
+            let stages = self.config.last_stage();
             lines.push(Line::new("rolled out", format!("stage {stage} of {stages}; others run {:?}", book.before())));
         }
         lines.push(Line::new("questions held", self.held.len().to_string()));

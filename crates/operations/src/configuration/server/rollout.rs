@@ -41,7 +41,8 @@ impl Server {
 
     /// A stage begins, unless the revision is for all instances.
     pub(super) fn begin_stage(&mut self, ctx: &mut Context<Msg>) {
-        (self.rollout.closing, self.rollout.well) = (None, OrderedSet::new());
+        self.rollout.closing = None;
+        self.rollout.well = OrderedSet::new();
         ctx.disarm(Timer::Stall);
         if !self.is_rolling_out(ctx) {
             ctx.disarm(Timer::Check);

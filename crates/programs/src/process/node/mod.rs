@@ -93,7 +93,8 @@ impl Remote {
     }
 
     fn send(&mut self, lines: &[String], ctx: &mut Context<Msg>) {
-        let (mut to_servers, mut to_operator) = (0, Vec::new());
+        let mut to_servers = 0;
+        let mut to_operator = Vec::new();
         for line in lines.iter().filter(|line| !line.is_empty()) {
             match Msg::parse(line, ctx.id(), self.directory) {
                 Ok((Some(to), message)) => {
@@ -112,7 +113,8 @@ impl Remote {
 
     /// Sends a request of the operator.
     fn set_up(&mut self, (kind, id): (&'static str, i64), mut body: Value, ctx: &mut Context<Msg>) {
-        (body["type"], body["msg_id"]) = (kind.into(), id.into());
+        body["type"] = kind.into();
+        body["msg_id"] = id.into();
         self.awaited = Some((kind, id));
         ctx.arm(Timer::Timeout, SETUP_TIMEOUT);
         self.deliver(OPERATOR, &body.to_string(), ctx);

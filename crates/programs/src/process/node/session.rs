@@ -32,8 +32,14 @@ pub(in super::super) struct Session {
 
 impl Session {
     pub(in super::super) fn new(config: Config, tape: Arc<Tape>) -> Self {
-        let (steps, folders, stopped) = Default::default();
-        Self { config, is_recording: tape.claim(), tape, steps, folders, stopped }
+        Self {
+            config,
+            is_recording: tape.claim(),
+            tape,
+            steps: Default::default(),
+            folders: Default::default(),
+            stopped: Default::default(),
+        }
     }
 
     /// How many steps the programs have made.
