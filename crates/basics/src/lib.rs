@@ -1,6 +1,7 @@
 //! What every other pattern is built from: requests, replies, and the uncertainty between them.
 
 pub mod echo;
+mod old_names;
 
 use faultlab_scenario::Group;
 

@@ -5,6 +5,7 @@
 
 pub mod barrier;
 pub mod business;
+mod old_names;
 pub mod outbox;
 pub mod saga;
 pub mod tcc;

@@ -4,7 +4,7 @@
 //! may never have been executed. With the other guarantees it does, and the server may execute it twice.
 
 use super::bugs::Bug;
-use super::message::{Alarm, Answer, Echo, Memory, Msg, RequestId, Write};
+use super::message::{Answer, Echo, Memory, Msg, RequestId, Timer, Write};
 use super::{Config, Delivery, Numbering, RETRIES};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
@@ -55,7 +55,7 @@ impl Actor<Msg> for Client {
         }
     }
 
-    fn on_timer(&mut self, timer: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         match self.requests.on_timer(timer, ctx) {
             Some(Event::Repeated(_)) => ctx.count(RETRIES, 1),
             // Perhaps the server has executed the request, and perhaps it has not.

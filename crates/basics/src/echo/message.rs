@@ -8,6 +8,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
+#[doc(hidden)]
+pub use crate::old_names::Alarm;
+
 /// The number of a request, unique for its client and ascending.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);
@@ -34,7 +37,7 @@ pub enum Msg {
 
 /// The timers of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Alarm {
+pub enum Timer {
     /// No reply came in time.
     Retry,
     /// The operation has taken too long altogether.
@@ -42,7 +45,7 @@ pub enum Alarm {
 }
 
 /// A client has one request open at a time, so its timers need no number.
-impl From<client::Timer> for Alarm {
+impl From<client::Timer> for Timer {
     fn from(timer: client::Timer) -> Self {
         match timer {
             client::Timer::Retry(_) => Self::Retry,
@@ -121,7 +124,7 @@ impl Durable for Memory {
 }
 
 impl Protocol for Msg {
-    type Timer = Alarm;
+    type Timer = Timer;
     type Op = Echo;
     type Ret = Answer;
     type Disk = Memory;

@@ -45,6 +45,8 @@ impl Pattern for Failover {
     const AIMS: &'static [&'static str] = &["primary", "primary", "primary", "replica", "monitor"];
     const STAY_DOWN: &'static [&'static str] = &["primary", "primary", "replica", "monitor", "monitor"];
     const CLIENTS_FAIL: bool = true;
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
+        &[("operations-succeed-in-the-calm", "operations-succeed-when-healthy")];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.all_problems()).collect()

@@ -35,7 +35,7 @@ pub enum Reply {
     Done(Answer),
     /// This server is responsible for the key.
     Moved(NodeId),
-    /// The client shall ask this server once, because of the migration with this number.
+    /// The client must ask this server once, because of the migration with this number.
     Ask(NodeId, u32),
     /// The client may try again later. The word is the error of Redis.
     Refused(&'static str),

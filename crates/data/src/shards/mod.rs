@@ -64,6 +64,8 @@ impl Pattern for Shards {
     const AIMS: &'static [&'static str] = &["primary", "primary", "primary", "replica"];
     const STAY_DOWN: &'static [&'static str] = &["primary", "primary", "primary", "replica", "leader", "leader"];
     const CLIENTS_FAIL: bool = true;
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
+        &[("operations-succeed-in-the-calm", "operations-succeed-when-healthy")];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.all_problems()).collect()

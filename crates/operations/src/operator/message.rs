@@ -135,14 +135,14 @@ pub enum Timer {
 /// What users do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
 pub enum Op {
-    /// Wish for a cluster with so many members, or for another number of them.
+    /// Create a cluster with so many members, or change their number.
     Scale {
         /// The cluster.
         cluster: u32,
         /// How many members.
         members: u32,
     },
-    /// Wish for the next release.
+    /// Upgrade to the next release.
     Upgrade {
         /// The cluster.
         cluster: u32,

@@ -37,7 +37,7 @@ use message::{Msg, Op};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Trigger {
-    /// The state: it compares what is with what is wished for.
+    /// The state: it compares the actual with the desired state.
     Level,
     /// The events: for each change it does what the change calls for.
     Edge,
@@ -121,7 +121,7 @@ faultlab_kit::planted_bugs! {
         "Operators for Cassandra and ZooKeeper deleted volumes in use: instaclustr/cassandra-operator #402 and #407, pravega/zookeeper-operator #312, found by Sieve (OSDI 2022).";
     GeneratedNames = "generated-names", caught by "one-process-per-member" in "generated_names":
         "The store makes up the names of members, and the operator does not wait until its copy shows what it has created. It creates a second member for the same volume.";
-        "KubeRay started more pods than wished for, because its copy was old: ray-project/kuberay #704 and #715.";
+        "KubeRay started more pods than desired, because its copy was old: ray-project/kuberay #704 and #715.";
     KeepsLeading = "keeps-leading", caught by "one-leader-at-a-time" in "keeps_leading":
         "A leader whose renewals fail goes on until it reads that another replica has the lease.";
         "client-go's election did so at first: kubernetes/kubernetes #23731. Cilium's operator went on while it shut down: cilium/cilium #42920.";
@@ -129,7 +129,7 @@ faultlab_kit::planted_bugs! {
         "The operator decides by its copy alone that all members work, and takes away the next one. Its last deletion is not in there yet.";
         "The OpenSearch operator took two members of a quorum away at once: opensearch-project/opensearch-k8s-operator #1471.";
     BlindUpdate = "blind-update", caught by "no-wish-is-lost" in "blind_update":
-        "The operator writes its status without naming the version that it has read. This also writes the old wish back, if a user has changed it meanwhile.";
+        "The operator writes its status without naming the version that it has read. This also writes the old desired state back, if a user has changed it meanwhile.";
         "Kubernetes has resourceVersion, and later a separate subresource for the status, because updates overwrote each other.";
     EarlyFinalizer = "early-finalizer", caught by "nothing-is-left-behind" in "early_finalizer":
         "The operator removes the finalizer before the volumes are deleted. No controller looks for them afterwards.";
@@ -225,8 +225,7 @@ impl Pattern for ControlPlane {
     type Load = Load;
 
     const NAME: &'static str = "operator";
-    const SUMMARY: &'static str =
-        "an operator that turns wishes into clusters, and the control plane through which it sees them";
+    const SUMMARY: &'static str = "an operator that reconciles clusters with their desired state, and the control plane through which it sees them";
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["store", "api", "leader", "standby", "host"];
     const STAY_DOWN: &'static [&'static str] = &["leader", "api", "standby"];
@@ -316,7 +315,7 @@ impl Pattern for ControlPlane {
             Box::new(properties::Records::default()),
             Box::new(properties::Answers::new(config)),
             Box::new(properties::Nodes::new(config)),
-            Box::new(properties::Calm::new(config, load)),
+            Box::new(properties::Liveness::new(config, load)),
             Box::new(properties::lookahead(config)),
             Box::new(Deadline::new(config.give_up)),
             Box::new(

@@ -1,4 +1,4 @@
-//! What the store keeps: clusters that users wish for, their members and volumes, and the lease of the operators.
+//! What the store keeps: the desired state of clusters, their members and volumes, and the lease of the operators.
 
 use faultlab_core::engine::NodeId;
 
@@ -69,14 +69,14 @@ pub enum Body {
     Volume,
 }
 
-/// What users wish for.
+/// The desired state of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Spec {
     /// How many members.
     pub members: u32,
     /// Which release they run.
     pub release: u32,
-    /// The operation that changed the wish last.
+    /// The operation that changed the desired state last.
     pub by: u64,
 }
 
@@ -118,7 +118,7 @@ pub struct Member {
 }
 
 impl Object {
-    /// Wish and status, if it is a cluster.
+    /// Desired state and status, if it is a cluster.
     pub fn cluster(&self) -> Option<(Spec, Status)> {
         if let Body::Cluster(spec, status) = self.body { Some((spec, status)) } else { None }
     }

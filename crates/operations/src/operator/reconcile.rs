@@ -1,4 +1,4 @@
-//! The heart of the operator: compares what is with what is wished for, and names the next change.
+//! The heart of the operator: compares the actual with the desired state, and names the next change.
 //!
 //! It is a function of the present state alone. It knows no events, so it does not matter which of them came twice, in another order or never.
 //! It names one change at a time, and looks again when that shows.
@@ -55,7 +55,7 @@ pub fn next(catalog: &Catalog, cluster: u32, hosts: &[NodeId], fresh: u64, confi
             return Some(delete(old[fresh as usize % old.len()], config));
         }
     }
-    // What was decided is carried out, whatever the wish is now: that member may be gone already, and the copy does not show it yet.
+    // What was decided is carried out, whatever the desired state is now: that member may be gone already, and the copy does not show it yet.
     if let Some(member) = catalog.members(cluster).find(|member| member.uid == status.replacing) {
         return Some(delete(member, config));
     }

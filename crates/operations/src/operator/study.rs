@@ -37,9 +37,9 @@ const RETRIES: Model =
             Parameter::length("backoff", "The first pause", Span::from_millis(5), Span::from_millis(1), Span::from_secs(1)),
         ]);
 
-/// Whether the clusters become as wished for.
+/// Whether the clusters reach their desired state.
 const CONVERGES: Model =
-    Model::new("operator-converges", "Whether all clusters are as wished for in the end", disturbances, converged)
+    Model::new("operator-converges", "Whether all clusters are in their desired state in the end", disturbances, converged)
         .with_source(
             "An operator that acts upon the state reaches the same end whichever events were lost, repeated or late, in finitely many looks. \
              One that acts upon events does not, and how often it fails depends on the run",
@@ -58,7 +58,7 @@ fn setup(config: &Config, load: &Load, seed: u64, duration: Span) -> Setup<Msg> 
     setup
 }
 
-/// A calm control plane whose only user does this.
+/// A healthy control plane whose only user does this.
 fn told(config: &Config, asked: &[(u64, Op)], seed: u64, duration: Span) -> Setup<Msg> {
     let load = Load { users: 1, ..Load::default() };
     let mut setup = setup(config, &load, seed, duration);
@@ -145,7 +145,7 @@ fn count_tries(values: &Values, _: usize, seed: u64) -> Vec<Span> {
     let lost = Change::Select(Selection { kind: Some("write".into()), which: Which::All }, MessageFault::Drop);
     setup.faults = vec![Fault { at: Time::ZERO + leads, lasts: None, action: Action::Window(links, lost) }];
     let mut world = World::new(setup);
-    // The first try leaves as soon as the operator sees the wish.
+    // The first try leaves as soon as the operator sees the desired state.
     let mut first = None;
     while let Some(step) = world.step() {
         if first.is_none() && world.stats().note(RECONCILES.name) > 0 {

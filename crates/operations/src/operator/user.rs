@@ -1,7 +1,7 @@
-//! A user: reads a cluster, changes the wish, and writes it back.
+//! A user: reads a cluster, changes the desired state, and writes it back.
 //!
 //! If the cluster has changed meanwhile, the store refuses the write, and the user reads it again. After a request without an
-//! answer a refusal says little: an earlier copy may have been written, and be the very reason. The wish carries the operation that changed
+//! answer a refusal says little: an earlier copy may have been written, and be the very reason. The desired state carries the operation that changed
 //! it last, so the user can look.
 
 use super::catalog::Interest;

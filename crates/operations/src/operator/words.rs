@@ -21,7 +21,7 @@ impl Debug for Body {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
             Self::Cluster(spec, status) => {
-                write!(f, "{} members of release {} wished for, {} slots", spec.members, spec.release, status.size)?;
+                write!(f, "{} desired members of release {}, {} slots", spec.members, spec.release, status.size)?;
                 if status.replacing > 0 {
                     write!(f, ", replacing uid {}", status.replacing)?;
                 }

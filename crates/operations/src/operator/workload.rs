@@ -1,4 +1,4 @@
-//! What users do: they wish for clusters, change them, evict members, and delete clusters.
+//! What users do: they create clusters, change them, evict members, and delete clusters.
 
 use super::Load;
 use super::message::{Answer, Msg, Op};

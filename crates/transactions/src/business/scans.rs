@@ -1,7 +1,7 @@
 //! What a scan owes: it repeats each call that is due, and puts the next repetition off.
 //!
 //! A call that stays due is either never repeated, or repeated at every scan. This shows only while the receiver does not answer, so no
-//! property of the calm can see it.
+//! liveness property can see it.
 
 use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;

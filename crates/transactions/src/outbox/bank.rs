@@ -55,7 +55,7 @@ impl Bank {
         ctx.send(from, Msg::Paid { deal, committed });
     }
 
-    /// The change and what tells of it. Only an outbox makes the two one.
+    /// The change and its event. Only an outbox writes the two atomically.
     fn commit(&mut self, deal: DealId, lines: Lines, events: &Events, ctx: &mut Context<Msg>) {
         let early =
             self.config.publishing == Publishing::PublishThenCommit || self.config.has(Bug::PublishBeforeDurable);

@@ -7,7 +7,7 @@ use super::bugs::Bug;
 use super::config::{self, Config, Load};
 use super::message::{Answer, Msg};
 use super::properties::Promises;
-use super::{COUNTERS, calm, studies, vary};
+use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
@@ -27,8 +27,7 @@ impl Pattern for Outbox {
     type Load = Load;
 
     const NAME: &'static str = "outbox";
-    const SUMMARY: &'static str =
-        "a change and the event that tells of it, published at least once and consumed exactly once";
+    const SUMMARY: &'static str = "a database change and its event, published at least once and consumed exactly once";
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["bank", "broker"];
     const CLIENTS_FAIL: bool = true;
@@ -87,7 +86,7 @@ impl Pattern for Outbox {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
-        std::iter::once(promises).chain(calm::monitors(config)).collect()
+        std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -21,9 +21,9 @@ pub(super) const ALL: &[Study] = &[CRASHES];
 const CRASHES: Study = Study {
     name: "outbox-crashes",
     about: "Effect of a crash of the producer at a random moment of the 100 ms in which a transfer is committed and published",
-    source: "An outbox loses nothing and tells of nothing that did not happen, and repeats an event for each crash between publishing and \
+    source: "An outbox loses no event and publishes none without its change, and repeats an event for each crash between publishing and \
              marking: a message to the broker, its sync, a message back and the producer's sync, 10 ms each. A dual write loses an event for each \
-             crash between commit and publication (20 ms); the other way round it tells of what did not happen for each crash between \
+             crash between commit and publication (20 ms); the other way round it publishes an event without its change for each crash between \
              publication and the end of the commit's sync (10 ms)",
     assumes: "Messages and syncs take 10 ms each; the application does not repeat its request",
     measures: Measurement::Happens,

@@ -67,10 +67,10 @@ impl Monitor<Msg> for Answers {
         self.look_at = now + self.timeout.times(2);
         let known = std::mem::take(&mut self.waits);
         let ready = |id| world.is_up(id) && world.waiting(id) == 0;
-        let Some(calm) = world.fault_free_since().filter(|_| world.ids().all(ready)) else { return };
+        let Some(healed) = world.fault_free_since().filter(|_| world.ids().all(ready)) else { return };
         for wait @ (client, deal, ended) in world.ids().filter_map(|id| wait_of(id, world)) {
             let clock = world.steady_clock(client);
-            let first = known.iter().find(|(old, since, _)| *old == wait && calm < *since);
+            let first = known.iter().find(|(old, since, _)| *old == wait && healed < *since);
             let first @ (_, since, shown) = first.copied().unwrap_or((wait, now, clock));
             let waited = now.since(since).min(clock.since(shown));
             if waited > self.timeout.times(3) + world.slowest().times(STEPS) {

@@ -17,10 +17,10 @@
 mod answers;
 pub mod application;
 mod bugs;
-mod calm;
 mod choreography;
 mod config;
 pub mod disk;
+mod liveness;
 pub mod message;
 mod odds;
 pub mod orchestrator;

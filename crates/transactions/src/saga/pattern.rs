@@ -8,7 +8,7 @@ use super::message::{Answer, Msg};
 use super::orchestrator::Orchestrator;
 use super::participant::Participant;
 use super::properties::Promises;
-use super::{COUNTERS, calm, studies, vary};
+use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
@@ -28,7 +28,7 @@ impl Pattern for Saga {
     type Load = Load;
 
     const NAME: &'static str = "saga";
-    const SUMMARY: &'static str = "a row of local transactions, each with a compensation that takes it back";
+    const SUMMARY: &'static str = "a sequence of local transactions, each with a compensating action";
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["participant", "orchestrator"];
     const CLIENTS_FAIL: bool = true;
@@ -88,7 +88,7 @@ impl Pattern for Saga {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
-        std::iter::once(promises).chain(calm::monitors(config)).collect()
+        std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

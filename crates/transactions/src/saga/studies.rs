@@ -20,7 +20,7 @@ const SOURCE: &str = "k steps one after the other, each of which fails for good 
 const ASSUMES: &str = "No message is lost, and every account has enough money";
 const TRIALS: u32 = 10_000;
 
-/// How many sagas end well.
+/// How many sagas succeed.
 const SUCCESS: Study = Study {
     name: "saga-success",
     about: "How often all steps of a saga succeed",

@@ -48,11 +48,11 @@ impl Expiry {
 impl Seen {
     /// Follows the participant's timer, and tells whether this step was a whole scan.
     fn has_scanned(&mut self, node: NodeId, world: &World<Msg>) -> bool {
-        let alarm = world.timers(node).find(|(timer, _)| *timer == Timer::Scan);
-        self.unplanned = (alarm.is_none() && world.is_up(node)).then(|| self.unplanned.unwrap_or(world.now()));
+        let armed = world.timers(node).find(|(timer, _)| *timer == Timer::Scan);
+        self.unplanned = (armed.is_none() && world.is_up(node)).then(|| self.unplanned.unwrap_or(world.now()));
         let set = world.local_clock(node).as_nanos().wrapping_sub(world.steady_clock(node).as_nanos());
         let epoch = (world.incarnation(node), set);
-        let plan = alarm.and_then(|(_, at)| Some((at?, epoch)));
+        let plan = armed.and_then(|(_, at)| Some((at?, epoch)));
         std::mem::replace(&mut self.plan, plan) == Some((world.now(), epoch))
             && plan.is_some_and(|(at, _)| at > world.now())
     }
@@ -103,8 +103,8 @@ impl Monitor<Msg> for Expiry {
                 findings.violated(&ON_TIME, text);
             }
             if let Some(since) = seen.unplanned.filter(|_| !seen.reserved.is_empty() && world.waiting(node) == 0)
-                && let Some(calm) = world.fault_free_since()
-                && world.now() > since.max(calm) + expiry + world.slowest().times(10)
+                && let Some(healed) = world.fault_free_since()
+                && world.now() > since.max(healed) + expiry + world.slowest().times(10)
             {
                 findings
                     .violated(&ON_TIME, format!("{name} holds a reservation, but has planned no scan since {since}"));

@@ -51,7 +51,7 @@ impl Manager {
     }
 
     /// The application asks for a decision. The first decision is final, whether the application or the manager made it.
-    fn on_wish(&mut self, client: NodeId, deal: DealId, confirm: bool, ctx: &mut Context<Msg>) {
+    fn on_request(&mut self, client: NodeId, deal: DealId, confirm: bool, ctx: &mut Context<Msg>) {
         let standing = match ctx.disk().log.standing(deal) {
             Standing::Decided(false) if confirm && self.config.has(Bug::LateSubmitWins) => Standing::Open,
             standing => standing,
@@ -165,8 +165,8 @@ impl Actor<Msg> for Manager {
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
             Msg::Begin { deal, parts } => self.on_begin(from, deal, parts, ctx),
-            Msg::Submit { deal } => self.on_wish(from, deal, true, ctx),
-            Msg::Abort { deal } => self.on_wish(from, deal, false, ctx),
+            Msg::Submit { deal } => self.on_request(from, deal, true, ctx),
+            Msg::Abort { deal } => self.on_request(from, deal, false, ctx),
             Msg::Done { deal, kept } => self.on_done(from, deal, kept, ctx),
             Msg::Overdue { deal } => self.on_overdue(from, deal, ctx),
             // What is for applications and participants.

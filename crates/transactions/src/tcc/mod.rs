@@ -14,10 +14,10 @@
 
 pub mod application;
 mod bugs;
-mod calm;
 mod config;
 pub mod disk;
 mod expiry;
+mod liveness;
 pub mod manager;
 pub mod message;
 pub mod participant;

@@ -7,7 +7,7 @@ use super::manager::Manager;
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::properties::Promises;
-use super::{COUNTERS, calm, studies, vary};
+use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
@@ -83,7 +83,7 @@ impl Pattern for Tcc {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(&config.business));
-        std::iter::once(promises).chain(calm::monitors(config)).collect()
+        std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

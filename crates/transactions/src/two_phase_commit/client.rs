@@ -2,7 +2,7 @@
 
 use super::config::Config;
 use super::disk::Write;
-use super::message::{Alarm, Answer, Msg};
+use super::message::{Answer, Msg, Timer};
 use super::txn::Serial;
 use super::{GIVEN_UP, RETRIES};
 use crate::business::Deal;
@@ -68,7 +68,7 @@ impl Client {
     fn ask(&self, ctx: &mut Context<Msg>) {
         let Some(Open { serial, deal, .. }) = &self.open else { return };
         ctx.send(self.coordinator, Msg::Begin { serial: *serial, epoch: self.epoch, deal: deal.clone() });
-        ctx.arm(Alarm::Retry, self.retry);
+        ctx.arm(Timer::Retry, self.retry);
     }
 
     fn finish(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
@@ -78,8 +78,8 @@ impl Client {
             Answer::Aborted(_) if open.anew => Answer::Unknown,
             answer => answer,
         };
-        ctx.disarm(Alarm::Retry);
-        ctx.disarm(Alarm::GiveUp(open.op));
+        ctx.disarm(Timer::Retry);
+        ctx.disarm(Timer::GiveUp(open.op));
         ctx.reply(open.op, answer);
         self.begin(ctx);
     }
@@ -107,13 +107,13 @@ impl Actor<Msg> for Client {
         }
     }
 
-    fn on_timer(&mut self, timer: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         match timer {
-            Alarm::Retry => {
+            Timer::Retry => {
                 ctx.count(RETRIES, 1);
                 self.ask(ctx);
             }
-            Alarm::GiveUp(op) => {
+            Timer::GiveUp(op) => {
                 ctx.count(GIVEN_UP, 1);
                 if self.open.as_ref().is_some_and(|open| open.op == op) {
                     return self.finish(Answer::Unknown, ctx);
@@ -121,7 +121,7 @@ impl Actor<Msg> for Client {
                 self.waiting.retain(|(waiting, _)| *waiting != op);
                 ctx.reply(op, Answer::Unknown);
             }
-            Alarm::Coordinate(_) | Alarm::Participate(_) => {}
+            Timer::Coordinate(_) | Timer::Participate(_) => {}
         }
     }
 
@@ -129,7 +129,7 @@ impl Actor<Msg> for Client {
         if self.waiting.len() >= MOST_WAITING {
             return ctx.reply(id, Answer::Unknown);
         }
-        ctx.arm(Alarm::GiveUp(id), self.give_up);
+        ctx.arm(Timer::GiveUp(id), self.give_up);
         self.waiting.push_back((id, deal));
         self.begin(ctx);
     }

@@ -5,7 +5,7 @@
 use super::bugs::Bug;
 use super::config::{Config, Phases};
 use super::disk::{Write, latest};
-use super::message::{Alarm, Answer, Msg, Seen, Vote};
+use super::message::{Answer, Msg, Seen, Timer, Vote};
 use super::participant::force;
 use super::txn::{Decision, Serial, Ticket, Txn, Why};
 use super::{ABORTS, COMMITS, RESENDS, TIMEOUTS};
@@ -166,7 +166,7 @@ impl Coordinator {
             }
         }
         ctx.arm(
-            Alarm::Coordinate(txn),
+            Timer::Coordinate(txn),
             if stage == Stage::Local { self.config.resend } else { self.config.vote_timeout },
         );
     }
@@ -204,7 +204,7 @@ impl Coordinator {
         for Member { node, ticket, .. } in &active.parts {
             ctx.send(*node, Msg::Prepare { txn, ticket: *ticket, peers: peers.clone() });
         }
-        ctx.arm(Alarm::Coordinate(txn), self.config.vote_timeout);
+        ctx.arm(Timer::Coordinate(txn), self.config.vote_timeout);
     }
 
     /// A participant speaks of a transaction that this coordinator does not know. If it was aborted since this start the
@@ -258,7 +258,7 @@ impl Coordinator {
     pub(super) fn end_look(&mut self, txn: Txn, ctx: &mut Context<Msg>) {
         let Some(active) = self.active.remove(txn) else { return };
         self.touched.push(txn);
-        ctx.disarm(Alarm::Coordinate(txn));
+        ctx.disarm(Timer::Coordinate(txn));
         if let Some((client, serial)) = active.client {
             let answer = Answer::Committed { txn, seen: active.seen() };
             self.tell(client, serial, answer, ctx);
@@ -278,7 +278,7 @@ impl Coordinator {
     /// The only participant has decided.
     pub(super) fn on_local_end(&mut self, txn: Txn, refused: Option<Why>, seen: Seen, ctx: &mut Context<Msg>) {
         let Some(active) = self.active.remove(txn) else { return };
-        ctx.disarm(Alarm::Coordinate(txn));
+        ctx.disarm(Timer::Coordinate(txn));
         let Some((client, serial)) = active.client else { return };
         ctx.count(if refused.is_none() { COMMITS } else { ABORTS }, 1);
         let answer = refused.map_or(Answer::Committed { txn, seen }, Answer::Aborted);
@@ -354,9 +354,9 @@ impl Actor<Msg> for Coordinator {
         }
     }
 
-    fn on_timer(&mut self, timer: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         self.touched.clear();
-        if let Alarm::Coordinate(txn) = timer {
+        if let Timer::Coordinate(txn) = timer {
             self.on_overdue(txn, ctx);
         }
     }

@@ -14,7 +14,7 @@
 use super::bugs::Bug;
 use super::config::{Phases, Termination};
 use super::disk::{State, Write};
-use super::message::{Alarm, Msg};
+use super::message::{Msg, Timer};
 use super::participant::{Participant, force, micros};
 use super::txn::{Decision, Txn};
 use super::{CONCLUDED, IN_DOUBT_US, INQUIRIES, LOCK_TIME_US};
@@ -80,7 +80,7 @@ impl Participant {
             let me = ctx.id();
             peers.iter().filter(|peer| **peer != me).for_each(|peer| ctx.send(*peer, Msg::Inquire { txn }));
         }
-        ctx.arm(Alarm::Participate(txn), self.config.inquire);
+        ctx.arm(Timer::Participate(txn), self.config.inquire);
     }
 
     /// Another node asks for the outcome of a transaction.
@@ -119,7 +119,7 @@ impl Participant {
             Some(State::Prepared) => {
                 self.touch(txn);
                 force(ctx, Write::PreCommitted(txn));
-                ctx.arm(Alarm::Participate(txn), self.config.inquire);
+                ctx.arm(Timer::Participate(txn), self.config.inquire);
             }
             Some(State::PreCommitted | State::Committed) => {}
             Some(State::Aborted) | None => return,

@@ -16,7 +16,7 @@ use std::ops::Range;
 pub enum Waiting {
     /// It waits for its turn. A cycle of waiting transactions ends when a coordinator times out.
     Queue,
-    /// It waits if it is older than all who hold it or wait for it, and is refused if not: no circle can close
+    /// It waits if it is older than all who hold it or wait for it, and is refused if not: no cycle can form
     /// (Rosenkrantz, Stearns and Lewis, 1978).
     WaitDie,
     /// It is refused.

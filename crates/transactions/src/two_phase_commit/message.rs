@@ -8,6 +8,9 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::old_names::Alarm;
+
 /// What a participant saw in the accounts that it was asked to look at, in their order; `None` if it was asked to change
 /// something.
 pub type Seen = Option<Arc<[Amount]>>;
@@ -142,7 +145,7 @@ pub enum Vote {
 
 /// The timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Alarm {
+pub enum Timer {
     /// A coordinator has waited long enough for what it needs next.
     Coordinate(Txn),
     /// A participant has waited long enough to be asked for its vote, or to be told the decision.
@@ -181,7 +184,7 @@ impl Answer {
 }
 
 impl Protocol for Msg {
-    type Timer = Alarm;
+    type Timer = Timer;
     type Op = Deal;
     type Ret = Answer;
     type Disk = Disk;

@@ -20,13 +20,13 @@
 //! Accounts, books and transfers are the [business](super::business) that all patterns of distributed transactions share.
 
 pub mod bugs;
-mod calm;
 mod claims;
 pub mod client;
 mod config;
 pub mod coordinator;
 pub mod disk;
 pub mod doubt;
+mod liveness;
 pub mod locks;
 mod lookahead;
 pub mod message;

@@ -6,7 +6,7 @@
 use super::bugs::Bug;
 use super::coordinator::{Active, Coordinator, Member, Stage};
 use super::disk::Write;
-use super::message::{Alarm, Answer, Msg};
+use super::message::{Answer, Msg, Timer};
 use super::participant::force;
 use super::txn::{Decision, Txn, Why};
 use super::{ABORTS, COMMITS};
@@ -57,7 +57,7 @@ impl Coordinator {
     pub(super) fn abort(&mut self, txn: Txn, refused: Option<NodeId>, why: Why, ctx: &mut Context<Msg>) {
         let Some(active) = self.active.remove(txn) else { return };
         self.touched.push(txn);
-        ctx.disarm(Alarm::Coordinate(txn));
+        ctx.disarm(Timer::Coordinate(txn));
         for member in active.parts.iter().filter(|member| !member.left && Some(member.node) != refused) {
             ctx.send(member.node, Msg::Decide { txn, decision: Decision::Abort });
         }
@@ -84,7 +84,7 @@ impl Coordinator {
             };
             ctx.send(*node, message);
         }
-        ctx.arm(Alarm::Coordinate(txn), patience);
+        ctx.arm(Timer::Coordinate(txn), patience);
     }
 
     /// A participant has carried a commit out.
@@ -98,7 +98,7 @@ impl Coordinator {
     pub(super) fn forget(&mut self, txn: Txn, ctx: &mut Context<Msg>) {
         self.touched.push(txn);
         self.active.remove(txn);
-        ctx.disarm(Alarm::Coordinate(txn));
+        ctx.disarm(Timer::Coordinate(txn));
         // If a crash loses this record, the decision is only sent once more.
         ctx.write_lazily(Write::Ended(txn));
     }

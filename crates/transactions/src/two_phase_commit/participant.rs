@@ -9,7 +9,7 @@ use super::config::Config;
 use super::disk::Write;
 use super::doubt::Doubt;
 use super::locks::{Got, Locks};
-use super::message::{Alarm, Msg};
+use super::message::{Msg, Timer};
 use super::txn::{Decision, Serial, Ticket, Txn, Why};
 use super::vote::answered;
 use super::{FORCED_WRITES, IDLE_ABORTS, LOCK_REFUSALS, LOCK_TIME_US, LOCK_WAITS};
@@ -95,7 +95,7 @@ impl Participant {
         self.ticket.0 += 1;
         work.ticket = self.ticket;
         self.working.insert(txn, work);
-        ctx.arm(Alarm::Participate(txn), self.config.idle_timeout);
+        ctx.arm(Timer::Participate(txn), self.config.idle_timeout);
         self.lock(txn, ctx);
     }
 
@@ -151,7 +151,7 @@ impl Participant {
     pub(super) fn drop_work(&mut self, txn: Txn, ctx: &mut Context<Msg>) -> Option<Work> {
         let work = self.working.remove(txn)?;
         self.touch(txn);
-        ctx.disarm(Alarm::Participate(txn));
+        ctx.disarm(Timer::Participate(txn));
         ctx.count(LOCK_TIME_US, micros(work.since, ctx.clock()));
         self.unlock(txn, &work.lines);
         Some(work)
@@ -209,7 +209,7 @@ impl Participant {
     /// is final. Only the acknowledgement waits.
     pub(super) fn settle(&mut self, txn: Txn, coordinator: NodeId, decision: Decision, ctx: &mut Context<Msg>) {
         self.touch(txn);
-        ctx.disarm(Alarm::Participate(txn));
+        ctx.disarm(Timer::Participate(txn));
         if let Some(mut doubt) = self.doubts.remove(txn) {
             doubt.count(ctx);
         }
@@ -290,9 +290,9 @@ impl Actor<Msg> for Participant {
         self.go_on(ctx);
     }
 
-    fn on_timer(&mut self, timer: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         self.touched.clear();
-        let Alarm::Participate(txn) = timer else { return };
+        let Timer::Participate(txn) = timer else { return };
         match self.doubts.contains(txn) {
             true => self.still_in_doubt(txn, ctx),
             // The coordinator has forgotten it or is gone, and nothing was promised.

@@ -8,7 +8,7 @@ use super::lookahead::Lookahead;
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::properties::Promises;
-use super::{COUNTERS, calm, studies, vary};
+use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
@@ -33,6 +33,8 @@ impl Pattern for TwoPhaseCommit {
     const ESSAY: &'static str = include_str!("README.md");
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "in-doubt"];
     const CLIENTS_FAIL: bool = true;
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
+        &[("no-stall-in-the-calm", "no-stall-when-healthy")];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config::problems(config, load)
@@ -98,7 +100,7 @@ impl Pattern for TwoPhaseCommit {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         let lookahead: Box<dyn Monitor<Msg>> = Box::new(Lookahead::new(config));
-        std::iter::once(promises).chain(calm::monitors(config)).chain([lookahead]).collect()
+        std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead]).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

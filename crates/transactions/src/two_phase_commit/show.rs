@@ -4,7 +4,7 @@
 
 use super::coordinator::Coordinator;
 use super::disk::{Disk, Write};
-use super::message::{Alarm, Answer, Msg, Seen, Vote};
+use super::message::{Answer, Msg, Seen, Timer, Vote};
 use super::participant::Participant;
 use super::txn::{Decision, Serial, Txn, Why};
 use faultlab_core::actor::Line;
@@ -108,7 +108,7 @@ impl Debug for Msg {
     }
 }
 
-impl Debug for Alarm {
+impl Debug for Timer {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
             Self::Coordinate(txn) => write!(f, "coordinate {txn}"),

@@ -1,11 +1,11 @@
-//! In the calm, a transaction waits only for locks that others hold, and is aborted only for a cause.
+//! In a fault-free period, a transaction waits only for locks that others hold, and is aborted only for a cause.
 //!
 //! An abort is always safe, and every timeout ends in one. So a lost wake-up or a forgotten vote breaks no rule of safety. This monitor
 //! lists now and then what waits without a reason. A wait that is on three lists in a row has outlasted every message.
 
 use super::client::Client;
 use super::coordinator::{Coordinator, Stage};
-use super::message::{Alarm, Answer, Msg};
+use super::message::{Answer, Msg, Timer};
 use super::participant::Participant;
 use super::txn::{Txn, Why};
 use super::{GIVEN_UP, IDLE_ABORTS, INQUIRIES, RESENDS};
@@ -16,7 +16,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const MOVES: Property = Property::always(
-    "no-stall-in-the-calm",
+    "no-stall-when-healthy",
     "While nothing goes wrong, a transaction waits only for locks that others hold, and every wait has a timeout",
     "A transaction that stalls keeps its locks until a timeout aborts it.",
 );
@@ -38,8 +38,8 @@ enum Stall {
 }
 
 /// A time without faults. What began before it may have lost a message, and then must wait for a timeout.
-struct Calm {
-    /// When it began, and how many transactions participants had dropped. They tell no coordinator, so that ends a calm too.
+struct Period {
+    /// When it began, and how many transactions participants had dropped. They tell no coordinator, so that ends such a period too.
     id: (Time, u64),
     /// The coordinators, each with its first transaction since then.
     first: Vec<(NodeId, Txn)>,
@@ -52,13 +52,13 @@ struct Calm {
 /// Watches for stalls and for aborts without a cause.
 #[derive(Default)]
 pub(super) struct Stalls {
-    calm: Option<Calm>,
+    period: Option<Period>,
     slowest: Span,
     looked: Time,
     look_at: Time,
 }
 
-impl Calm {
+impl Period {
     fn new(id: (Time, u64), world: &World<Msg>) -> Self {
         let first = world.ids().filter_map(|node| Some((node, world.actor::<Coordinator>(node)?.next))).collect();
         Self { id, first, before: OpId(world.stats().invoked), stalls: Vec::new() }
@@ -87,7 +87,7 @@ impl Calm {
         }
         for (txn, _) in it.doubts.iter() {
             let (coordinator, first) = self.first[txn.coordinator() as usize];
-            if !has_timer(world, node, Alarm::Participate(txn)) {
+            if !has_timer(world, node, Timer::Participate(txn)) {
                 add("has no timeout for", txn);
             } else if txn >= first && world.actor::<Coordinator>(coordinator).is_some_and(|it| !it.knows(txn)) {
                 add("has not received the decision about", txn);
@@ -103,7 +103,7 @@ impl Calm {
             let mut participants = active.parts.iter().filter_map(|member| world.actor::<Participant>(member.node));
             let queued = participants.any(|it| it.locks().waiting().any(|(_, waits)| waits == txn));
             match active.stage {
-                _ if !has_timer(world, node, Alarm::Coordinate(txn)) => add("has no timeout for", txn),
+                _ if !has_timer(world, node, Timer::Coordinate(txn)) => add("has no timeout for", txn),
                 _ if queued || txn < self.first[txn.coordinator() as usize].1 => {}
                 Stage::Locking | Stage::Local => add("waits for the participants of", txn),
                 Stage::Voting => add("waits for votes for", txn),
@@ -124,7 +124,7 @@ impl Calm {
     }
 }
 
-fn has_timer(world: &World<Msg>, node: NodeId, timer: Alarm) -> bool {
+fn has_timer(world: &World<Msg>, node: NodeId, timer: Timer) -> bool {
     world.timers(node).any(|(armed, _)| armed == timer)
 }
 
@@ -145,13 +145,13 @@ impl Stalls {
             return;
         };
         let id = (since, world.stats().note(IDLE_ABORTS.name));
-        let Some(calm) = self.calm.as_mut().filter(|calm| calm.id == id) else {
-            self.calm = Some(Calm::new(id, world));
+        let Some(period) = self.period.as_mut().filter(|period| period.id == id) else {
+            self.period = Some(Period::new(id, world));
             return;
         };
-        let lists = |stall| calm.stalls.iter().find(|(known, _)| *known == stall).map_or(0, |(_, lists)| *lists);
-        calm.stalls = calm.list(world).into_iter().map(|stall| (stall, lists(stall) + 1)).collect();
-        let text = match calm.stalls.iter().find(|(_, lists)| *lists == LISTS) {
+        let lists = |stall| period.stalls.iter().find(|(known, _)| *known == stall).map_or(0, |(_, lists)| *lists);
+        period.stalls = period.list(world).into_iter().map(|stall| (stall, lists(stall) + 1)).collect();
+        let text = match period.stalls.iter().find(|(_, lists)| *lists == LISTS) {
             Some((Stall::Server(node, what, txn), _)) => format!("{} {what} {txn}", world.info(*node).name),
             Some((Stall::Client(node, op), _)) => {
                 format!("{} has not received the outcome of {op}", world.info(*node).name)

@@ -160,8 +160,8 @@ fn asks_for_votes(latency: u64) -> Time {
 fn blocked(case: usize, seed: u64) -> Option<Span> {
     let (latency, sync, between) = WINDOWS[case];
     let config = Config { business: Business { banks: 2, accounts: 1, ..Business::default() }, ..Config::default() };
-    let law = Distribution::Constant(Span::from_millis(latency));
-    let mut setup = asked(&config, "transfer 5 a1 -> a2", law, Span::from_millis(sync), seed, Span::from_secs(3));
+    let delay = Distribution::Constant(Span::from_millis(latency));
+    let mut setup = asked(&config, "transfer 5 a1 -> a2", delay, Span::from_millis(sync), seed, Span::from_secs(3));
     let at = asks_for_votes(latency) + exponential(Span::from_millis(between), case, seed);
     setup.faults = vec![Fault { at, lasts: None, action: Action::Crash(Targets::Named(vec!["coordinator".into()])) }];
     let mut world = World::new(setup);
@@ -213,8 +213,8 @@ fn repaired(repair: u64) -> Case {
 fn blocked_time(case: usize, seed: u64) -> Option<Span> {
     let business = Business { banks: 2, accounts: 1, ..Business::default() };
     let config = Config { business, inquire: Span::from_millis(50), ..Config::default() };
-    let law = Distribution::Constant(Span::from_millis(10));
-    let mut setup = asked(&config, "transfer 5 a1 -> a2", law, Span::from_millis(2), seed, Span::from_secs(3_600));
+    let delay = Distribution::Constant(Span::from_millis(10));
+    let mut setup = asked(&config, "transfer 5 a1 -> a2", delay, Span::from_millis(2), seed, Span::from_secs(3_600));
     // In the middle of the window: the votes are on their way.
     let at = asks_for_votes(10) + Span::from_millis(15);
     let lasts = Some(exponential(Span::from_millis(REPAIRS[case]), case, seed));

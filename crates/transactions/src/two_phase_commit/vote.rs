@@ -6,7 +6,7 @@
 use super::bugs::Bug;
 use super::disk::{Disk, State, Write};
 use super::doubt::Doubt;
-use super::message::{Alarm, Msg, Seen, Vote};
+use super::message::{Msg, Seen, Timer, Vote};
 use super::participant::{Participant, Work, force};
 use super::txn::{Serial, Ticket, Txn, Why};
 use crate::business::{Amount, Ledger, Lines};
@@ -40,7 +40,7 @@ impl Participant {
         if let Some(refusal) = ctx.disk().ledger().refusal(&work.lines).filter(|_| !unchecked) {
             if self.config.has(Bug::RefusalKeepsLocks) {
                 self.working.remove(txn);
-                ctx.disarm(Alarm::Participate(txn));
+                ctx.disarm(Timer::Participate(txn));
             } else {
                 self.drop_work(txn, ctx);
             }
@@ -70,7 +70,7 @@ impl Participant {
             ctx.send(coordinator, vote);
         }
         self.doubts.insert(txn, Doubt::new(since, ctx.clock(), false));
-        ctx.arm(Alarm::Participate(txn), self.config.inquire);
+        ctx.arm(Timer::Participate(txn), self.config.inquire);
     }
 
     /// The only participant of a transaction decides by itself, in one write.

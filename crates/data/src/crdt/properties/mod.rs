@@ -5,17 +5,17 @@
 //! | `model` | nothing: it computes the value that follows from a set of updates |
 //! | `updates` | which updates a replica makes and applies, and its value afterwards |
 //! | `answers` | what clients are told |
-//! | `calm` | that updates spread while nothing goes wrong |
+//! | `liveness` | that updates spread while nothing goes wrong |
 //! | `cost` | that buffers and traffic stay within their bounds |
 
 mod answers;
-mod calm;
 mod cost;
+mod liveness;
 mod model;
 mod updates;
 
-pub(super) use calm::{Spread, behind};
 pub(super) use cost::Cost;
+pub(super) use liveness::{Spread, behind};
 
 use super::message::Msg;
 use super::replica::Replica;

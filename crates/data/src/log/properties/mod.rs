@@ -4,15 +4,15 @@
 //! compare it with what producers were asked and have answered, and `group` with what consumers have processed. Each entry is judged
 //! when it is appended, so the cost of an event does not grow with the log. `elections` judges the controller.
 //!
-//! `calm` demands progress while nothing goes wrong. `waits` and `limits` demand timeouts, whatever goes wrong. `lookahead` tries on copies
+//! `liveness` demands progress while nothing goes wrong. `waits` and `limits` demand timeouts, whatever goes wrong. `lookahead` tries on copies
 //! of the nodes what a timeout would otherwise hide.
 
-mod calm;
 mod claims;
 mod elections;
 mod group;
 mod ledger;
 mod limits;
+mod liveness;
 mod lookahead;
 mod records;
 mod transactions;
@@ -23,12 +23,12 @@ use super::protocol::Msg;
 use super::protocol::disk::Change;
 use super::protocol::metadata::Metadata;
 use super::{Config, Load};
-pub(super) use calm::unfinished;
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use ledger::Ledger;
+pub(super) use liveness::unfinished;
 use std::sync::Arc;
 
 pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
@@ -46,7 +46,7 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         Box::new(waits::Waits::new(&config, load.clients)),
         Box::new(limits::Limits::new(&config, load.clients)),
     ];
-    monitors.extend(calm::monitors(&config, load));
+    monitors.extend(liveness::monitors(&config, load));
     monitors.push(Box::new(lookahead::monitor(&config)));
     monitors
 }

@@ -66,12 +66,14 @@ impl Pattern for Log {
     const ROLES: &'static [&'static str] =
         &["leader", "follower", "controller", "coordinator", "consumer", "rebalancing"];
     const AIMS: &'static [&'static str] = &["leader", "follower"];
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
+        &[("served-in-the-calm", "served-when-healthy"), ("stable-in-the-calm", "stable-when-healthy")];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         problems::of(config, load)
     }
 
-    /// Consumers count as servers, so that random faults strike them too.
+    /// Consumers count as servers, so that random faults target them too.
     fn cluster(config: &Config, load: &Load) -> Cluster<Msg> {
         let config = Arc::new(config.clone());
         let mut cluster = Cluster::new();
@@ -111,7 +113,7 @@ impl Pattern for Log {
         vary::load(config, load, class, rng);
     }
 
-    /// Safety needs no clocks. The bounds of the calm allow for clocks that are wrong by 5 %.
+    /// Safety needs no clocks. The bounds of liveness allow for clocks that are wrong by 5 %.
     fn tolerance(config: &Config) -> Tolerance {
         let patience = config.request_timeout.min(config.session_timeout);
         Tolerance { patience, drift: Share::from_ppm(50_000), any_write_lost: false }

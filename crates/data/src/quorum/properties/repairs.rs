@@ -43,7 +43,7 @@ impl Mechanism {
                 world.now().since(Time::ZERO).times(2) < config.hint_window && crashes(world, config) == before
             }
             Self::ReadRepair { began } => {
-                let settled = world.fault_free_since().is_some_and(|calm| calm < began);
+                let settled = world.fault_free_since().is_some_and(|healed| healed < began);
                 config.read_repair == ReadRepair::Background && settled && is_quick(world, config)
             }
         }
@@ -99,12 +99,12 @@ impl Observer {
         }
         self.look_at = now + LOOK_EVERY;
         self.check_hints(world, findings);
-        let Some(calm) = world.fault_free_since().filter(|_| all_up(world, config)) else { return };
+        let Some(healed) = world.fault_free_since().filter(|_| all_up(world, config)) else { return };
         let mut debts = std::mem::take(&mut self.debts);
         debts.retain(|&Debt { mechanism, key, version, since }| {
             let lacking = self.replicas(key).find(|replica| !self.has(*replica, key, &version));
             let Some(replica) = lacking.filter(|_| mechanism.applies(world, config)) else { return false };
-            let ((name, timers, steps), waited) = (mechanism.terms(config), now.since(since.max(calm)));
+            let ((name, timers, steps), waited) = (mechanism.terms(config), now.since(since.max(healed)));
             // Clocks may run at half the speed.
             let is_due = waited > (timers + config.sync_every).times(2) + world.slowest().times(steps);
             if is_due {

@@ -1,4 +1,4 @@
-//! Which servers a coordinator asks, and when it refuses. This matters only while servers fail, so the calm cannot show it.
+//! Which servers a coordinator asks, and when it refuses. This matters only while servers fail, so a fault-free period cannot show it.
 
 use crate::quorum::message::{Msg, Timer};
 use crate::quorum::server::{Purpose, Round, Server};

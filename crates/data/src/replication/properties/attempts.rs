@@ -1,4 +1,4 @@
-//! Examines operations that fail in the calm: the client must have tried, and a server that runs must have answered.
+//! Examines operations that fail in a fault-free period: the client must have tried, and a server that runs must have answered.
 //!
 //! The counts are those of all clients together. So a mistake shows when the other clients wait too, as they do in an outage.
 

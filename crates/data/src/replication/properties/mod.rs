@@ -1,8 +1,8 @@
 //! What holds for every group of a primary and its replicas, whichever way the primary is chosen.
 
 mod attempts;
-mod calm;
 mod copies;
+mod liveness;
 mod reads;
 mod succession;
 pub(crate) mod votes;
@@ -65,12 +65,12 @@ impl Promises {
             Box::new(Deadline::new(self.give_up)),
             Box::new(reads::Reads::default()),
             Box::new(copies::Copies::new(&self)),
-            Box::new(calm::Calm::new(self, quorums)),
+            Box::new(liveness::Liveness::new(self, quorums)),
         ]
     }
 
     /// For how long before `time` there was no fault; zero if there was one since, or if the network is too slow.
-    pub(crate) fn calm<P: Replicated>(&self, world: &World<P>, time: Time) -> Span {
+    pub(crate) fn healthy_for<P: Replicated>(&self, world: &World<P>, time: Time) -> Span {
         let since = world.fault_free_since().filter(|_| is_quick(world, self.timeout));
         since.map_or(Span::ZERO, |since| time.since(since) - world.slowest().times(STEPS / 2))
     }

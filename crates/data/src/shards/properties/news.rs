@@ -1,4 +1,4 @@
-//! What servers learn of each other in the calm, how soon, and with how many messages.
+//! What servers learn of each other in a fault-free period, how soon, and with how many messages.
 
 use super::has_majority;
 use crate::replication::properties::{Promises, STEPS, all_up};
@@ -14,17 +14,17 @@ use std::sync::Arc;
 
 const DETECTED: Property = Property::always(
     "marks-become-true",
-    "In the calm, gossip marks exactly the servers that are down within a bound: as FAIL if a majority of the primaries runs",
+    "In a fault-free period, gossip marks exactly the servers that are down within a bound: as FAIL if a majority of the primaries runs",
     "A missing mark prevents a failover, and a wrong one makes servers refuse requests.",
 );
 const ANNOUNCED: Property = Property::always(
     "changes-are-announced",
-    "In the calm, a new map or FAIL mark reaches all running servers without waiting for a timer",
+    "In a fault-free period, a new map or FAIL mark reaches all running servers without waiting for a timer",
     "Until then they redirect clients to the wrong server, or refuse their votes.",
 );
 const EPOCHS: Property = Property::always(
     "epochs-spread",
-    "In the calm, all running servers learn the epoch of the latest election",
+    "In a fault-free period, all running servers learn the epoch of the latest election",
     "A replica that asks in an earlier epoch gets no votes.",
 );
 const BOUNDED: Property = Property::always(
@@ -66,7 +66,7 @@ impl News {
         Self { config, promises, spreading: None, failed, window: (Time::ZERO, 0), epoch: 0, look_at: Time::ZERO }
     }
 
-    fn compare_marks(&mut self, world: &World<Msg>, calm: Span, findings: &mut Findings) {
+    fn compare_marks(&mut self, world: &World<Msg>, healthy_for: Span, findings: &mut Findings) {
         let before = std::mem::replace(&mut self.failed, vec![false; self.config.servers() as usize]);
         // A copy of a FAIL message may arrive at any later time, and sets the mark again.
         let has_copies = || world.stats().kinds().get("fail").is_some_and(|counts| counts.duplicated > 0);
@@ -76,7 +76,7 @@ impl News {
             for peer in self.config.server_ids() {
                 let (is_up, failed) = (world.is_up(peer), server.has_failed(peer));
                 self.failed[peer.index()] |= failed;
-                if failed && !is_up && !before[peer.index()] && calm > self.config.node_timeout {
+                if failed && !is_up && !before[peer.index()] && healthy_for > self.config.node_timeout {
                     self.spreading.get_or_insert((world.now(), Fact::Failed(peer)));
                 }
                 // Only a primary keeps its mark after a pong, and any server may have been one since the first failover.
@@ -89,9 +89,10 @@ impl News {
                     (false, _, false) if can_agree => ("has no FAIL mark for the crashed", self.promises.recovery),
                     _ => continue,
                 };
-                if calm > bound {
+                if healthy_for > bound {
                     let [name, other] = [node, peer].map(|id| &world.info(id).name);
-                    findings.violated(&DETECTED, format!("{name} {mistake} {other} after {calm} without a fault"));
+                    findings
+                        .violated(&DETECTED, format!("{name} {mistake} {other} after {healthy_for} without a fault"));
                 }
             }
         }
@@ -99,7 +100,7 @@ impl News {
 
     fn follow(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let due = self.spreading.take_if(|(at, _)| world.now().since(*at) > world.slowest().times(STEPS / 2));
-        let Some((at, fact)) = due.filter(|(at, _)| self.promises.calm(world, *at) > Span::ZERO) else { return };
+        let Some((at, fact)) = due.filter(|(at, _)| self.promises.healthy_for(world, *at) > Span::ZERO) else { return };
         for (node, server) in servers(world) {
             let own = &world.node(node).disk().map;
             let is_news = |map: &Map| map.layout.version > own.layout.version || map.epoch() > own.epoch();
@@ -120,7 +121,7 @@ impl News {
         let (epoch, began) = (std::mem::replace(&mut self.epoch, latest), self.window.0);
         let knows = |node, server: &Server| server.epoch.max(world.synced(node).map.epoch()) >= epoch;
         if let Some((node, _)) = servers(world).find(|(node, server)| !knows(*node, server))
-            && self.promises.calm(world, began) > Span::ZERO
+            && self.promises.healthy_for(world, began) > Span::ZERO
         {
             let (name, age) = (&world.info(node).name, world.now().since(began));
             findings.violated(&EPOCHS, format!("{name} has not heard of epoch {epoch} after {age}"));
@@ -136,7 +137,7 @@ impl News {
             u64::from(if self.config.gossips() { self.config.servers() * (self.config.servers() - 1) } else { 0 });
         // Half as many again allow for fast clocks and the ends of the window.
         let (sent, most) = (sent.saturating_sub(before), 2 * pairs * 3 * WINDOW);
-        let is_healthy = all_up(world) && self.promises.calm(world, began) > self.config.node_timeout;
+        let is_healthy = all_up(world) && self.promises.healthy_for(world, began) > self.config.node_timeout;
         if sent > most && (pairs == 0 || is_healthy && world.slowest().times(STEPS / 2) < self.config.tick()) {
             let span = world.now().since(began);
             findings.violated(
@@ -166,16 +167,16 @@ impl Monitor<Msg> for News {
         let caught_up = if self.config.gossips() { timeout } else { self.promises.recovery };
         for write in world.changed().iter().flat_map(|node| world.became_durable(*node)) {
             if let Write::Map(map) = write
-                && self.promises.calm(world, now) > caught_up
+                && self.promises.healthy_for(world, now) > caught_up
             {
                 self.spreading.get_or_insert((now, Fact::Map(map.clone())));
             }
         }
         if now >= self.look_at && self.config.gossips() {
             self.look_at = now + timeout / 8;
-            let calm = self.promises.calm(world, now);
-            if calm > timeout / 2 {
-                self.compare_marks(world, calm, findings);
+            let healthy_for = self.promises.healthy_for(world, now);
+            if healthy_for > timeout / 2 {
+                self.compare_marks(world, healthy_for, findings);
             }
         }
         if now.since(self.window.0) >= timeout.times(WINDOW) {

@@ -10,7 +10,7 @@ use faultlab_core::sim::World;
 
 const REPORTED: Property = Property::always(
     "suspicions-are-reported",
-    "In the calm, a new PFAIL mark reaches all running servers without waiting for the next round of pings",
+    "In a fault-free period, a new PFAIL mark reaches all running servers without waiting for the next round of pings",
     "A failover needs the reports of a majority. Waiting for the next round adds up to half a node timeout to each outage.",
 );
 
@@ -62,7 +62,7 @@ impl Monitor<Msg> for Reports {
         let due = self.spreading.take_if(|report| world.now().since(report.at) > world.slowest().times(STEPS / 2));
         if let Some(Report { at, from, about, missing }) = due
             && let Some(&node) = missing.first()
-            && self.promises.calm(world, at) > Span::ZERO
+            && self.promises.healthy_for(world, at) > Span::ZERO
         {
             let ([name, from, about], age) =
                 ([node, from, about].map(|id| &world.info(id).name), world.now().since(at));

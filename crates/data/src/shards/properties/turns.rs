@@ -43,7 +43,8 @@ impl Turns {
         let members = self.config.members(self.config.shard_of(node));
         let rivals = members.filter(|other| *other != node && !server.has_failed(*other));
         // It knows the positions of the others only if they have stood still for a round of gossip.
-        let knows = !world.is_up(term.primary) && self.promises.calm(world, world.now()) > self.config.node_timeout;
+        let knows =
+            !world.is_up(term.primary) && self.promises.healthy_for(world, world.now()) > self.config.node_timeout;
         let end = |id: NodeId| world.synced(id).log.position();
         let is_ahead = |other: &NodeId| {
             knows && world.is_up(*other) && end(*other).term <= term && (end(*other), node) > (end(node), *other)
@@ -60,12 +61,12 @@ impl Turns {
         let (now, term) = (world.steady_clock(node), world.node(node).disk().map.terms[self.config.shard_of(node)]);
         if let Some(wait) = &before {
             let (waited, slack) = (now.since(wait.began.1), world.slowest().times(2) + Span::from_millis(1));
-            let is_calm = world.fault_free_since().is_some_and(|since| since < wait.began.0);
-            if wait.replaces != term || is_calm && now.since(wait.needed) > self.config.tick().times(2) + slack {
+            let is_fault_free = world.fault_free_since().is_some_and(|since| since < wait.began.0);
+            if wait.replaces != term || is_fault_free && now.since(wait.needed) > self.config.tick().times(2) + slack {
                 return Some("is still a candidate, although its shard has a primary".into());
             } else if has_asked && !wait.has_asked && waited + slack < wait.least {
                 return Some(format!("asked for votes after {waited}, and its turn came after {}", wait.least));
-            } else if is_calm && waited > wait.most + slack {
+            } else if is_fault_free && waited > wait.most + slack {
                 return Some(format!("has waited {waited} in an election, and the limit is {}", wait.most));
             }
         }

@@ -66,9 +66,9 @@ impl Watchman {
             seen.changed = now;
         }
         if let Some(file) = seen.file.filter(|_| seen.newest == Version::default()) {
-            let alarm = world.timers(node).find(|(timer, _)| *timer == Timer::Timeout);
-            seen.timeout = alarm.and_then(|(_, due)| due);
-            if before.timeout == Some(now) && alarm.is_none() && before.incarnation == seen.incarnation {
+            let armed = world.timers(node).find(|(timer, _)| *timer == Timer::Timeout);
+            seen.timeout = armed.and_then(|(_, due)| due);
+            if before.timeout == Some(now) && armed.is_none() && before.incarnation == seen.incarnation {
                 findings.violated(
                     &EFFECT,
                     format!("{} got no answer, and does not start with {file} from its file", name(world, node)),
@@ -133,19 +133,19 @@ impl Watchman {
         Some(format!("has run the settings {running:?} for {ran}, and {wrong}"))
     }
 
-    /// In the calm, harmful settings show their harm and good ones go into the file.
+    /// In a fault-free period, harmful settings show their harm and good ones go into the file.
     pub(super) fn look_for_effect(
         &self,
         node: NodeId,
         seen: &Seen,
-        calm: Time,
+        healed: Time,
         world: &World<Msg>,
         findings: &mut Findings,
     ) {
         let Some(instance) = world.actor::<Instance>(node).filter(|instance| instance.serves()) else { return };
         let Some(running) = instance.running() else { return };
         let ran = world.now().since(seen.applied.0);
-        let is_over = |span: Span| calm <= seen.applied.0 && ran > span + span / 10 + world.slowest().times(4);
+        let is_over = |span: Span| healed <= seen.applied.0 && ran > span + span / 10 + world.slowest().times(4);
         let wrong = match running.quality() {
             Quality::Harmful if is_over(self.config.shows_after) => "still works",
             _ if self.config.file && seen.file < seen.running && is_over(self.config.trial) => "has not saved them",

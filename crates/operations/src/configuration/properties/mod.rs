@@ -1,14 +1,14 @@
 //! What a configuration centre promises.
 //!
 //! [`account`] writes down what the first server released and when. Everything else is judged against this account, and not against what
-//! servers or instances say of themselves: `instances` has what must hold of each instance after every event, `calm` what must have happened
+//! servers or instances say of themselves: `instances` has what must hold of each instance after every event, `liveness` what must have happened
 //! when nothing goes wrong for a while, `rollout` the end of each stage, `servers` their copies, `traffic` the number of messages, and
 //! `answers` what operators are told. `lookahead` tries late and missing answers on copies of the nodes.
 
 pub mod account;
 mod answers;
-mod calm;
 mod instances;
+mod liveness;
 mod lookahead;
 mod rollout;
 mod servers;
@@ -69,7 +69,7 @@ const MOVING: Property = Property::always(
 );
 const HEALTHY: Property = Property::always(
     "stages-end-in-health",
-    "A stage ends well only if each of its instances works with the new values when its time is over",
+    "A stage succeeds only if each of its instances works with the new values when its time is over",
     "Instances that a bad value has stopped say nothing.",
 );
 const TRUE: Property = Property::always(
@@ -103,7 +103,7 @@ pub struct Watchman {
     /// By the number of the server.
     copies: Vec<Copied>,
     traffic: Traffic,
-    /// The last look in the calm, and what the clocks of the nodes showed then.
+    /// The last look in a fault-free period, and what the clocks of the nodes showed then.
     clocks: (Time, Vec<LocalTime>),
     /// When to look next at instances that may have missed a change.
     look_at: Time,
@@ -162,7 +162,7 @@ impl Monitor<Msg> for Watchman {
         self.answers.listen(&self.account, world, findings);
         if world.now() >= self.look_at {
             self.look_at = world.now() + (self.config.known_within() + self.config.request_timeout) / 4;
-            self.look_in_the_calm(world, findings);
+            self.look_for_progress(world, findings);
             self.look_closely(world, findings);
         }
     }

@@ -26,13 +26,13 @@ impl Watchman {
         }
     }
 
-    /// In the calm, the next check finds an instance that is not well, and a stage whose instances are well ends on time.
-    pub(super) fn look_for_verdict(&self, calm: Time, world: &World<Msg>, findings: &mut Findings) {
+    /// In a fault-free period, the next check finds an instance that is not well, and a stage whose instances are well ends on time.
+    pub(super) fn look_for_verdict(&self, healed: Time, world: &World<Msg>, findings: &mut Findings) {
         let (config, now) = (&self.config, world.now());
         let Some(stand) = self.account.stand(now).filter(|stand| stand.stage < config.last_stage()) else { return };
         let is_over = |from: Time, span: Span| now > from + span + span / 10 + world.slowest().times(8);
         // A restart begins the stage again.
-        let began = self.copies[0].since.max(calm);
+        let began = self.copies[0].since.max(healed);
         let mut all_well = Some(began);
         for member in config.members(stand.stage).filter(|_| config.check) {
             let seen = self.seen[(member.0 - config.servers) as usize];

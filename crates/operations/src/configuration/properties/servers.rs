@@ -58,8 +58,8 @@ impl Watchman {
         }
     }
 
-    /// Since when all running servers have the latest book. In the calm each gets it within `copy_every` after its source.
-    pub(super) fn copied_since(&self, calm: Time, world: &World<Msg>, findings: &mut Findings) -> Option<Time> {
+    /// Since when all running servers have the latest book. In a fault-free period each gets it within `copy_every` after its source.
+    pub(super) fn copied_since(&self, healed: Time, world: &World<Msg>, findings: &mut Findings) -> Option<Time> {
         let (every, mut since) = (self.config.copy_every, Some(Time::ZERO));
         for node in (0..self.config.servers).map(NodeId).filter(|node| world.is_up(*node)) {
             let source = self.copies[if self.config.chained { node.index().saturating_sub(1) } else { 0 }];
@@ -67,8 +67,8 @@ impl Watchman {
             let has =
                 |copy: Copied, node| copy.incarnation == world.incarnation(node) && copy.mark == self.copies[0].mark;
             since = since.filter(|_| has(copy, node)).map(|since| since.max(copy.since));
-            let due = calm.max(source.since) + every + every / 10 + world.slowest().times(6);
-            if copy.mark < source.mark && world.now() > due && (!self.config.chained || source.since > calm) {
+            let due = healed.max(source.since) + every + every / 10 + world.slowest().times(6);
+            if copy.mark < source.mark && world.now() > due && (!self.config.chained || source.since > healed) {
                 let (name, version, since) = (name(world, node), source.mark.0, source.since);
                 findings
                     .violated(&ARRIVE, format!("{name} has not copied {version}, which its source has since {since}"));

@@ -23,12 +23,12 @@ pub(super) struct Traffic {
 }
 
 impl Watchman {
-    /// Compares the messages of the calm with the settings.
-    pub(super) fn count_messages(&mut self, sent: [u64; 4], calm: Time, world: &World<Msg>, findings: &mut Findings) {
+    /// Compares the messages of a fault-free period with the settings.
+    pub(super) fn count_messages(&mut self, sent: [u64; 4], healed: Time, world: &World<Msg>, findings: &mut Findings) {
         let (config, now) = (&self.config, world.now());
         let (timeouts, delays) = (world.stats().note(TIMEOUTS.name), world.slowest().times(6));
         let before = self.traffic;
-        if before.since < self.in_touch(calm, world) + config.cycle() {
+        if before.since < self.in_touch(healed, world) + config.cycle() {
             self.traffic = Traffic { since: now, sent, timeouts };
             return;
         }
@@ -38,7 +38,7 @@ impl Watchman {
         let span = now.since(before.since);
         if timeouts > before.timeouts {
             return findings
-                .violated(&FRUGAL, format!("a question timed out, after {} without a fault", now.since(calm)));
+                .violated(&FRUGAL, format!("a question timed out, after {} without a fault", now.since(healed)));
         }
         let instances = config.all_instances().filter(|node| world.is_up(*node)).count() as u64;
         let most = |every: Span| (span + span / 10 + delays).as_nanos() / every.as_nanos() + 1;

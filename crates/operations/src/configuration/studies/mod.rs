@@ -2,7 +2,7 @@
 //!
 //! All are models: the reader chooses the parameters, and formula and simulation stand side by side.
 
-mod crowd;
+mod herd;
 mod propagation;
 mod reach;
 
@@ -17,7 +17,7 @@ use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::study::Model;
 
 /// All models.
-pub(super) const ALL: &[Model] = &[propagation::PROPAGATION, crowd::CROWD, reach::REACH];
+pub(super) const ALL: &[Model] = &[propagation::PROPAGATION, herd::HERD, reach::REACH];
 
 /// A world with one operator, who is asked for one change, and whose disks cost nothing.
 fn world(config: &Config, latency: Span, change: Option<(Time, Change)>, faults: Vec<Fault>, seed: u64) -> World<Msg> {

@@ -37,7 +37,7 @@ struct Open {
     since: LocalTime,
     /// Whether it was impossible at some moment, or its user was busy.
     may_fail: bool,
-    /// Whether it has changed the wish for a cluster that was there.
+    /// Whether it has changed the desired state of a cluster that was there.
     updated: bool,
 }
 

@@ -11,7 +11,7 @@ use super::super::host::Host;
 use super::super::informer::Informer;
 use super::super::message::{Msg, STORE, Timer};
 use super::super::object::{Object, Revision};
-use super::calm::{FRUGAL, slowly};
+use super::liveness::{FRUGAL, slowly};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -53,7 +53,7 @@ struct Seen {
     /// The list that it waits for, when it asked, and whether its server could answer then.
     list: Option<u64>,
     asked: (Time, bool),
-    /// How many lists it has begun in this calm, although it had missed few changes.
+    /// How many lists it has begun in this fault-free period, although it had missed few changes.
     needless: u32,
     /// How long it must wait for its list at least.
     patience: Span,
@@ -147,7 +147,7 @@ impl Copies {
             seen.patience = if seen.list.is_some() && config.list_backoff { doubled } else { config.timeout };
             let source = self.seen[server.index()];
             let able = server == STORE || revision == 0 && config.latest_lists || source.revision >= revision.max(1);
-            let again = world.fault_free_since().is_some_and(|calm| calm < seen.asked.0) && seen.list.is_none();
+            let again = world.fault_free_since().is_some_and(|healed| healed < seen.asked.0) && seen.list.is_none();
             let few = latest.saturating_sub(revision) + 20 < config.history.into();
             (seen.asked, seen.needless) = ((now, able), if again && few { seen.needless + 1 } else { 0 });
             if seen.needless > 10 {
@@ -180,12 +180,12 @@ impl Copies {
     }
 
     /// Whether every node has its list. One whose request was lost may wait long, but must ask again.
-    pub(super) fn have_lists(&self, calm: Time, delays: Span, world: &World<Msg>, findings: &mut Findings) -> bool {
+    pub(super) fn have_lists(&self, healed: Time, delays: Span, world: &World<Msg>, findings: &mut Findings) -> bool {
         let mut all = true;
         for (node, seen) in self.running(world).filter(|(_, seen)| seen.list.is_some()) {
             let (asked, able) = seen.asked;
-            let is_due = able && asked > calm && world.is_up(seen.server);
-            if world.now() > asked.max(calm) + delays
+            let is_due = able && asked > healed && world.is_up(seen.server);
+            if world.now() > asked.max(healed) + delays
                 && (is_due || world.timers(node).all(|(timer, _)| timer != Timer::Silence))
             {
                 findings

@@ -195,7 +195,7 @@ fn user(mut fork: Fork<Msg>, node: NodeId) -> Ruling {
     let (server, read) = begin(&mut fork, node, Op::Scale { cluster: 0, members: 1 })?;
     let output = fork.send(server, node, Msg::Listed { by: read, revision: 0, objects: Vec::new() });
     let Some(&Msg::Write { by: write, .. }) = output.messages().next() else {
-        return Err(fork.blame(&REQUESTS, node, "not create a cluster that it wishes for"));
+        return Err(fork.blame(&REQUESTS, node, "not create a cluster that it wants"));
     };
     let reads = matches!(fork.clone().fire(node, Timer::Retry).messages().next(), Some(Msg::List { .. }));
     fork.demand(reads, &REQUESTS, node, "create a cluster again without a look whether it was made")?;

@@ -1,19 +1,19 @@
-//! What must hold: of the objects in the store, of what users are told, of the nodes and their copies, in the calm, and of the clusters in the end.
+//! What must hold: of the objects in the store, of what users are told, of the nodes and their copies, in fault-free periods, and of the clusters in the end.
 
 mod answers;
-mod calm;
+mod convergence;
 mod copies;
+mod liveness;
 mod lookahead;
 mod nodes;
 mod records;
 mod rules;
 mod traffic;
-mod wishes;
 mod work;
 
 pub use answers::Answers;
-pub(super) use calm::Calm;
+pub use convergence::unfinished;
+pub(super) use liveness::Liveness;
 pub(super) use lookahead::monitor as lookahead;
 pub use nodes::{GAUGES, Nodes};
 pub use records::Records;
-pub use wishes::unfinished;

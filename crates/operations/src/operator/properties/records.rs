@@ -12,9 +12,9 @@ const USED: Property = Property::always(
     "A volume is deleted only if its cluster has given up its slot, or is being deleted",
     "The data on it cannot be brought back.",
 );
-const WISH: Property = Property::always(
+const KEPT: Property = Property::always(
     "no-wish-is-lost",
-    "Only users change a wish, and each only what the operation is about",
+    "Only users change the desired state, and each only what the operation is about",
     "Who writes an object back as it was earlier undoes what others have changed since.",
 );
 const ONE: Property = Property::always(
@@ -63,7 +63,7 @@ impl Records {
                     && slot < spec.members.min(status.size)
                 {
                     let text = format!(
-                        "the volume of slot {slot} of cluster {cluster} was deleted, which has {} slots and shall have {} members",
+                        "the volume of slot {slot} of cluster {cluster} was deleted, which has {} slots for {} desired members",
                         status.size, spec.members
                     );
                     findings.violated(&USED, text);
@@ -95,10 +95,10 @@ impl Records {
         {
             let who = if by_user { "a user" } else { "an operator" };
             let text = format!(
-                "{who} changed the wish for cluster {cluster} from {} members of release {} to {} of release {}",
+                "{who} changed the desired state of cluster {cluster} from {} members of release {} to {} of release {}",
                 old.members, old.release, new.members, new.release
             );
-            findings.violated(&WISH, text);
+            findings.violated(&KEPT, text);
         }
     }
 
@@ -129,8 +129,9 @@ impl Records {
         }
         let by_operator = event.by.op == 0 && !is_report(event, self.catalog.get(event.object.key));
         self.writes = if by_operator { self.writes + 1 } else { 0 };
-        let wished: u32 = self.catalog.objects.values().filter_map(Object::cluster).map(|(spec, _)| spec.members).sum();
-        let most = 10 + 4 * (self.catalog.objects.len() + wished as usize);
+        let desired: u32 =
+            self.catalog.objects.values().filter_map(Object::cluster).map(|(spec, _)| spec.members).sum();
+        let most = 10 + 4 * (self.catalog.objects.len() + desired as usize);
         if self.writes > most {
             findings.violated(&REST, format!("{} writes in a row came from operators", self.writes));
         }
@@ -145,7 +146,7 @@ fn is_report(event: &Event, before: Option<&Object>) -> bool {
 
 impl Monitor<Msg> for Records {
     fn claims(&self) -> Vec<Property> {
-        vec![USED, WISH, ONE, LEFT, REST]
+        vec![USED, KEPT, ONE, LEFT, REST]
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -5,16 +5,16 @@ use super::super::object::{Body, Key, Object};
 use super::super::{Config, Trigger};
 use faultlab_check::{Findings, Property};
 
-pub(super) const LAWFUL: Property = Property::always(
+pub(super) const JUSTIFIED: Property = Property::always(
     "changes-have-a-reason",
-    "Objects are made only for a slot of a cluster, and go only if a wish calls for it",
-    "An operator that replaces good members reaches the wish too, and disrupts the service on its way.",
+    "Objects are made only for a slot of a cluster, and go only if the desired state calls for it",
+    "An operator that replaces good members reaches the desired state too, and disrupts the service on its way.",
 );
 
 /// Judges a change that the store makes to this catalog.
 pub(super) fn judge(event: &Event, store: &Catalog, config: &Config, findings: &mut Findings) {
     if let Some(flaw) = flaw(event, store, config) {
-        findings.violated(&LAWFUL, format!("the store made {event:?}, and {flaw}"));
+        findings.violated(&JUSTIFIED, format!("the store made {event:?}, and {flaw}"));
     }
 }
 
@@ -35,8 +35,8 @@ fn flaw(event: &Event, store: &Catalog, config: &Config) -> Option<&'static str>
                 .then_some("the lease has a wrong holder or count")
         }
         (Body::Member(_), _) => (event.gone && !before.deleting).then_some("the member was not deleted before"),
-        (Body::Cluster(wish, old), Body::Cluster(spec, new))
-            if config.trigger == Trigger::Level && config.preconditions && wish == spec =>
+        (Body::Cluster(desired, old), Body::Cluster(spec, new))
+            if config.trigger == Trigger::Level && config.preconditions && desired == spec =>
         {
             let mut members = store.members(object.key.cluster()?);
             let is_new = |member: &Object| {

@@ -4,8 +4,8 @@ use super::super::catalog::Event;
 use super::super::message::Msg;
 use super::super::object::Key;
 use super::super::{FAILURES, RECONCILES, RETRIES};
-use super::calm::{Calm, FRUGAL, slowly};
-use super::wishes::unfinished;
+use super::convergence::unfinished;
+use super::liveness::{FRUGAL, Liveness, slowly};
 use super::work::RULES;
 use faultlab_check::Findings;
 use faultlab_core::engine::{Span, Time};
@@ -69,7 +69,7 @@ impl Counts {
     }
 }
 
-impl Calm {
+impl Liveness {
     /// All watches work since `settled`, and the leader since `working`. So many API servers, operators and hosts are `down`.
     pub(super) fn count(
         &mut self,

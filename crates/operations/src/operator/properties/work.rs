@@ -8,7 +8,7 @@ use super::super::controller::Operator;
 use super::super::message::{Msg, Timer, Write};
 use super::super::object::{Body, Key, Object, Revision};
 use super::super::{Config, FAILURES};
-use super::wishes::{WISHED, missing};
+use super::convergence::{CONVERGES, missing};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -94,7 +94,7 @@ impl Work {
         }
         let (job, leads) = (operator.job(), operator.leads(world.steady_clock(node)));
         let before = std::mem::replace(&mut seen.job, job);
-        let alarm = |cluster| world.timers(node).find(|(timer, _)| *timer == Timer::Again(cluster));
+        let armed = |cluster| world.timers(node).find(|(timer, _)| *timer == Timer::Again(cluster));
         if let Some((write, false)) = job.filter(|_| job != before) {
             let wrong = if leads { flaw(write, copy, &self.hosts) } else { Some("does not lead") };
             if let Some(wrong) = wrong {
@@ -115,7 +115,7 @@ impl Work {
         {
             let (last, failures) = (seen.pauses.remove(&cluster), world.stats().note(FAILURES.name));
             if failures > std::mem::replace(&mut self.failures, failures)
-                && let Some((_, Some(due))) = alarm(cluster)
+                && let Some((_, Some(due))) = armed(cluster)
             {
                 // A look that finds nothing to do ends a series of failures. That needs a change of the copy.
                 let next = |pause: Option<Span>| {
@@ -139,11 +139,11 @@ impl Work {
         if leads
             && job.is_none()
             && copy.revision == store.revision
-            && let Some(cluster) = self.waiting.iter().find(|cluster| alarm(**cluster).is_none())
+            && let Some(cluster) = self.waiting.iter().find(|cluster| armed(**cluster).is_none())
         {
             let missing = missing(store, *cluster).unwrap_or_else(|| "is not reported as ready".to_owned());
             findings.violated(
-                &WISHED,
+                &CONVERGES,
                 format!("{name} leads and plans nothing, and sees that cluster {cluster} {missing}"),
             );
         }
@@ -167,7 +167,7 @@ fn flaw(write: Write, copy: &Catalog, hosts: &[NodeId]) -> Option<&'static str> 
                 .cluster()?;
             let is_needed =
                 slot < status.size && object.uid != status.replacing && object.member()?.release == spec.release;
-            is_needed.then_some("the member is as wished for")
+            is_needed.then_some("the member is in its desired state")
         }
         Write::Create(_, _, Body::Member(member)) => {
             let own = load(member.host);

@@ -109,11 +109,11 @@ impl Answers {
         self.directory.clients().find_map(|node| {
             let (name, client) = (&world.info(node).name, world.actor::<Client>(node)?);
             if world.incarnation(node) > 0 {
-                return Some(Judgement::unknown(format!("{name} crashed; let faults strike servers only")));
+                return Some(Judgement::unknown(format!("{name} crashed; let faults target servers only")));
             }
-            let is_calm =
+            let is_fault_free =
                 world.fault_free_since().is_some_and(|since| Some(since.since(Time::ZERO)) < client.last_reads_at);
-            if !client.is_finished && client.was_refused && is_calm {
+            if !client.is_finished && client.was_refused && is_fault_free {
                 let headline = format!("the last reads of {name} failed or timed out, although no fault was left");
                 return Some(Judgement { verdict: Verdict::Fail, ..Judgement::unknown(headline) });
             }

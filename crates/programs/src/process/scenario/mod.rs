@@ -2,7 +2,7 @@
 //!
 //! - It has a tape, so that its programs run once however often the run is looked at.
 //! - It finds files beside the scenario, and fills in defaults that depend on the duration (`file`).
-//! - It refuses faults that cannot strike a program (`refusals`).
+//! - It refuses faults that cannot be injected into a program (`refusals`).
 //! - A sweep draws only the faults that the program claims to tolerate (`plans`).
 
 mod file;
@@ -133,8 +133,8 @@ impl AnyScenario for Scenario {
         file::with(self.file.document.clone(), &self.inner.document(), &["seed"])
     }
 
-    fn explicit(&self, struck: &[Vec<Vec<String>>]) -> Document {
-        file::with(self.document(), &self.inner.explicit(struck), &["nemesis", "fault", "expect"])
+    fn explicit(&self, targets: &[Vec<Vec<String>>]) -> Document {
+        file::with(self.document(), &self.inner.explicit(targets), &["nemesis", "fault", "expect"])
     }
 
     fn variants(&self) -> Vec<&str> {

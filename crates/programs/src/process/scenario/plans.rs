@@ -18,13 +18,15 @@ pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64)
     if let Some(order) = usual.0.get("network").and_then(|network| network.get("order")) {
         file::section(&mut plan.document, "network").insert("order".into(), order.clone());
     }
-    let calm = plan.clone();
+    let without_faults = plan.clone();
     if class != Class::Calm {
         let nemesis = nemesis(&plan, class, &mut Stream::new(seed, Domain::Plan, 0));
         plan.document.0.entry("nemesis").or_insert(nemesis.into());
     }
     // A program may tolerate nothing, and a run may be too short for a fault.
-    Scenario::new(plan, Some(seed)).or_else(|_| Scenario::new(calm, Some(seed))).expect("the file was read before")
+    Scenario::new(plan, Some(seed))
+        .or_else(|_| Scenario::new(without_faults, Some(seed)))
+        .expect("the file was read before")
 }
 
 /// At most eight faults. Those of a storm overlap most, and those of `zombies` last longest.

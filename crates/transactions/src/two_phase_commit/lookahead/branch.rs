@@ -3,7 +3,7 @@
 use super::super::config::{Config, Phases, Termination};
 use super::super::disk::State;
 use super::super::locks::Waiting;
-use super::super::message::{Alarm, Msg, Vote};
+use super::super::message::{Msg, Timer, Vote};
 use super::super::txn::{Decision, Txn};
 use super::{Fork, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, TICKETS, participant};
 use crate::business::{Item, Lines};
@@ -103,7 +103,7 @@ impl<'a> Branch<'a> {
             if crashes {
                 fork = fork.restarted(node);
             } else {
-                fork.fire(node, Alarm::Participate(txn));
+                fork.fire(node, Timer::Participate(txn));
             }
             fork.deliver(self.work);
             let output = fork.send(coordinator, node, Msg::Prepare { txn, ticket, peers: [].into() });
@@ -121,7 +121,7 @@ impl<'a> Branch<'a> {
         if rival.lock(&mut fork)?.is_some() {
             return Ok(());
         }
-        let answers = fork.fire(self.node, Alarm::Participate(self.txn)).to(self.coordinator).is_some();
+        let answers = fork.fire(self.node, Timer::Participate(self.txn)).to(self.coordinator).is_some();
         let waits = participant(&fork, self.node).locks().waiting().any(|(_, txn)| txn == rival.txn);
         fork.demand(answers || waits, &RELEASE, self.node, "not pass its locks on after `idle_timeout`")
     }
@@ -141,7 +141,7 @@ impl<'a> Branch<'a> {
         fork.demand(follows, &SETTINGS, self.node, "ignore `read_only`")?;
         if matches!(vote, Vote::Yes(_)) {
             fork.demand(vote == again, &REPEATS, self.node, "not repeat its yes vote")?;
-            let waits = first.arms(Alarm::Participate(self.txn), self.config.inquire);
+            let waits = first.arms(Timer::Participate(self.txn), self.config.inquire);
             fork.demand(waits, &SETTINGS, self.node, "not wait `inquire` for the decision")?;
         } else {
             fork.demand(!self.is_open(fork), &RELEASE, self.node, "keep a transaction that it has left by its vote")?;
@@ -152,7 +152,7 @@ impl<'a> Branch<'a> {
     /// No decision arrives. Participants that only read may have left, and would answer with an abort.
     pub(super) fn ask(&self, fork: &Fork, all: &[Self]) -> Ruling {
         let mut fork = fork.clone();
-        let output = fork.fire(self.node, Alarm::Participate(self.txn));
+        let output = fork.fire(self.node, Timer::Participate(self.txn));
         let asks = |node| output.sends(node, &Msg::Inquire { txn: self.txn });
         let alone = (self.config.termination, self.config.phases) == (Termination::Coordinator, Phases::Two);
         let mut peers = all.iter().filter(|peer| peer.node != self.node);

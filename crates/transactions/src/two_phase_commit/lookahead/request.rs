@@ -2,7 +2,7 @@
 
 use super::super::client::Client;
 use super::super::config::Config;
-use super::super::message::{Alarm, Answer, Msg};
+use super::super::message::{Answer, Msg, Timer};
 use super::super::txn::Why;
 use super::{Fork, Output, Packet, RELEASE, REPEATS, transaction};
 use faultlab_check::Ruling;
@@ -16,12 +16,12 @@ pub(super) fn play(mut fork: Fork, config: &Config, client: NodeId, op: OpId) ->
     if !is_open(&fork) {
         return Ok(());
     }
-    let Some(begin) = fork.fire(client, Alarm::Retry).sent.pop() else { return Ok(()) };
+    let Some(begin) = fork.fire(client, Timer::Retry).sent.pop() else { return Ok(()) };
     let Msg::Begin { deal, .. } = &begin.message else { return Ok(()) };
     after_restart(fork.restarted(begin.to), &begin)?;
     // The client's next request is for the same items, so that the two transactions meet.
     fork.input(client, Input::Op { id: OpId(op.0 + 1), op: deal.clone() });
-    let next = fork.fire(client, Alarm::GiveUp(op)).sent.pop();
+    let next = fork.fire(client, Timer::GiveUp(op)).sent.pop();
     fork.demand(!is_open(&fork) && next.is_some(), &RELEASE, client, "give up, and not begin its next request")?;
     next.map_or(Ok(()), |next| transaction::play(fork, config, &begin, &next))
 }

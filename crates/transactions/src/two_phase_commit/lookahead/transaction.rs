@@ -1,7 +1,7 @@
 //! One transaction from its request to its end, with the rules for its coordinator. It stops where it must wait for a lock.
 
 use super::super::config::{Config, Phases};
-use super::super::message::{Alarm, Msg};
+use super::super::message::{Msg, Timer};
 use super::super::txn::{Decision, Txn};
 use super::branch::Branch;
 use super::{Fork, Output, Packet, RELEASE, REPEATS, SETTINGS, TERMINATION, participant, request};
@@ -17,7 +17,7 @@ pub(super) fn play(mut fork: Fork, config: &Config, begin: &Packet, next: &Packe
     let begun = fork.deliver(begin);
     let branches: Vec<Branch> = begun.sent.iter().filter_map(|work| Branch::new(config, work)).collect();
     let Some(first) = branches.first() else { return Ok(()) };
-    let (txn, timer) = (first.txn, Alarm::Coordinate(first.txn));
+    let (txn, timer) = (first.txn, Timer::Coordinate(first.txn));
     let local = matches!(first.work.message, Msg::Local { .. });
     fork.demand(local == (config.one_phase && branches.len() == 1), &SETTINGS, coordinator, "ignore `one_phase`")?;
     let timeout = if local { config.resend } else { config.vote_timeout };
@@ -88,7 +88,7 @@ fn terminate<'p>(mut fork: Fork, branches: &[Branch], arrive: impl Iterator<Item
     fork.take_down(coordinator);
     for branch in (0..ROUNDS).flat_map(|_| branches) {
         if branch.is_open(&fork) {
-            let output = fork.fire(branch.node, Alarm::Participate(txn));
+            let output = fork.fire(branch.node, Timer::Participate(txn));
             fork.deliver_all(&output.sent);
         }
     }
@@ -100,7 +100,7 @@ fn terminate<'p>(mut fork: Fork, branches: &[Branch], arrive: impl Iterator<Item
 
 /// A coordinator that has restarted ends the transaction with the help of the participants.
 fn recover(mut fork: Fork, txn: Txn, coordinator: NodeId) -> Ruling {
-    let output = fork.fire(coordinator, Alarm::Coordinate(txn));
+    let output = fork.fire(coordinator, Timer::Coordinate(txn));
     fork.deliver_all(&output.sent);
     fork.demand(!fork.disk(coordinator).log.contains(txn), &RELEASE, coordinator, "not finish after a restart")
 }

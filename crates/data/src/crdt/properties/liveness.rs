@@ -72,9 +72,9 @@ impl Monitor<Msg> for Spread {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
-        let Some(calm) = world.fault_free_since().filter(|calm| *calm + PAUSE.times(5) <= now) else { return };
+        let Some(healed) = world.fault_free_since().filter(|healed| *healed + PAUSE.times(5) <= now) else { return };
         let (overflows, mut caught_up) = (|| world.stats().note(OVERFLOWS.name), false);
-        if let Some(look) = self.look.as_ref().filter(|look| calm < look.at) {
+        if let Some(look) = self.look.as_ref().filter(|look| healed < look.at) {
             let (age, delays) = (now.since(look.at), PAUSE + world.slowest().times(STEPS));
             // Clocks may run at half the speed.
             if age < delays + self.config.anti_entropy.times(2)

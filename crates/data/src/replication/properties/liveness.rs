@@ -13,7 +13,7 @@ use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
 const SUCCEED: Property = Property::always(
-    "operations-succeed-in-the-calm",
+    "operations-succeed-when-healthy",
     "When enough servers run and have recovered, no operation is refused or times out",
     "A store may answer reads and still refuse all writes, or all keys of one server.",
 );
@@ -43,7 +43,7 @@ const PAUSES: u64 = 3;
 /// How many operations are timed at once. Each costs time at every look.
 const MOST_TIMED: usize = 4;
 
-pub(super) struct Calm<Q> {
+pub(super) struct Liveness<Q> {
     promises: Promises,
     quorums: Q,
     /// Where the prevailing log of each group ended at the last look.
@@ -58,7 +58,7 @@ pub(super) struct Calm<Q> {
     urgent: OrderedMap<OpId, Key>,
 }
 
-impl<Q> Calm<Q> {
+impl<Q> Liveness<Q> {
     pub(super) fn new(promises: Promises, quorums: Q) -> Self {
         let ends = vec![Position::default(); promises.groups.len()];
         Self {
@@ -80,13 +80,13 @@ impl<Q> Calm<Q> {
         let HistoryEvent::Return { id, client, ret, outcome, invoked, .. } = event else { return };
         let Some(key) = self.open.remove(id) else { return };
         let Promises { retry, give_up, recovery, .. } = self.promises;
-        let calm_at = |time: Time| self.promises.calm(world, time).min(time.since(self.last_failover));
-        let (is_urgent, calm) = (self.urgent.remove(id).is_some(), calm_at(*invoked));
-        let Some(answer) = ret.as_ref().filter(|_| calm > recovery) else { return };
+        let healthy_at = |time: Time| self.promises.healthy_for(world, time).min(time.since(self.last_failover));
+        let (is_urgent, healthy_for) = (self.urgent.remove(id).is_some(), healthy_at(*invoked));
+        let Some(answer) = ret.as_ref().filter(|_| healthy_for > recovery) else { return };
         // An idle client hears of no failover. It needs one operation to find the new primary.
         let (succeeded, this) = (*outcome == Outcome::Ok, (*invoked, world.now()));
         let first = self.firsts.entry((*client, succeeded)).or_insert(this);
-        if calm_at(first.0) <= recovery {
+        if healthy_at(first.0) <= recovery {
             *first = this;
         }
         let (is_informed, name) = (first.1 < *invoked, &world.info(*client).name);
@@ -98,7 +98,7 @@ impl<Q> Calm<Q> {
         if !succeeded && is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key)) {
             findings.violated(
                 &SUCCEED,
-                format!("{name} reports {id} as {answer}, although nothing had gone wrong for {calm}"),
+                format!("{name} reports {id} as {answer}, although nothing had gone wrong for {healthy_for}"),
             );
         }
     }
@@ -109,36 +109,41 @@ impl<Q> Calm<Q> {
     {
         let log = prevailing(world, self.promises.groups[group].iter().copied());
         let before = std::mem::replace(&mut self.ends[group], log.position());
-        let (primary, calm) = (before.term.primary, self.promises.calm(world, world.now()));
+        let (primary, healthy_for) = (before.term.primary, self.promises.healthy_for(world, world.now()));
         let name = &world.info(primary).name;
         if before.offset == 0 {
             return;
         }
         if log.position().term != before.term {
             self.last_failover = world.now();
-            if calm > self.promises.recovery && all_up(world) {
-                findings.violated(&STABLE, format!("{name} was replaced, although nothing had gone wrong for {calm}"));
+            if healthy_for > self.promises.recovery && all_up(world) {
+                findings.violated(
+                    &STABLE,
+                    format!("{name} was replaced, although nothing had gone wrong for {healthy_for}"),
+                );
             }
         }
-        let calm = calm.min(world.now().since(self.last_failover));
-        if calm > self.promises.failover && !world.is_up(primary) && self.quorums.can_replace(world, primary) {
-            findings
-                .violated(&REPLACED, format!("{name} has been down for more than {calm}, and is still the primary"));
+        let healthy_for = healthy_for.min(world.now().since(self.last_failover));
+        if healthy_for > self.promises.failover && !world.is_up(primary) && self.quorums.can_replace(world, primary) {
+            findings.violated(
+                &REPLACED,
+                format!("{name} has been down for more than {healthy_for}, and is still the primary"),
+            );
         }
         let new = log.backlog.iter().rev().take_while(|entry| entry.position > before);
         if let Some(op) = new.filter_map(|entry| entry.change.as_ref()).find_map(P::Contents::op)
-            && calm > self.promises.detection
+            && healthy_for > self.promises.detection
             && self.quorums.must_refuse(world, primary)
         {
             findings.violated(
                 &REFUSES,
-                format!("{name} executed `{op}`, although servers that it needs have been down for {calm}"),
+                format!("{name} executed `{op}`, although servers that it needs have been down for {healthy_for}"),
             );
         }
     }
 }
 
-impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Calm<Q> {
+impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
     fn claims(&self) -> Vec<Property> {
         vec![SUCCEED, PROMPT, STABLE, REPLACED, REFUSES]
     }
@@ -155,7 +160,7 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Calm<Q> {
         }
         for event in world.history() {
             if let HistoryEvent::Invoke { id, op, .. } = event
-                && self.promises.calm(world, world.now()) > self.promises.recovery
+                && self.promises.healthy_for(world, world.now()) > self.promises.recovery
                 // The key may move to a group that can serve it while the operation waits.
                 && (all_up(world) || self.quorums.can_serve(world, op.key()))
             {

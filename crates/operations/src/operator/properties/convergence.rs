@@ -1,4 +1,4 @@
-//! In the end the clusters are as their users wish.
+//! In the end the clusters reach their desired state.
 
 use super::super::catalog::{Catalog, Event};
 use super::super::message::Msg;
@@ -9,15 +9,18 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 
-pub(super) const WISHED: Property = Property::always(
+pub(super) const CONVERGES: Property = Property::always(
     "clusters-become-as-wished",
-    "Each cluster becomes as it was last wished for, within a bound in which nothing goes wrong",
+    "Each cluster reaches its latest desired state, within a bound in which nothing goes wrong",
     "This is the purpose of an operator. It must not depend on which events it has seen.",
 );
-pub(super) const READY: Property =
-    Property::sometimes("a-cluster-is-complete", "A cluster is as wished for", "Otherwise the operator does nothing.");
+pub(super) const READY: Property = Property::sometimes(
+    "a-cluster-is-complete",
+    "A cluster is in its desired state",
+    "Otherwise the operator does nothing.",
+);
 
-/// The first cluster that is not as wished for, and what is wrong with it.
+/// The first cluster that is not in its desired state, and what is wrong with it.
 pub fn unfinished(catalog: &Catalog) -> Option<(u32, String)> {
     let clusters = catalog.objects.keys().filter_map(|key| key.cluster());
     let mut last = None;
@@ -47,18 +50,18 @@ pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
     };
     let work = members.clone().filter(works).count();
     if work != spec.members as usize || !slots(&mut members.clone()) {
-        let (there, wished, release) = (members.count(), spec.members, spec.release);
+        let (there, desired, release) = (members.count(), spec.members, spec.release);
         return Some(format!(
-            "has {there} members, {work} of them ready with release {release}, and should have {wished}"
+            "has {there} members, {work} of them ready with release {release}, and should have {desired}"
         ));
     }
     let there = volumes.clone().count();
     (!slots(&mut volumes.clone())).then(|| format!("has {there} volumes, and should have {}", spec.members))
 }
 
-/// Waits until clusters are as wished for.
-pub(super) struct Wishes {
-    /// When a user last changed each cluster that is not as wished for.
+/// Waits until clusters are in their desired state.
+pub(super) struct Convergence {
+    /// When a user last changed each cluster that is not in its desired state.
     since: OrderedMap<u32, Time>,
     within: Span,
     steps: u64,
@@ -66,7 +69,7 @@ pub(super) struct Wishes {
     done: bool,
 }
 
-impl Wishes {
+impl Convergence {
     /// How long it may take follows from the settings.
     pub(super) fn new(config: &Config, load: &Load) -> Self {
         // A member is replaced, or deleted, after the other. Each of these steps takes the operator some writes.
@@ -79,7 +82,7 @@ impl Wishes {
         Self { since: OrderedMap::new(), within, steps: 20 * steps, look_at: Time::ZERO, done: false }
     }
 
-    /// The store has changed a cluster. Returns whether that is as wished for now.
+    /// The store has changed a cluster. Returns whether that is in its desired state now.
     pub(super) fn follow(
         &mut self,
         cluster: u32,
@@ -106,13 +109,16 @@ impl Wishes {
         }
         self.look_at = now + self.within / 8;
         let all_up = world.ids().all(|id| world.info(id).client || world.is_up(id));
-        let Some(calm) = world.fault_free_since().filter(|_| all_up && config.allows(world.slowest())) else { return };
+        let Some(healed) = world.fault_free_since().filter(|_| all_up && config.allows(world.slowest())) else {
+            return;
+        };
         let bound = self.within + world.slowest().times(self.steps);
-        let late = self.since.iter().find(|(_, since)| now.since(calm.max(**since)) > bound);
+        let late = self.since.iter().find(|(_, since)| now.since(healed.max(**since)) > bound);
         if let Some((cluster, _)) = late {
             self.done = true;
             let missing = missing(store, *cluster).unwrap_or_default();
-            findings.violated(&WISHED, format!("nothing has gone wrong for {bound}, and cluster {cluster} {missing}"));
+            findings
+                .violated(&CONVERGES, format!("nothing has gone wrong for {bound}, and cluster {cluster} {missing}"));
         }
     }
 }

@@ -58,7 +58,7 @@ fn replication(world: &World<Msg>, partition: Partition, tasks: &mut Vec<Task>) 
     Some(watermark)
 }
 
-/// What the next repetition of a request must end, however short the calm has been.
+/// What the next repetition of a request must end, however short the fault-free period has been.
 pub(super) fn unanswered(world: &World<Msg>) -> Vec<Task> {
     let task = |node| {
         let name = proposal(world, node).or_else(|| rebalance(world, node)).or_else(|| zombie(world, node))?;

@@ -7,10 +7,10 @@ use super::super::catalog::{Catalog, Event};
 use super::super::controller::Operator;
 use super::super::message::{Change, Msg, STORE};
 use super::super::{Config, Load, Trigger};
+use super::convergence::{CONVERGES, Convergence, READY, unfinished};
 use super::copies::{self, Copies};
 use super::rules;
 use super::traffic::{KINDS, Traffic};
-use super::wishes::{READY, WISHED, Wishes, unfinished};
 use super::work::{self, Work};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
@@ -32,15 +32,15 @@ pub(super) fn slowly(span: Span) -> Span {
     span + span / 4
 }
 
-/// Follows the copies and the operators, and judges the calm.
-pub(in super::super) struct Calm {
+/// Follows the copies and the operators, and judges liveness.
+pub(in super::super) struct Liveness {
     pub(super) config: Config,
     nodes: [Vec<NodeId>; 3],
     pub(super) store: Catalog,
     pub(super) copies: Copies,
     pub(super) work: Work,
     pub(super) traffic: Traffic,
-    wishes: Wishes,
+    convergence: Convergence,
     /// The last change of anything but the lease, and when the lease last changed hands or lapsed.
     pub(super) changed: Time,
     elected: Time,
@@ -49,11 +49,11 @@ pub(in super::super) struct Calm {
     clocks: Vec<LocalTime>,
     drifted: Time,
     look_at: Time,
-    /// Whether the store has lost changes that other nodes may have seen. Only the wishes are judged then.
+    /// Whether the store has lost changes that other nodes may have seen. Only convergence is judged then.
     void: bool,
 }
 
-impl Calm {
+impl Liveness {
     pub(in super::super) fn new(config: &Config, load: &Load) -> Self {
         let zero = Time::ZERO;
         Self {
@@ -63,7 +63,7 @@ impl Calm {
             copies: Copies::new(config),
             work: Work::new(config),
             traffic: Traffic::default(),
-            wishes: Wishes::new(config, load),
+            convergence: Convergence::new(config, load),
             changed: zero,
             elected: zero,
             looked: zero,
@@ -80,7 +80,7 @@ impl Calm {
         self.traffic.note(event, now);
         if let Some(cluster) = event.object.key.cluster() {
             self.changed = now;
-            let is_finished = self.wishes.follow(cluster, event, &self.store, now, findings);
+            let is_finished = self.convergence.follow(cluster, event, &self.store, now, findings);
             self.work.note(cluster, is_finished, &self.store);
         } else if event.object.lease().is_some_and(|lease| lease.renewals == 0) {
             self.elected = now;
@@ -89,7 +89,7 @@ impl Calm {
 
     /// Since when nothing has gone wrong, and no clock was wrong by more than a sixth.
     fn since(&mut self, world: &World<Msg>) -> Option<Time> {
-        let (calm, now) = (world.fault_free_since()?, world.now());
+        let (healed, now) = (world.fault_free_since()?, world.now());
         let span = now.since(std::mem::replace(&mut self.looked, now));
         self.clocks.resize(world.len(), LocalTime::default());
         for (node, clock) in world.ids().zip(&mut self.clocks) {
@@ -98,25 +98,25 @@ impl Calm {
                 self.drifted = now;
             }
         }
-        Some(calm.max(self.drifted))
+        Some(healed.max(self.drifted))
     }
 
     fn look(&mut self, world: &World<Msg>, findings: &mut Findings) -> Option<()> {
-        let calm = self.since(world)?;
+        let healed = self.since(world)?;
         let (config, now, delays) = (&self.config, world.now(), world.slowest().times(12));
         let down = self.nodes.each_ref().map(|nodes| nodes.iter().filter(|node| !world.is_up(**node)).count() as u64);
         let patience = config.timeout.min(config.renew_every()).min(config.silence - slowly(slowly(config.bookmarks)));
         let can_work = world.is_up(STORE) && down[0] < config.api_servers.into() && delays < patience;
-        if !can_work || now < calm + delays || world.ids().any(|node| world.waiting(node) > 0) {
+        if !can_work || now < healed + delays || world.ids().any(|node| world.waiting(node) > 0) {
             return None;
         }
-        let has_lists = self.copies.have_lists(calm, delays, world, findings);
+        let has_lists = self.copies.have_lists(healed, delays, world, findings);
         // A node may try each server that is down, and a late message may end the watch that it has just opened.
         let attempt = slowly(config.silence.max(config.timeout).max(config.renew_every())) + delays;
-        let settled = if calm == Time::ZERO {
+        let settled = if healed == Time::ZERO {
             self.copies.listed + delays
         } else {
-            calm.max(self.copies.listed) + attempt.times(2 + 2 * down[0])
+            healed.max(self.copies.listed) + attempt.times(2 + 2 * down[0])
         };
         if !has_lists || now < settled {
             return None;
@@ -138,7 +138,8 @@ impl Calm {
         }
         let is_due = now > elected && !may_lapse;
         if down[1] < config.operators.into() && is_due && (!is_led || self.elected > elected) {
-            findings.violated(&LED, format!("nothing has gone wrong since {calm}, and no operator has kept the lease"));
+            findings
+                .violated(&LED, format!("nothing has gone wrong since {healed}, and no operator has kept the lease"));
         }
         let pretends = |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(node);
         if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| is_due) {
@@ -154,7 +155,7 @@ impl Calm {
         if now > since + slowly(step) + delays.times(4) + broken
             && let Some((_, text)) = unfinished(&self.store)
         {
-            findings.violated(&WISHED, format!("nothing has gone wrong or changed since {since}, and {text}"));
+            findings.violated(&CONVERGES, format!("nothing has gone wrong or changed since {since}, and {text}"));
         }
         let is_exact = kinds.values().all(|counts| counts.duplicated == 0);
         let sum = |group: &[&str]| group.iter().filter_map(|kind| kinds.get(kind)).map(|counts| counts.sent).sum();
@@ -164,9 +165,9 @@ impl Calm {
     }
 }
 
-impl Monitor<Msg> for Calm {
+impl Monitor<Msg> for Liveness {
     fn claims(&self) -> Vec<Property> {
-        vec![WISHED, READY, copies::TRUE, copies::FRESH, LED, FRUGAL, work::RULES, rules::LAWFUL]
+        vec![CONVERGES, READY, copies::TRUE, copies::FRESH, LED, FRUGAL, work::RULES, rules::JUSTIFIED]
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
@@ -183,7 +184,7 @@ impl Monitor<Msg> for Calm {
             self.void |= !world.is_up(STORE)
                 && world.synced(STORE).catalog.revision < self.store.revision.max(self.copies.newest);
         }
-        self.wishes.look(&self.store, &self.config, world, findings);
+        self.convergence.look(&self.store, &self.config, world, findings);
         if self.void {
             return;
         }

@@ -28,7 +28,7 @@ fn due(world: &World<Msg>) -> Vec<Task> {
         return Vec::new();
     }
     let mut tasks = backlog::unanswered(world);
-    if is_calm_for(world, recovery(config(world))) {
+    if is_healthy_for(world, recovery(config(world))) {
         tasks.extend(unfinished(world));
     }
     tasks
@@ -57,7 +57,7 @@ fn recovery(config: &Config) -> Span {
     detection + config.request_timeout + config.retry_backoff + config.linger
 }
 
-fn is_calm_for(world: &World<Msg>, span: Span) -> bool {
+fn is_healthy_for(world: &World<Msg>, span: Span) -> bool {
     world.fault_free_since().is_some_and(|since| world.now().since(since) >= span + world.slowest().times(WRITE))
 }
 

@@ -1,8 +1,8 @@
-//! In a long calm producers and consumers wait for messages and disks, and never for a timeout.
+//! In a long fault-free period producers and consumers wait for messages and disks, and never for a timeout.
 //!
 //! A producer may have thousands of open operations. So this monitor watches only the oldest one, and only now and then.
 
-use super::{ROUND_TRIP, WRITE, config, is_calm_for, is_fast, metadata, period, recovery, watermark};
+use super::{ROUND_TRIP, WRITE, config, is_fast, is_healthy_for, metadata, period, recovery, watermark};
 use crate::log::consumer::Consumer;
 use crate::log::coordinator::Coordinator;
 use crate::log::producer::Producer;
@@ -17,12 +17,12 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const SERVED: Property = Property::always(
-    "served-in-the-calm",
+    "served-when-healthy",
     "Once nothing has gone wrong for a while, producers and consumers wait no longer than their messages and disk writes take",
     "A client that asks again hides that a server forgot to answer. It costs a timeout each time.",
 );
 const STABLE: Property = Property::always(
-    "stable-in-the-calm",
+    "stable-when-healthy",
     "Once nothing has gone wrong for a while, no leader, in-sync replica or consumer is replaced, and no request times out",
     "Elections, rebalances and retries hide a forgotten heartbeat or answer, and each of them stops a partition.",
 );
@@ -41,7 +41,7 @@ pub(super) struct Service {
     last: Look,
 }
 
-/// What a look at a long calm has found.
+/// What a look at a long fault-free period has found.
 #[derive(Default)]
 struct Look {
     /// The oldest operation of each producer, and since when the producer has got no further.
@@ -133,7 +133,9 @@ impl Monitor<Msg> for Service {
         if !can_serve(world) {
             self.unable = world.now();
         }
-        if is_calm_for(world, self.settled + pause) && world.now().since(self.unable) > period(config(world)).times(2) {
+        if is_healthy_for(world, self.settled + pause)
+            && world.now().since(self.unable) > period(config(world)).times(2)
+        {
             self.last.outdated = outdated(world);
             if before.outdated {
                 before.counts.clear();

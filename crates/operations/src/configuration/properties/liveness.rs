@@ -21,13 +21,13 @@ fn is_repeated(world: &World<Msg>) -> bool {
 
 impl Watchman {
     /// Looks for instances that have missed a change, and for a rollout that stands still.
-    pub(super) fn look_in_the_calm(&self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(calm) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
+    pub(super) fn look_for_progress(&self, world: &World<Msg>, findings: &mut Findings) {
+        let Some(healed) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
-        let in_touch = (calm + self.config.in_touch_within() + delays).max(self.in_touch(calm, world));
+        let in_touch = (healed + self.config.in_touch_within() + delays).max(self.in_touch(healed, world));
         // An instance whose questions time out goes from server to server, also to those that are down.
         let wanders = is_repeated(world) || world.stats().note(TIMEOUTS.name) > 0 && !self.answers_in_time(world);
-        let detour = if wanders { in_touch.since(calm) + self.config.cycle() } else { Span::ZERO };
+        let detour = if wanders { in_touch.since(healed) + self.config.cycle() } else { Span::ZERO };
         let arrives = self.config.known_within() + detour + delays;
         if world.now() < in_touch + arrives {
             return;
@@ -38,20 +38,20 @@ impl Watchman {
         for node in self.config.all_instances().filter(|node| world.is_up(*node)) {
             self.look_for_change(node, stand, settled, world, findings);
         }
-        self.look_for_stage(calm, delays, world, findings);
+        self.look_for_stage(healed, delays, world, findings);
     }
 
     /// Applies the tight bounds. They hold only while clocks keep time and no node has a backlog.
     pub(super) fn look_closely(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(calm) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
-        if !self.clocks_keep_time(calm, world) || world.ids().any(|node| world.waiting(node) > 0) {
+        let Some(healed) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
+        if !self.clocks_keep_time(healed, world) || world.ids().any(|node| world.waiting(node) > 0) {
             return;
         }
-        self.look_for_verdict(calm, world, findings);
+        self.look_for_verdict(healed, world, findings);
         let kinds = world.stats().kinds();
         if kinds.values().all(|counts| counts.duplicated == 0) {
             let sent = KINDS.map(|kind| kinds.get(kind).map_or(0, |counts| counts.sent));
-            self.count_messages(sent, calm, world, findings);
+            self.count_messages(sent, healed, world, findings);
         }
         let recently = self.config.cycle().times(2) + self.config.known_within();
         let (_, hard) = self.account.changes_after(world.now(), recently, self.config.retention);
@@ -61,25 +61,25 @@ impl Watchman {
             Follow::Watch if hard > 0 => self.config.ping_every,
             _ => Span::ZERO,
         };
-        let (arrives, in_touch) = (poll + poll / 10 + world.slowest().times(STEPS), self.in_touch(calm, world));
+        let (arrives, in_touch) = (poll + poll / 10 + world.slowest().times(STEPS), self.in_touch(healed, world));
         let copied =
-            self.copied_since(calm, world, findings).filter(|_| !is_repeated(world) && self.answers_in_time(world));
+            self.copied_since(healed, world, findings).filter(|_| !is_repeated(world) && self.answers_in_time(world));
         let due = copied
             .filter(|copied| world.now() > in_touch.max(*copied) + arrives)
             .and_then(|copied| self.account.stand(copied));
         for (node, seen) in self.config.all_instances().zip(&self.seen).filter(|(node, _)| world.is_up(*node)) {
-            self.look_for_effect(node, seen, calm, world, findings);
+            self.look_for_effect(node, seen, healed, world, findings);
             if let Some(stand) = due {
                 self.look_for_change(node, stand, stand.since, world, findings);
             }
         }
     }
 
-    /// Whether the last look was in this calm, and no clock has been wrong by more than a sixteenth since.
-    fn clocks_keep_time(&mut self, calm: Time, world: &World<Msg>) -> bool {
+    /// Whether the last look was in this fault-free period, and no clock has been wrong by more than a sixteenth since.
+    fn clocks_keep_time(&mut self, healed: Time, world: &World<Msg>) -> bool {
         let (looked, clocks) = &mut self.clocks;
         let span = world.now().since(*looked);
-        let mut right = std::mem::replace(looked, world.now()) > calm;
+        let mut right = std::mem::replace(looked, world.now()) > healed;
         clocks.resize(world.len(), Default::default());
         for (node, clock) in world.ids().zip(clocks) {
             let now = world.steady_clock(node);
@@ -89,13 +89,13 @@ impl Watchman {
     }
 
     /// When every instance is in touch with a server. It may wait in vain for a lost answer, and for each server that is down.
-    pub(super) fn in_touch(&self, calm: Time, world: &World<Msg>) -> Time {
+    pub(super) fn in_touch(&self, healed: Time, world: &World<Msg>) -> Time {
         let config = &self.config;
         let down = (0..config.servers).filter(|server| !world.is_up(NodeId(*server))).count() as u64;
         let attempt = config.cycle() + config.request_timeout + config.reconnect.max;
         let copies = config.known_within() + world.slowest().times(2 * u64::from(config.servers));
         let within = attempt.max(config.startup.max).max(copies + config.reconnect.max) + attempt.times(down);
-        calm + within + within / 10 + world.slowest().times(6)
+        healed + within + within / 10 + world.slowest().times(6)
     }
 
     /// Whether `request_timeout` leaves room for the delays, and for clocks that differ while a server holds a question.
@@ -135,11 +135,11 @@ impl Watchman {
         }
     }
 
-    fn look_for_stage(&self, calm: Time, delays: Span, world: &World<Msg>, findings: &mut Findings) {
+    fn look_for_stage(&self, healed: Time, delays: Span, world: &World<Msg>, findings: &mut Findings) {
         let Some(stand) = self.account.stand(world.now()).filter(|it| it.stage < self.config.last_stage()) else {
             return;
         };
-        if world.now() > calm.max(stand.since) + self.config.stage_within() + delays {
+        if world.now() > healed.max(stand.since) + self.config.stage_within() + delays {
             let text = format!("stage {} has lasted since {}, and nothing goes wrong", stand.stage + 1, stand.since);
             findings.violated(&MOVING, text);
         }

@@ -1,4 +1,4 @@
-//! The crowd that reconnects when the centre is back.
+//! The thundering herd that reconnects when the centre is back.
 
 use super::world;
 use crate::configuration::QUESTIONS;
@@ -11,7 +11,7 @@ use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// With and without jitter.
-pub(super) const CROWD: Model = Model::new(
+pub(super) const HERD: Model = Model::new(
     "configuration-crowd",
     "How many instances ask in the first second after the centre was away",
     |values| {
