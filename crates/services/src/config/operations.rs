@@ -5,7 +5,7 @@ use super::profile::{ProbeProfile, ScaleProfile};
 use faultlab_core::engine::{Share, Span};
 use faultlab_policy::scaling::{Change, Hpa, Rules};
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 faultlab_kit::settings! {
     /// How instances are probed. The defaults are those of Kubernetes, unless `profile` names another product.
