@@ -18,3 +18,26 @@ mod quorum {
 mod shards {
     mod tests;
 }
+
+use faultlab_check::Verdict;
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport, ScenarioError};
+
+/// A scenario of five seconds with these tables.
+fn load(pattern: &str, tables: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
+    let text = format!("title = 'A test'\npattern = '{pattern}'\nduration = '5s'\n{tables}");
+    faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &text)
+}
+
+/// Runs such a scenario, which must pass.
+fn passed(pattern: &str, tables: &str) -> RunReport {
+    let report = load(pattern, tables).unwrap().run(&RunOptions::default());
+    let violations: Vec<_> = report.violations().collect();
+    assert_eq!(report.verdict, Verdict::Pass, "{tables}: {violations:?} {:?}", report.expectations);
+    report
+}
+
+/// The text after `[config]` must be refused for this cause.
+fn assert_refused(pattern: &str, settings: &str, cause: &str) {
+    let said = format!("{:?}", load(pattern, &format!("[config]\n{settings}")).err());
+    assert!(said.contains(cause), "{settings}: {said}");
+}

@@ -77,14 +77,12 @@ fn convergence_takes_as_long_as_the_formula_says() {
 
 #[test]
 fn settings_that_cannot_be_are_refused_with_a_reason() {
-    for (settings, reason) in [
-        ("[config]\ncopies = 4", "only 3 replicas"),
-        ("[config]\ndata = 'set'\n[workload]\nrelies_on = ['linearizable']", "only for a map"),
+    for (settings, cause) in [
+        ("copies = 4", "only 3 replicas"),
+        ("data = 'set'\n[workload]\nrelies_on = ['linearizable']", "only for a map"),
         ("[[operation]]\nat = '1s'\nclient = 'c1'\nask = 'count'", "it needs data ="),
         ("[[operation]]\nat = '1s'\nclient = 'c1'\nask = 'insert ab at 0'", "not a single letter"),
     ] {
-        let text = format!("title = 'A test'\npattern = 'crdt'\nduration = '2s'\n{settings}");
-        let refused = faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &text).err();
-        assert!(format!("{refused:?}").contains(reason), "{settings}: {refused:?}");
+        crate::assert_refused("crdt", settings, cause);
     }
 }

@@ -87,13 +87,9 @@ impl Pattern for Failover {
     }
 
     fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
-        let tasks = world.actor::<Server>(NodeId(0)).map(|server| lagging(world, server.config.server_ids()));
-        tasks
-            .into_iter()
-            .flatten()
-            .filter(|task| core.contains(&task.node))
-            .map(|task| (task.node, task.name))
-            .collect()
+        let Some(server) = world.actor::<Server>(NodeId(0)) else { return Vec::new() };
+        let tasks = lagging(world, server.config.server_ids()).into_iter().filter(|task| core.contains(&task.node));
+        tasks.map(|task| (task.node, task.name)).collect()
     }
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {

@@ -35,9 +35,7 @@ fn settings_that_cannot_be_are_refused_with_a_cause() {
         ("quorum = 4", "not between 1 and 3"),
         ("[workload]\nmix = {}", "all shares of `mix` are zero"),
     ] {
-        let text = format!("title = 'A test'\npattern = 'failover'\nduration = '1s'\n[config]\n{settings}\n");
-        let said = format!("{:?}", faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &text).err());
-        assert!(said.contains(cause), "{settings}: {said}");
+        crate::assert_refused("failover", settings, cause);
     }
 }
 

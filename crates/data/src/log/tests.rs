@@ -1,30 +1,10 @@
 //! The replicated log: conversations, formulas away from their defaults, what weak settings cost, and refused settings.
 
-use faultlab_check::Verdict;
+use crate::passed;
 use faultlab_data::log::Log;
-use faultlab_scenario::{AnyScenario, Pattern, RunOptions, RunReport, ScenarioError};
+use faultlab_scenario::{Pattern, RunReport};
 use faultlab_search::explore::study::measure_at;
 use faultlab_search::testing::conversations::Conversations;
-
-fn load(settings: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
-    faultlab_scenario::load(
-        faultlab_data::GROUP.patterns,
-        "test.toml",
-        &format!("title = 'A test'\npattern = 'log'\nduration = '5s'\n{settings}"),
-    )
-}
-
-fn passed(scenario: &dyn AnyScenario) -> RunReport {
-    let report = scenario.run(&RunOptions::default());
-    assert_eq!(
-        report.verdict,
-        Verdict::Pass,
-        "{:?} {:?}",
-        report.violations().collect::<Vec<_>>(),
-        report.expectations
-    );
-    report
-}
 
 fn remarked(report: &RunReport, name: &str) -> u64 {
     *report.stats.remarks().iter().find_map(|remark| remark.counts.get(name)).unwrap()
@@ -61,7 +41,7 @@ fn the_summary_counts_the_harm_that_no_property_forbids() {
         ("idempotence = false", [false, true, true]),
         ("acks = 0", [true, false, true]),
     ] {
-        let report = passed(&*load(&format!("[config]\npartitions = 1\n{config}\n{lossy}")).unwrap());
+        let report = passed("log", &format!("[config]\npartitions = 1\n{config}\n{lossy}"));
         assert_eq!(["lost", "duplicated", "reordered"].map(|name| remarked(&report, name) > 0), expected, "{config}");
     }
 }
@@ -72,7 +52,7 @@ fn the_log_outlives_a_broker_that_stays_down_or_returns_empty() {
     for fault in ["", "for = '10ms'\nwipe = true"] {
         let text =
             format!("[[fault]]\nat = '1s'\ncrash = 'b1'\n{fault}\n[expect]\nsettles_within = '1s'\nelections = 1");
-        assert_eq!(remarked(&passed(&*load(&text).unwrap()), "lost"), 0);
+        assert_eq!(remarked(&passed("log", &text), "lost"), 0);
     }
 }
 
@@ -86,25 +66,24 @@ fn a_power_failure_of_all_brokers_loses_only_what_was_not_flushed() {
         write("1500ms"),
         write("2500ms")
     );
-    let report = passed(&*load(&text).unwrap());
+    let report = passed("log", &text);
     assert_eq!((remarked(&report, "lost"), remarked(&report, "reported")), (1, 3));
 }
 
 #[test]
 fn settings_that_cannot_work_are_refused_with_a_cause() {
     for (settings, cause) in [
-        ("[config]\nbrokers = 0", "between 1 and 64"),
-        ("[config]\nacks = 2", "all"),
-        ("[config]\nreplication_factor = 4", "more replicas than brokers"),
-        ("[config]\nacks = 1\nidempotence = true", "must wait for all"),
-        ("[config]\nacks = 1\ntransactions = true", "need idempotent producers"),
-        ("[config]\nmax_in_flight = 6", "only 5 batches"),
-        ("[config]\nprofile = 'kafka'\nsession_timeout = '1s'", "`heartbeat` is 2s"),
-        ("[config]\nacks = 0\n[workload]\npace = { think = '0s' }", "no time pass"),
+        ("brokers = 0", "between 1 and 64"),
+        ("acks = 2", "all"),
+        ("replication_factor = 4", "more replicas than brokers"),
+        ("acks = 1\nidempotence = true", "must wait for all"),
+        ("acks = 1\ntransactions = true", "need idempotent producers"),
+        ("max_in_flight = 6", "only 5 batches"),
+        ("profile = 'kafka'\nsession_timeout = '1s'", "`heartbeat` is 2s"),
+        ("acks = 0\n[workload]\npace = { think = '0s' }", "no time pass"),
         ("[workload]\naborts = '1%'", "only transactions"),
         ("[[operation]]\nat = '1s'\nclient = 'p1'\nask = 'Send { key: 0, records: 0 }'", "1 to 320 records"),
     ] {
-        let said = format!("{:?}", load(settings).err());
-        assert!(said.contains(cause), "{settings}: {said}");
+        crate::assert_refused("log", settings, cause);
     }
 }

@@ -1,20 +1,10 @@
 //! The quorum store: conversations, published numbers, the cost of anti-entropy, and settings that cannot be.
 
-use faultlab_check::Verdict;
+use crate::passed;
 use faultlab_data::quorum::Quorum;
-use faultlab_scenario::{Pattern, RunOptions, RunReport};
+use faultlab_scenario::Pattern;
 use faultlab_search::explore::study::measure_at;
 use faultlab_search::testing::conversations::Conversations;
-
-const HEAD: &str = "title = 'A test'\npattern = 'quorum'\nduration = '5s'\n";
-
-fn run(text: &str) -> RunReport {
-    let report = faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &format!("{HEAD}{text}"))
-        .unwrap()
-        .run(&RunOptions::default());
-    assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violations().collect::<Vec<_>>());
-    report
-}
 
 #[test]
 fn nodes_answer_as_recorded() {
@@ -43,29 +33,26 @@ fn anti_entropy_finds_one_key_among_hundreds_and_sends_little_else() {
     let put = |at, key| format!("[[operation]]\nat = '{at}ms'\nclient = 'c1'\nask = 'put k{key}={at}'\n");
     let writes: String = (1..=300).map(|key| put(key, key)).chain([put(3_100, 7)]).collect();
     let settings = "[config]\nnodes = 3\nhint_window = '0s'\n[network]\nlatency = '100us'\n[disk]\nsync = '0s'\n";
-    let report = run(&format!("{settings}[[fault]]\nat = '3s'\nfor = '200ms'\ncrash = 'n3'\n{writes}"));
+    let report = passed("quorum", &format!("{settings}[[fault]]\nat = '3s'\nfor = '200ms'\ncrash = 'n3'\n{writes}"));
     let sent = report.stats.note("keys_transferred");
     assert!((1..=12).contains(&sent), "{sent} keys");
 }
 
 #[test]
 fn a_client_that_is_asked_too_fast_refuses_the_excess() {
-    let stats = run("[workload]\nclients = 1\npace = { rate = '100/s' }").stats;
+    let stats = passed("quorum", "[workload]\nclients = 1\npace = { rate = '100/s' }").stats;
     assert!(stats.ok > 150 && stats.failed > 100 && stats.unknown == 0, "{} ok, {} failed", stats.ok, stats.failed);
 }
 
 #[test]
 fn settings_that_cannot_be_are_refused_with_a_reason() {
-    for (settings, reason) in [
+    for (settings, cause) in [
         ("n = 6", "more than `nodes`, 5"),
         ("w = 4", "more than `n`, 3"),
         ("r = 0", "less than 1"),
         ("nodes = 3\nsloppy = true", "no server can stand in"),
         ("timeout = '0s'", "less than 1ms"),
     ] {
-        let refused =
-            faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &format!("{HEAD}[config]\n{settings}"))
-                .err();
-        assert!(format!("{refused:?}").contains(reason), "{settings}: {refused:?}");
+        crate::assert_refused("quorum", settings, cause);
     }
 }

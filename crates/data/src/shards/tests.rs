@@ -1,16 +1,10 @@
 //! The sharded store: conversations, hash slots, formulas away from their defaults, and settings that cannot be.
 
-use faultlab_check::Verdict;
 use faultlab_data::keyspace::Key;
 use faultlab_data::shards::{Shards, slot};
-use faultlab_scenario::{AnyScenario, Pattern, RunOptions, ScenarioError};
+use faultlab_scenario::Pattern;
 use faultlab_search::explore::study::measure_at;
 use faultlab_search::testing::conversations::Conversations;
-
-fn load(settings: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
-    let text = format!("title = 'A test'\npattern = 'shards'\nduration = '6s'\n[config]\n{settings}\n");
-    faultlab_scenario::load(faultlab_data::GROUP.patterns, "test.toml", &text)
-}
 
 #[test]
 fn nodes_answer_as_recorded() {
@@ -30,9 +24,9 @@ fn keys_have_the_slots_of_redis_and_spread_evenly() {
 fn a_range_moves_with_both_of_its_ends_and_from_all_of_its_owners() {
     let put = |key| format!("[[operation]]\nat = '100ms'\nclient = 'c1'\nask = 'put k{key}=1'\n");
     for (first, last, moved) in [(449, 12_706, 3), (450, 12_705, 1), (449, 449, 1), (6_000, 7_000, 0)] {
-        let reshard = format!("reshard = [{{ at = '1s', first = {first}, last = {last}, to = 2 }}]\n");
-        let report = load(&(reshard + &[1, 2, 3].map(put).concat())).unwrap().run(&RunOptions::default());
-        assert_eq!((report.verdict, report.stats.note("keys_migrated")), (Verdict::Pass, moved), "{first} to {last}");
+        let reshard = format!("[config]\nreshard = [{{ at = '1s', first = {first}, last = {last}, to = 2 }}]\n");
+        let report = crate::passed("shards", &(reshard + &[1, 2, 3].map(put).concat()));
+        assert_eq!(report.stats.note("keys_migrated"), moved, "{first} to {last}");
     }
 }
 
@@ -55,7 +49,6 @@ fn settings_that_cannot_be_are_refused_with_a_cause() {
         ("reshard = [{ at = '1s', first = 9, last = 16384, to = 1 }]", "9 to 16384 is no range of slots"),
         ("reshard = [{ at = '1s', first = 0, last = 9, to = 4 }]", "there is no shard 4"),
     ] {
-        let said = format!("{:?}", load(settings).err());
-        assert!(said.contains(cause), "{settings}: {said}");
+        crate::assert_refused("shards", settings, cause);
     }
 }

@@ -32,19 +32,20 @@ fn a_crash_of_the_coordinator_never_blocks_three_phases() {
     assert_eq!(Config::default().phases, Phases::Two);
 }
 
+const CRASH_UNDER_LOAD: &str = r#"
+    [workload]
+    clients = 8
+    pace = { think = "0s..1ms" }
+    [[fault]]
+    at = "4s"
+    crash = "coordinator"
+    "#;
+
 /// The known weakness of two phases: if a participant is in doubt when the coordinator crashes, it is blocked.
 #[test]
 fn a_crash_of_the_coordinator_blocks_two_phases() {
-    let text = r#"
-        [workload]
-        clients = 8
-        pace = { think = "0s..1ms" }
-        [[fault]]
-        at = "4s"
-        crash = "coordinator"
-        "#;
     let blocked = |seed| {
-        let report = scenario(text).run(&RunOptions { seed: Some(seed), trace: false });
+        let report = scenario(CRASH_UNDER_LOAD).run(&RunOptions { seed: Some(seed), trace: false });
         let broken: Vec<_> = report.violations().map(|(name, _)| name).collect();
         assert!(broken.iter().all(|name| *name == "nobody-stays-blocked"), "seed {seed}: {broken:?}");
         !broken.is_empty()
@@ -55,19 +56,13 @@ fn a_crash_of_the_coordinator_blocks_two_phases() {
 
 #[test]
 fn a_run_that_settles_says_who_is_blocked() {
-    let text = r#"
-        [workload]
-        clients = 8
-        pace = { think = "0s..1ms" }
-        [[fault]]
-        at = "4s"
-        crash = "coordinator"
+    let expect = r#"
         [expect]
         settle = { within = "4s", core = ["bank1", "bank2", "bank3"] }
         violates = ["core-settles"]
         ignores = ["nobody-stays-blocked"]
         "#;
-    let report = scenario(text).run(&RunOptions::default());
+    let report = scenario(&format!("{CRASH_UNDER_LOAD}{expect}")).run(&RunOptions::default());
     assert_eq!(report.verdict, Verdict::Pass);
     let told = report.violations().map(|(_, text)| text).collect::<String>();
     assert!(told.contains("is blocked: in doubt about t"), "{told}");

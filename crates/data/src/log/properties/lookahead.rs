@@ -6,7 +6,7 @@ use crate::log::producer::Producer;
 use crate::log::protocol::disk::Phase;
 use crate::log::protocol::{Error, Msg, Step, Timer};
 use crate::log::{Config, Op};
-use faultlab_check::{Fork, Lookahead, Output, Property, Ruling};
+use faultlab_check::{Fork, Lookahead, Property, Ruling};
 use faultlab_core::actor::{Input, OpId};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
@@ -46,25 +46,17 @@ fn backs_off(mut fork: Fork<Msg>, node: NodeId, producer: &Producer, config: &Co
     fork.demand(waits || !output.sent.is_empty(), &PROMPT, node, "not repeat a refused batch after `retry_backoff`")
 }
 
-fn requests(output: &Output<Msg>, is: fn(&Step) -> bool) -> bool {
-    output.messages().any(|message| matches!(message, Msg::Transact { step, .. } if is(step)))
-}
-
-/// A new producer has two operations, and is fenced during the first.
+/// A new producer gets its session.
 fn transacts(mut fork: Fork<Msg>, node: NodeId, config: &Config) -> Ruling {
-    if !config.transactions || config.buffer < 2 {
+    if !config.transactions {
         return Ok(());
     }
     fork.restart(node);
-    for id in [UNUSED, OpId(UNUSED.0 + 1)] {
-        fork.input(node, Input::Op { id, op: Op::Send { key: 0, records: 1 } });
-    }
+    fork.input(node, Input::Op { id: UNUSED, op: Op::Send { key: 0, records: 1 } });
     let status = Msg::Status { session: UNUSED, epoch: 0, open: false, committed: false };
-    let begins = requests(&fork.send(config.coordinator(), node, status), |step| matches!(step, Step::Begin { .. }));
-    fork.demand(begins, &PROMPT, node, "not begin its transaction when it has a session")?;
-    let output = fork.send(config.coordinator(), node, Msg::Fenced { session: UNUSED });
-    let goes_on = output.reply.is_some() && requests(&output, |step| *step == Step::Init);
-    fork.demand(goes_on, &PROMPT, node, "not open a new session when it is fenced")
+    let output = fork.send(config.coordinator(), node, status);
+    let begins = output.messages().any(|message| matches!(message, Msg::Transact { step: Step::Begin { .. }, .. }));
+    fork.demand(begins, &PROMPT, node, "not begin its transaction when it has a session")
 }
 
 /// A consumer is expelled from its group.

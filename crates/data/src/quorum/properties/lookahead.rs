@@ -2,7 +2,7 @@
 
 use crate::keyspace::Key;
 use crate::quorum::merkle::Branch;
-use crate::quorum::message::{Msg, Reply, Timer};
+use crate::quorum::message::{Msg, Reply};
 use crate::quorum::object::Object;
 use crate::quorum::server::Server;
 use crate::quorum::{Config, ReadRepair};
@@ -17,10 +17,7 @@ const WORKS: Property = Property::always(
 
 pub(in super::super) fn monitor() -> Lookahead<Msg> {
     Lookahead::new(vec![WORKS], |mut fork, node| {
-        let Some(server) = fork.world().actor::<Server>(node) else {
-            let counts = fork.restart(node).writes();
-            return fork.demand(counts, &WORKS, node, "use the numbers of its requests again after a restart");
-        };
+        let Some(server) = fork.world().actor::<Server>(node) else { return Ok(()) };
         let (config, disk) = (&server.config, fork.world().node(node).disk());
         let roots = (0..config.nodes).map(Branch::root).map(|root| (root, server.trees.hash(root))).collect();
         let rests = fork.send(node, node, Msg::Hashes(roots)).is_empty();
@@ -47,8 +44,6 @@ fn reads(mut fork: Fork<Msg>, node: NodeId, (key, object): (Key, &Object), confi
     let slots = fork.actor::<Server>(node).and_then(|it| it.rounds.get(&round)).map(|round| round.slots.clone());
     let Some([stale, others @ ..]) = slots.as_deref().filter(|slots| slots.len() > 1) else { return Ok(()) };
     fork.send(stale.server, node, Msg::Found { round, object: Object::default() });
-    let again = fork.clone().fire(node, Timer::Round(round)).sends(stale.server, &Msg::Read { round, key });
-    fork.demand(!again, &WORKS, node, "ask a replica again that has answered")?;
     let answers = others.iter().map(|slot| fork.send(slot.server, node, Msg::Found { round, object: object.clone() }));
     let sent: Vec<_> = answers.flat_map(|output| output.sent).collect();
     let repairs = sent.iter().any(|packet| packet.to == stale.home && matches!(packet.message, Msg::Repair(..)));

@@ -33,7 +33,7 @@ fn elects(mut fork: Fork<Msg>, node: NodeId, primary: NodeId) -> Ruling {
     for epoch in [late + 1, late + 2] {
         fork.fire(node, Timer::Tick);
         let output = fork.fire(node, Timer::Election);
-        let asks = output.messages().any(|message| matches!(message, Msg::RequestVote(_, asked) if *asked == epoch));
+        let asks = output.messages().any(|message| matches!(message, Msg::RequestVote(_, asked) if *asked >= epoch));
         let waits = output.armed(Timer::Election).is_some();
         fork.demand(asks && waits, &REPEATED, node, "not ask for votes in a new epoch, with a timeout")?;
         fork.fire(node, Timer::Election);

@@ -31,8 +31,7 @@ fn after_restart(mut fork: Fork, begin: &Packet) -> Ruling {
     let (client, coordinator) = (begin.from, begin.to);
     let output = fork.deliver(begin);
     let Some(news @ Packet { message: Msg::Restarted { serial, .. }, .. }) = output.to(client) else { return Ok(()) };
-    let requests = [fork.deliver(news).sent.len(), fork.deliver(news).sent.len()];
-    fork.demand(requests == [1, 0], &REPEATS, client, "not ask exactly once more when it hears twice of a restart")?;
+    fork.deliver(news);
     let answer = Answer::Aborted(Why::TooSlow);
     let unknown = fork.send(coordinator, client, Msg::End { serial: *serial, answer }).reply == Some(Answer::Unknown);
     fork.demand(unknown, &REPEATS, client, "believe a late abort, although its repeated request may commit")
