@@ -1,6 +1,7 @@
 //! Servers that agree: on a log, on a leader, on who may use something now.
 
 pub mod lock;
+mod old_names;
 pub mod raft;
 
 use faultlab_scenario::Group;

@@ -1,4 +1,7 @@
 //! A client: acquires the lock, reads the number, works, writes it back, and releases the lock.
+//!
+//! It does not use [`faultlab_kit::client`], which repeats one unchanged request for each operation. An addition is three requests to
+//! two servers under one deadline, and each attempt to get the lock carries the time at which it was sent.
 
 use super::message::{Add, Answer, Disk, LOCK, Msg, STORAGE, Timer, Token};
 use super::{Bug, Config, LOST, RETRIES};
@@ -82,6 +85,7 @@ impl Client {
         let Some(current) = &mut self.current else { return };
         // A new token means that the lock was free in between. Another client may have changed the number that this one has read.
         let is_new = current.lease.is_some_and(|lease| lease.token != token);
+        // The lock service began the lease at some time after the request was sent. Counting from then is safe.
         let mut until = sent + self.config.trusted();
         if self.config.has(Bug::LeaseFromAnswer) {
             until = self.config.clock(ctx.clock(), ctx.steady()) + self.config.trusted();
@@ -93,6 +97,7 @@ impl Client {
             Stage::Writing { .. } if is_new => return self.end(Answer::Unknown, ctx),
             _ => {}
         }
+        // Early enough that a lost renewal can be repeated before the lease ends.
         ctx.arm(Timer::Renew, self.config.renew_every());
         if current.stage == Stage::Acquiring {
             current.stage = Stage::Reading;
@@ -176,9 +181,11 @@ impl Actor<Msg> for Client {
                 ctx.arm(Timer::Write, self.config.gap);
             }
             (Timer::Write, _) => self.ask(ctx),
+            // A renewal replaces the lease, so the timers of earlier leases mean nothing.
             (Timer::Lapse(sent), stage) if current.lease.is_some_and(|lease| lease.sent == sent) => {
                 self.end(if matches!(stage, Stage::Writing { .. }) { Answer::Unknown } else { Answer::NotAdded }, ctx);
             }
+            // The write may be in flight, and take effect later.
             (Timer::GiveUp, Stage::Writing { .. }) => self.end(Answer::Unknown, ctx),
             (Timer::GiveUp, _) => self.end(Answer::NotAdded, ctx),
             _ => {}

@@ -96,7 +96,9 @@ impl Durable for Disk {
             Change::Grant(token) => self.granted = token,
             Change::Fence(token) => self.fence = token,
             Change::Number(token, number) => {
-                (self.number, self.writer, self.writes) = (number, token, self.writes + 1);
+                self.number = number;
+                self.writer = token;
+                self.writes += 1;
                 self.fence = self.fence.max(token);
             }
         }

@@ -62,11 +62,11 @@ pub(super) fn standstill(world: &World<Msg>) -> Option<u64> {
 }
 
 /// A lock that is held for a client that is done with it. The end of the lease would free it too, but all others wait so long. A release
-/// that was lost before the calm has this effect, so the calm must have lasted for longer than a lease.
+/// that was lost earlier has this effect, so the fault-free period must have lasted for longer than a lease.
 pub(super) fn kept(world: &World<Msg>) -> Vec<Task> {
     let service = world.actor::<LockService>(LOCK);
-    let service =
-        service.filter(|it| world.fault_free_since().is_some_and(|calm| world.now().since(calm) > it.lease().times(2)));
+    let service = service
+        .filter(|it| world.fault_free_since().is_some_and(|since| world.now().since(since) > it.lease().times(2)));
     let held = service.and_then(LockService::holder);
     let over = |(client, op): &(NodeId, OpId)| {
         world.is_up(*client) && world.actor::<Client>(*client).is_some_and(|client| client.op() != Some(*op))

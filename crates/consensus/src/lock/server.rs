@@ -46,6 +46,7 @@ impl LockService {
         self.counted += 1;
         let token = if self.config.has(Bug::TokenInMemory) { self.counted } else { ctx.disk().granted + 1 };
         ctx.count(GRANTS, 1);
+        // The token is durable before the client gets it, so a restart cannot grant it again.
         ctx.write(Change::Grant(token));
         self.state = State::Held { client, op, token };
         self.send_lease(client, op, sent, token, ctx);
@@ -69,6 +70,7 @@ impl Actor<Msg> for LockService {
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match (message, self.state) {
             (Msg::Acquire(op, sent), State::Free) => self.grant(from, op, sent, ctx),
+            // A renewal, or a repeated request: the holder keeps its token.
             (Msg::Acquire(op, sent), State::Held { client, op: held, token }) if (client, held) == (from, op) => {
                 self.send_lease(from, op, sent, token, ctx);
             }
@@ -85,6 +87,7 @@ impl Actor<Msg> for LockService {
 
     fn on_timer(&mut self, _: Timer, ctx: &mut Context<Msg>) {
         self.state = match self.state {
+            // The holder did not release the lock, so its requests may still be in flight.
             State::Held { .. } if !self.config.lock_delay.is_zero() => {
                 ctx.arm(Timer::Expire, self.config.lock_delay);
                 State::Closed
@@ -129,6 +132,7 @@ impl Actor<Msg> for Storage {
             ctx.count(REJECTIONS, 1);
             return ctx.send(from, Msg::Rejected(token));
         }
+        // A read raises the fence too. Otherwise a late write of the previous holder could change what was read.
         if checks && token > ctx.disk().fence {
             ctx.write(Change::Fence(token));
         }

@@ -89,7 +89,7 @@ impl<S: StateMachine> Core<S> {
             }
             let Some(waiting) = leader.proposals.pop_front() else { continue };
             match (waiting.query, done) {
-                // A question's place in the log has come: the state is exactly that of its place.
+                // A read through the log sees exactly the entries before its own.
                 (Some(query), _) => {
                     let output = self.replica.machine().query(&query);
                     ctx.reply(waiting.op, CoreRet::Done { output, index });

@@ -57,7 +57,7 @@ pub struct RaftDisk<S: StateMachine> {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RaftWrite<S: StateMachine> {
     /// A new term begins for this server, or it casts its vote. Both in one write: between a term and the vote in it
-    /// there must be no moment at which a crash could strike.
+    /// there must be no moment at which a crash could separate them.
     Term {
         /// The term.
         term: Term,
@@ -122,9 +122,11 @@ impl<S: StateMachine> Durable for RaftDisk<S> {
                 if self.term_at(snapshot.last.index) == Some(snapshot.last.term) {
                     self.cut(*cut);
                 } else {
+                    // The log ends before the snapshot or contradicts it, so none of its entries can follow it.
                     self.log.clear();
                     self.fingerprints.clear();
-                    (self.start, self.start_fingerprint) = (snapshot.last, snapshot.fingerprint);
+                    self.start = snapshot.last;
+                    self.start_fingerprint = snapshot.fingerprint;
                 }
                 self.snapshot = Some(Arc::clone(snapshot));
             }
@@ -238,6 +240,7 @@ impl<S: StateMachine> RaftDisk<S> {
         let (Some(term), Some(fingerprint)) = (self.term_at(index), self.fingerprint(index)) else { return };
         self.log.drain(..self.place(index));
         self.fingerprints.drain(..self.place(index));
-        (self.start, self.start_fingerprint) = (Position { term, index }, fingerprint);
+        self.start = Position { term, index };
+        self.start_fingerprint = fingerprint;
     }
 }

@@ -24,20 +24,21 @@ impl<S: StateMachine> Core<S> {
         if self.leads() {
             return;
         }
+        // A server without a vote only forgets the silent leader, so that it sends no clients there.
         if !self.may_lead() {
             self.follow(ctx.disk().term, None, ctx);
             return self.await_leader(ctx);
         }
-        if self.settings.pre_vote { self.sound_out(ctx) } else { self.campaign(false, ctx) }
+        if self.settings.pre_vote { self.request_pre_votes(ctx) } else { self.campaign(false, ctx) }
     }
 
-    /// Waits for a leader, for as long as patience lasts.
+    /// Restarts the election timeout.
     pub(super) fn await_leader(&self, ctx: &mut Context<Message<S>>) {
         self.arm(CoreTimer::Election, self.settings.election_timeout, ctx);
     }
 
     /// Asks all servers whether they would vote for this one. This promises nothing and uses up no term.
-    fn sound_out(&mut self, ctx: &mut Context<Message<S>>) {
+    fn request_pre_votes(&mut self, ctx: &mut Context<Message<S>>) {
         ctx.count(PRE_VOTES, 1);
         self.role = Role::PreCandidate { votes: Slots::NONE };
         let term = ctx.disk().term + 1;
@@ -47,6 +48,7 @@ impl<S: StateMachine> Core<S> {
     /// Begins a new term, votes for itself in it, and requests votes from all other servers. `transfer` means that the
     /// leader asked for this election.
     pub(super) fn campaign(&mut self, transfer: bool, ctx: &mut Context<Message<S>>) {
+        assert!(self.may_lead(), "a server without a vote calls no election");
         ctx.count(CANDIDACIES, 1);
         let votes = match self.role {
             Role::Candidate { votes, .. } if self.planted(Bug::VotesKeptAcrossTerms) => votes,
@@ -61,7 +63,8 @@ impl<S: StateMachine> Core<S> {
 
     /// Sends the request, waits for another election timeout at most, and counts this server's own vote.
     fn ask_for_votes(&mut self, term: Term, pre: bool, transfer: bool, ctx: &mut Context<Message<S>>) {
-        let (own, last) = (ctx.id(), ctx.disk().last());
+        let own = ctx.id();
+        let last = ctx.disk().last();
         for slot in self.parts().electors().without(self.own()).iter() {
             ctx.send(self.members[slot], Message::RequestVote { term, last, pre, transfer });
         }
@@ -86,6 +89,7 @@ impl<S: StateMachine> Core<S> {
     ) {
         let current = ctx.disk().term;
         let granted = term > current && self.complete_enough(last, ctx) && !self.has_live_leader(ctx);
+        // A refusal carries the current term, so that a server that is behind learns it.
         let term = if granted { term } else { current };
         ctx.send(from, Message::Vote { term, granted, pre: true });
     }
@@ -122,20 +126,21 @@ impl<S: StateMachine> Core<S> {
         if term > current {
             self.follow(term, None, ctx);
         }
+        // Only a granted vote restarts the timeout. Otherwise a candidate that cannot win would hold back those that can.
         if granted {
             self.await_leader(ctx);
         }
         ctx.send(from, answer);
     }
 
-    /// An answer to sounding out. Enough of them, and the election begins.
+    /// An answer to a request for a pre-vote. With a majority of them the election begins.
     pub(super) fn on_pre_vote(&mut self, slot: usize, term: Term, granted: bool, ctx: &mut Context<Message<S>>) {
         let current = ctx.disk().term;
         // The voter knows a later term than this server does: learn it, and wait.
         if !granted && term > current {
             return self.follow(term, None, ctx);
         }
-        // A yes to the question that this server is asking now.
+        // A pre-vote counts only for the term that this server asks about now.
         if granted && term == current + 1 && matches!(self.role, Role::PreCandidate { .. }) {
             self.count(slot, ctx);
         }

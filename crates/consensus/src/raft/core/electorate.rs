@@ -121,7 +121,8 @@ fn nth_largest(slots: Slots, need: usize, mark: impl Fn(usize) -> u64) -> u64 {
 
 /// The same for at most `MOST` slots.
 fn nth_largest_among<const MOST: usize>(slots: Slots, need: usize, mark: impl Fn(usize) -> u64) -> u64 {
-    let (mut marks, mut count) = ([0; MOST], 0);
+    let mut marks = [0; MOST];
+    let mut count = 0;
     for slot in slots.iter() {
         marks[count] = mark(slot);
         count += 1;

@@ -80,7 +80,8 @@ impl<S: StateMachine> Core<S> {
     /// lies beyond the last of them, unless an entry contradicts it: this message may have been overtaken by later ones.
     fn store(&mut self, after: Index, entries: Entries<S::Command>, ctx: &mut Context<Message<S>>) {
         let disk = ctx.disk();
-        let (start, last) = (disk.start().index, disk.last_index());
+        let start = disk.start().index;
+        let last = disk.last_index();
         let agrees = |(place, entry): (usize, &Entry<_>)| {
             let index = after + 1 + place as Index;
             index <= start || disk.term_at(index) == Some(entry.term)

@@ -23,7 +23,7 @@ pub(super) struct Leader<Q> {
     pub(super) proposals: VecDeque<Waiting<Q>>,
     /// Who waits for this leader to be sure that it still leads, in order of asking.
     pub(super) reads: VecDeque<WaitingRead<Q>>,
-    /// How long it may answer questions without asking.
+    /// How long it may answer reads without asking.
     pub(super) lease: Lease,
     /// To whom it is handing over.
     pub(super) transfer: Option<Transfer>,
@@ -38,7 +38,7 @@ pub(super) struct Waiting<Q> {
     pub(super) index: Index,
     /// Whom to answer.
     pub(super) op: OpId,
-    /// The question, if it is one that took a place in the log; a command answers for itself.
+    /// The query, if the operation is a read through the log.
     pub(super) query: Option<Q>,
 }
 

@@ -49,7 +49,8 @@ impl Settings {
         if self.bug == Some(Bug::LeaseIgnoresDrift) {
             return whole;
         }
-        let (million, off) = (1_000_000, u128::from(self.clock_drift.as_ppm()));
+        let million = 1_000_000;
+        let off = u128::from(self.clock_drift.as_ppm());
         let safe = u128::from(whole.as_nanos()) * (million - off.min(million)) / (million + off);
         let safe = Span::from_nanos(safe as u64);
         self.leader_lease.map_or(safe, |lease| safe.min(lease))
@@ -57,9 +58,10 @@ impl Settings {
 }
 
 impl<S: StateMachine> Core<S> {
-    /// A new round of questions whether this server still leads; returns its number.
+    /// Begins a round of heartbeats that checks whether this server still leads; returns its number.
     pub(super) fn begin_round(&mut self, ctx: &Context<Message<S>>) -> u64 {
-        let (own, keep) = (self.own(), self.settings.reads == Reads::Lease);
+        let own = self.own();
+        let keep = self.settings.reads == Reads::Lease;
         let Role::Leader(leader) = &mut self.role else { return 0 };
         leader.round += 1;
         for own in own.iter() {
@@ -88,7 +90,9 @@ impl<S: StateMachine> Core<S> {
     /// HashiCorp's way to check the quorum: a leader knows when each follower last answered, retires as soon as a majority
     /// has not for as long as the lease, and looks again when the first of them might be due, at least 10 ms later.
     pub(super) fn on_lease_due(&mut self, lease: Span, ctx: &mut Context<Message<S>>) {
-        let (electorate, own, now) = (self.electorate(), self.own(), ctx.clock());
+        let electorate = self.electorate();
+        let own = self.own();
+        let now = ctx.clock();
         let Role::Leader(leader) = &self.role else { return };
         let silent = |slot: usize| now.since(leader.progress[slot].contact);
         let others = || self.parts().electors().without(own);

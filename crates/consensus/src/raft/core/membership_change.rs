@@ -55,7 +55,8 @@ struct Learning {
 impl<S: StateMachine> Core<S> {
     /// Handles a request to change the members.
     pub(super) fn on_change(&mut self, op: OpId, change: &Change, ctx: &mut Context<Message<S>>) {
-        let (hint, (at, now)) = (self.leader_hint(), self.memberships.in_force());
+        let hint = self.leader_hint();
+        let (at, now) = self.memberships.in_force();
         let Role::Leader(leader) = &self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });
         };
@@ -65,9 +66,11 @@ impl<S: StateMachine> Core<S> {
         if leader.transfer.is_some() {
             return refuse(Refusal::TransferUnderWay, ctx);
         }
+        // A change of an earlier leader may be uncommitted and unknown here, until an entry of this term is committed.
         if early && !self.planted(Bug::ChangeBeforeOwnCommit) {
             return refuse(Refusal::OwnTermNotCommitted, ctx);
         }
+        // The majorities of two memberships overlap only if the memberships are one change apart.
         if busy && !self.planted(Bug::TwoChangesAtOnce) {
             return refuse(Refusal::ChangeUnderWay, ctx);
         }
@@ -116,7 +119,10 @@ impl<S: StateMachine> Core<S> {
     /// Called when the members have changed. Nothing is known about new ones yet. A leader that has just become a majority
     /// in itself counts its own log only as far as it is certainly durable.
     pub(super) fn meet_newcomers(&mut self, before: Parts, last: Index, clock: LocalTime) {
-        let (now, own, commit, alone) = (self.parts(), self.own(), self.commit, self.alone());
+        let now = self.parts();
+        let own = self.own();
+        let commit = self.commit;
+        let alone = self.alone();
         let Role::Leader(leader) = &mut self.role else { return };
         for slot in now.all().without(before.all()).without(own).iter() {
             leader.progress[slot] = Progress::new(last + 1, clock);
@@ -141,6 +147,7 @@ impl<S: StateMachine> Core<S> {
             ctx.count(MEMBERSHIP_CHANGES, 1);
             ctx.reply(done.op, CoreRet::Changed { index: at });
         }
+        // A removed leader was needed until now, to commit its own removal.
         if own.and(now.voters).is_empty() {
             ctx.count(LEADERS_REMOVED, 1);
             self.follow(ctx.disk().term, None, ctx);
@@ -150,7 +157,9 @@ impl<S: StateMachine> Core<S> {
     /// A follower has come further: perhaps it is a newcomer, and has caught up.
     pub(super) fn watch_newcomers(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let (at, _) = self.memberships.in_force();
-        let (commit, last, rule) = (self.commit, ctx.disk().last_index(), self.settings.catch_up);
+        let commit = self.commit;
+        let last = ctx.disk().last_index();
+        let rule = self.settings.catch_up;
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(ChangeUnderWay { goal, learning, .. }) = &mut leader.change else { return };
         let Some(round) = learning.as_mut().filter(|round| round.newcomers.contains(slot) && at <= commit) else {

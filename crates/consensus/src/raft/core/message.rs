@@ -22,7 +22,7 @@ pub enum Message<S: StateMachine> {
         term: Term,
         /// The end of the candidate's log, so that a voter can refuse one less complete than its own.
         last: Position,
-        /// Whether the candidate is only sounding out. A preliminary request changes nothing at its receiver.
+        /// Whether the candidate only asks for a pre-vote. A preliminary request changes nothing at its receiver.
         pre: bool,
         /// Whether the leader wants this election, so that having heard from it is no reason to refuse.
         transfer: bool,
@@ -67,9 +67,9 @@ pub enum Message<S: StateMachine> {
         /// The leader's term. In any later one the message is void.
         term: Term,
     },
-    /// A follower was asked a question, and wants to know how far it must have applied the log to answer.
+    /// A follower has received a read, and wants to know how far it must have applied the log to answer.
     ReadIndex {
-        /// The operation, which no other question shares: an answer that comes late must not be taken for another's.
+        /// The operation, which no other read shares: an answer that comes late must not be taken for another's.
         op: OpId,
     },
     /// The leader answers `ReadIndex`, once it is sure that it led after it was asked.
@@ -145,9 +145,9 @@ pub enum CoreOp<S: StateMachine> {
         /// The command.
         command: S::Command,
     },
-    /// Read the state, as it is at some moment between question and answer.
+    /// Read the state, as it is at some moment between request and answer.
     Read {
-        /// The question.
+        /// The query.
         query: S::Query,
     },
     /// Change who takes part, and answer when that is committed. Asking for what is already so succeeds, so it can be
@@ -166,7 +166,7 @@ pub enum CoreOp<S: StateMachine> {
 /// What a core answers to its host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum CoreRet<S: StateMachine> {
-    /// The command took effect, or the question was answered.
+    /// The command took effect, or the read was answered.
     Done {
         /// The state machine's output.
         output: S::Output,

@@ -75,7 +75,7 @@ use crate::raft::counters::LEADER_STEP_DOWNS;
 use bugs::Bug;
 use disk::RaftWrite;
 use electorate::{Electorate, Memberships, Parts};
-use faultlab_core::actor::{Context, Input, OpId};
+use faultlab_core::actor::{Context, OpId};
 use faultlab_core::engine::{LocalTime, NodeId};
 use leader::Leader;
 use log::{Entry, Index, Term};
@@ -125,7 +125,7 @@ pub struct Core<S: StateMachine> {
     own: Option<usize>,
     /// When it started.
     started: LocalTime,
-    /// The questions that it has asked the leader about.
+    /// The reads that it has asked the leader about.
     forwarded: Forwarded<S::Query>,
     role: Role<S>,
     /// Up to here the log is known to be committed.
@@ -178,45 +178,8 @@ impl<S: StateMachine> Core<S> {
 
     /// The server starts, for the first time or again. Its disk says what it promised before.
     pub fn on_start(&mut self, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Start, ctx);
-    }
-
-    /// A message from another server. Strangers are ignored.
-    pub fn on_message(&mut self, from: NodeId, message: Message<S>, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Message { from, message }, ctx);
-    }
-
-    /// A timer has expired.
-    pub fn on_timer(&mut self, timer: CoreTimer, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Timer(timer), ctx);
-    }
-
-    /// The host asks for something.
-    pub fn on_op(&mut self, op: OpId, asked: CoreOp<S>, ctx: &mut Context<Message<S>>) {
-        self.handle(Input::Op { id: op, op: asked }, ctx);
-    }
-
-    /// Passes an input to its handler.
-    #[inline(always)]
-    pub(super) fn handle(&mut self, input: Input<Message<S>>, ctx: &mut Context<Message<S>>) {
-        match input {
-            Input::Start => self.boot(ctx),
-            Input::Message { from, message } => self.receive(from, message, ctx),
-            Input::Timer(CoreTimer::Election) => self.on_election_timeout(ctx),
-            Input::Timer(CoreTimer::Heartbeat) => self.on_heartbeat_due(ctx),
-            Input::Timer(CoreTimer::Quorum) => self.on_quorum_due(ctx),
-            Input::Timer(CoreTimer::Transfer) => self.on_transfer_due(ctx),
-            Input::Op { id, op } => match op {
-                CoreOp::Propose { client, sequence, command } => self.on_propose(id, client, sequence, command, ctx),
-                CoreOp::Read { query } => self.on_read(id, query, ctx),
-                CoreOp::Change { change } => self.on_change(id, &change, ctx),
-                CoreOp::Transfer { to } => self.on_transfer(id, to, ctx),
-            },
-        }
-    }
-
-    fn boot(&mut self, ctx: &mut Context<Message<S>>) {
-        let (term, last) = (ctx.disk().term, ctx.disk().last());
+        let term = ctx.disk().term;
+        let last = ctx.disk().last();
         if self.planted(Bug::ForgetVote) && term > 0 {
             ctx.write(RaftWrite::Term { term, vote: None });
         }
@@ -229,7 +192,8 @@ impl<S: StateMachine> Core<S> {
         self.await_leader(ctx);
     }
 
-    fn receive(&mut self, from: NodeId, message: Message<S>, ctx: &mut Context<Message<S>>) {
+    /// A message from another server. Strangers are ignored.
+    pub fn on_message(&mut self, from: NodeId, message: Message<S>, ctx: &mut Context<Message<S>>) {
         let Some(slot) = self.slot(from) else { return };
         match message {
             Message::RequestVote { term, last, pre: true, .. } => self.on_request_pre_vote(from, term, last, ctx),
@@ -255,6 +219,26 @@ impl<S: StateMachine> Core<S> {
         }
     }
 
+    /// A timer has expired.
+    pub fn on_timer(&mut self, timer: CoreTimer, ctx: &mut Context<Message<S>>) {
+        match timer {
+            CoreTimer::Election => self.on_election_timeout(ctx),
+            CoreTimer::Heartbeat => self.on_heartbeat_due(ctx),
+            CoreTimer::Quorum => self.on_quorum_due(ctx),
+            CoreTimer::Transfer => self.on_transfer_due(ctx),
+        }
+    }
+
+    /// The host asks for something.
+    pub fn on_op(&mut self, op: OpId, asked: CoreOp<S>, ctx: &mut Context<Message<S>>) {
+        match asked {
+            CoreOp::Propose { client, sequence, command } => self.on_propose(op, client, sequence, command, ctx),
+            CoreOp::Read { query } => self.on_read(op, query, ctx),
+            CoreOp::Change { change } => self.on_change(op, &change, ctx),
+            CoreOp::Transfer { to } => self.on_transfer(op, to, ctx),
+        }
+    }
+
     /// Falls back to following, in `term` if that is later than the current one. A leader lets go of everything that it
     /// was asked: its entries may be committed by its successor or replaced, so it cannot say what becomes of them.
     fn follow(&mut self, term: Term, leader: Option<NodeId>, ctx: &mut Context<Message<S>>) {
@@ -275,6 +259,7 @@ impl<S: StateMachine> Core<S> {
             if deposed.transfer.is_some() {
                 ctx.disarm(CoreTimer::Transfer);
             }
+            // A leader has no election timeout running.
             self.await_leader(ctx);
             for op in deposed.waiting() {
                 ctx.reply(op, CoreRet::Deposed { leader });

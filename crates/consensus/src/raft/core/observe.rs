@@ -44,11 +44,6 @@ impl<S: StateMachine> Core<S> {
         self.replica.machine()
     }
 
-    /// The number of the latest command of a client that has taken effect here.
-    pub(crate) fn latest_of(&self, client: NodeId) -> Option<u64> {
-        self.replica.sessions().find(|(owner, ..)| *owner == client).map(|(_, sequence, ..)| sequence)
-    }
-
     /// All servers that may ever take part, in ascending order.
     pub fn members(&self) -> &[NodeId] {
         &self.members

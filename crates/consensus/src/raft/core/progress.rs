@@ -162,7 +162,8 @@ impl Progress {
         self.matched = self.matched.max(index);
         self.confirmed = true;
         if news {
-            (self.refused, self.stuck) = (0, false);
+            self.refused = 0;
+            self.stuck = false;
         }
         match &mut self.sending {
             Sending::Probe { .. } if index + 1 >= self.next => self.replicate_from(index + 1),
@@ -182,6 +183,7 @@ impl Progress {
     /// The follower does not agree at `prev`; by what it said, the logs may meet before `meeting`.
     pub(super) fn refuses(&mut self, prev: Index, meeting: Index) -> Refused {
         match &mut self.sending {
+            // It answers an earlier probe.
             Sending::Probe { .. } if prev + 1 != self.next || prev == 0 => Refused::Wait,
             Sending::Probe { waiting } => {
                 *waiting = false;
@@ -190,6 +192,7 @@ impl Progress {
             }
             Sending::Replicate(window) => {
                 self.refused += 1;
+                // Only the refusal of a later append shows that the oldest one has not arrived.
                 let oldest = window.flights.front().filter(|oldest| prev > oldest.first - 1);
                 match oldest {
                     Some(oldest) if self.refused.is_multiple_of(OVERTAKEN) => Refused::Resend(*oldest),
@@ -219,12 +222,16 @@ impl Progress {
     }
 
     fn replicate_from(&mut self, next: Index) {
-        (self.next, self.refused, self.stuck) = (next, 0, false);
+        self.next = next;
+        self.refused = 0;
+        self.stuck = false;
         self.sending = Sending::Replicate(Window::default());
     }
 
     fn probe_from(&mut self, next: Index) {
-        (self.next, self.refused, self.stuck) = (next, 0, false);
+        self.next = next;
+        self.refused = 0;
+        self.stuck = false;
         self.sending = Sending::Probe { waiting: false };
     }
 }

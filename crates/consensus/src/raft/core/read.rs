@@ -1,4 +1,4 @@
-//! Answering a question without writing: section 8 of the paper, section 6.4 of the dissertation.
+//! Answering a read without writing: section 8 of the paper, section 6.4 of the dissertation.
 //!
 //! A leader's state is current only if it still leads, and only if it knows which entries its predecessors committed.
 //! To confirm the first, it asks all servers in a numbered round after the read has arrived: a majority that still
@@ -16,12 +16,12 @@ use faultlab_core::actor::{Context, OpId};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 
-/// A question that waits for the leader to be sure that it leads.
+/// A read that waits for the leader to be sure that it leads.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct WaitingRead<Q> {
     /// Whom to answer.
     pub(super) op: OpId,
-    /// The question; `None` if a follower has it and only wants to know how far it must have come, or if only the members were asked for.
+    /// The query; `None` if a follower has it and only wants to know how far it must have come, or if only the members were asked for.
     pub(super) query: Option<Q>,
     /// Which follower that is.
     pub(super) follower: Option<NodeId>,
@@ -31,10 +31,10 @@ pub(super) struct WaitingRead<Q> {
     pub(super) index: Index,
 }
 
-/// More questions than this a follower does not forward at a time: answers that were lost must not fill its memory.
+/// A follower forwards at most so many reads at a time: answers that were lost must not fill its memory.
 const MOST_FORWARDED: usize = 1_000;
 
-/// The questions that a follower has asked its leader about.
+/// The reads that a follower has asked its leader about.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Forwarded<Q> {
     /// Those of which it does not know how far it must have come.
@@ -115,7 +115,7 @@ impl<S: StateMachine> Core<S> {
         }
     }
 
-    /// Answers the questions for which this follower has come far enough.
+    /// Answers the reads for which this follower has come far enough.
     pub(super) fn answer_forwarded(&mut self, ctx: &mut Context<Message<S>>) {
         let applied = self.applied;
         while let Some(((_, op), query)) = self.forwarded.ready.pop_first_if(|(index, _)| *index <= applied) {
@@ -131,13 +131,14 @@ impl<S: StateMachine> Core<S> {
         ctx.reply(op, CoreRet::Done { output, index: self.applied });
     }
 
-    /// Gives the question a place in the log: an empty entry, which is answered when it is applied.
+    /// Gives the read a place in the log: an empty entry, which is answered when it is applied.
     fn read_through_log(&mut self, op: OpId, query: S::Query, ctx: &mut Context<Message<S>>) {
         let hint = self.leader_hint();
         let Role::Leader(leader) = &mut self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });
         };
         let index = ctx.disk().last_index() + 1;
+        // The log must not grow during a transfer, so that the next leader can catch up.
         if leader.transfer.is_some() {
             return ctx.reply(op, CoreRet::Refused { why: Refusal::TransferUnderWay });
         }
@@ -153,7 +154,8 @@ impl<S: StateMachine> Core<S> {
         follower: Option<NodeId>,
         ctx: &mut Context<Message<S>>,
     ) {
-        let (hint, commit) = (self.leader_hint(), self.commit);
+        let hint = self.leader_hint();
+        let commit = self.commit;
         let early = self.planted(Bug::ReadBeforeOwnCommit);
         let Role::Leader(leader) = &self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });
@@ -169,7 +171,7 @@ impl<S: StateMachine> Core<S> {
         self.answer_reads(ctx);
     }
 
-    /// Answers the questions whose round a majority has confirmed and whose entry has been applied.
+    /// Answers the reads whose round a majority has confirmed and whose entry has been applied.
     pub(super) fn answer_reads(&mut self, ctx: &mut Context<Message<S>>) {
         let electorate = self.electorate();
         let lease = self.settings.reads == Reads::Lease;

@@ -20,23 +20,30 @@ impl<S: StateMachine> Core<S> {
     /// The leader appends an entry to its own log and sends it to all members. Its own write comes first, so the entry is
     /// durable here before any other server receives it.
     pub(super) fn append(&mut self, content: Content<S::Command>, ctx: &mut Context<Message<S>>) -> Index {
-        let (term, after) = (ctx.disk().term, ctx.disk().last_index());
+        assert!(self.leads(), "only a leader creates entries");
+        let term = ctx.disk().term;
+        let after = ctx.disk().last_index();
         let members = matches!(content, Content::Membership(_)).then(|| self.parts());
         let entries = Entries::from(Entry { term, content });
         ctx.write(RaftWrite::Append { after: ctx.disk().last(), entries: entries.clone() });
+        // A membership takes effect when it is appended, not when it is committed.
         if let Some(before) = members {
             self.log_changed(after, &entries);
             self.meet_newcomers(before, after, ctx.clock());
         }
-        let (index, alone, own) = (after + 1, self.alone(), self.slot(ctx.id()));
+        let index = after + 1;
+        let alone = self.alone();
+        let own = self.slot(ctx.id());
         if let (Role::Leader(leader), Some(own)) = (&mut self.role, own) {
             leader.progress[own].next = index + 1;
             leader.progress[own].matched = if alone { leader.progress[own].matched } else { index };
         }
+        // A sole voter must not commit before its write is durable. A message to itself is held back until then.
         if alone {
             let outcome = Appending::Matched { index };
             ctx.send(ctx.id(), Message::Appended { term, round: 0, outcome });
         }
+        // Servers that this entry removes receive it too, so that they learn of their removal.
         let audience = self.parts().all().or(members.unwrap_or_default().all()).without(self.own());
         self.replicate(audience, index, &entries, ctx);
         index
@@ -89,7 +96,8 @@ impl<S: StateMachine> Core<S> {
     fn send_entries(&mut self, slot: usize, entries: Entries<S::Command>, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let progress = &mut leader.progress[slot];
-        let (prev, last) = (progress.next - 1, progress.next - 1 + entries.len() as Index);
+        let prev = progress.next - 1;
+        let last = prev + entries.len() as Index;
         progress.sent(last, Message::<S>::append_size(entries.len()));
         self.send_append(slot, prev, entries, ctx);
     }
@@ -105,7 +113,7 @@ impl<S: StateMachine> Core<S> {
         ctx.send(self.members[slot], append);
     }
 
-    /// Sends an append without entries: a question that every follower answers.
+    /// Sends an append without entries, which every follower answers.
     fn send_heartbeat(&mut self, slot: usize, ctx: &mut Context<Message<S>>) {
         let Role::Leader(leader) = &self.role else { return };
         self.send_append(slot, leader.progress[slot].heartbeat_prev(), Entries::default(), ctx);
@@ -145,7 +153,8 @@ impl<S: StateMachine> Core<S> {
         if let Some(lease) = self.settings.leader_lease {
             return self.on_lease_due(lease, ctx);
         }
-        let (electorate, own) = (self.electorate(), self.own());
+        let electorate = self.electorate();
+        let own = self.own();
         let Role::Leader(leader) = &mut self.role else { return };
         let answered = leader.progress.iter_mut().enumerate();
         let answered: Slots =
@@ -230,6 +239,7 @@ impl<S: StateMachine> Core<S> {
                 ctx.count(APPEND_CONFLICTS, 1);
                 self.send_missing(slot, ctx);
             }
+            // The lost entries are no longer in the log.
             Refused::Resend(lost) if lost.first <= ctx.disk().start().index => self.send_snapshot(slot, ctx),
             Refused::Resend(lost) => {
                 ctx.count(APPENDS_RESENT, 1);

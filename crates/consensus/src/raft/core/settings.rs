@@ -6,13 +6,13 @@ use super::progress::Limits;
 use faultlab_core::engine::{Share, Span, SpanRange};
 use serde::{Deserialize, Serialize};
 
-/// How questions are answered.
+/// How reads are answered.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
-    /// Through the log: each question takes a place among the commands.
+    /// Through the log: each read takes a place among the commands.
     Log,
     /// The leader notes what is committed, asks a majority whether it still leads, and answers when both are settled.
     #[default]
@@ -31,13 +31,13 @@ pub struct Settings {
     pub election_timeout: SpanRange,
     /// How often a leader sends heartbeats.
     pub heartbeat: Span,
-    /// Whether a server sounds out the others before it raises its term.
+    /// Whether a server asks for pre-votes before it raises its term.
     pub pre_vote: bool,
     /// Whether a leader steps down when a majority has not answered for an election timeout.
     pub check_quorum: bool,
-    /// How questions are answered.
+    /// How reads are answered.
     pub reads: Reads,
-    /// Whether followers answer questions too, after asking the leader how far they must have come.
+    /// Whether followers answer reads too, after asking the leader how far they must have come.
     pub follower_reads: bool,
     /// How much faster or slower than true time a server's clock may run, at most: leases are shortened accordingly.
     pub clock_drift: Share,

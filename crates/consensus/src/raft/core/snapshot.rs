@@ -29,7 +29,8 @@ impl<S: StateMachine> Core<S> {
     /// Takes a snapshot of what has been applied, if enough has been since the last one. Comes before more is applied, so
     /// that what this very input applies is still in the log after it.
     pub(super) fn compact(&mut self, ctx: &mut Context<Message<S>>) {
-        let (after, disk) = (self.settings.snapshot_after, ctx.disk());
+        let after = self.settings.snapshot_after;
+        let disk = ctx.disk();
         let covered = disk.snapshot().map_or(0, |snapshot| snapshot.last.index);
         if after == 0 || self.applied < covered + after {
             return;
@@ -83,7 +84,8 @@ impl<S: StateMachine> Core<S> {
     fn restore(&mut self, snapshot: &Snapshot<S>) {
         let last = snapshot.last.index;
         self.replica = snapshot.replica.clone();
-        (self.commit, self.applied) = (last, last);
+        self.commit = last;
+        self.applied = last;
         self.memberships.begin_at(last, snapshot.membership.as_deref(), &self.members);
     }
 
@@ -105,7 +107,8 @@ impl<S: StateMachine> Core<S> {
         round: u64,
         ctx: &mut Context<Message<S>>,
     ) {
-        let (term, last) = (ctx.disk().term, snapshot.last);
+        let term = ctx.disk().term;
+        let last = snapshot.last;
         let old = last.index <= self.commit && !self.planted(Bug::OldSnapshotRewinds);
         if old {
             ctx.count(SNAPSHOTS_IGNORED, 1);

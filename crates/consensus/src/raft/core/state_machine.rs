@@ -15,7 +15,7 @@ pub trait StateMachine: Data + Sync {
     /// Carries out a command.
     fn apply(&mut self, command: &Self::Command) -> Self::Output;
 
-    /// Answers a question.
+    /// Answers a query.
     fn query(&self, query: &Self::Query) -> Self::Output;
 
     /// How many bytes the state takes on the wire, about.

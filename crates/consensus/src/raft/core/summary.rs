@@ -58,7 +58,8 @@ fn length<S: StateMachine>(disk: &RaftDisk<S>, words: Words) -> Words {
 
 /// The last entries, each with its index and its term: `157@1 put k0=3, 158@2 empty`.
 fn end<S: StateMachine>(disk: &RaftDisk<S>, mut words: Words) -> Words {
-    let (entries, start) = (disk.entries(), disk.start().index);
+    let entries = disk.entries();
+    let start = disk.start().index;
     if entries.is_empty() {
         return words.text("nothing");
     }

@@ -14,7 +14,8 @@ impl<S: StateMachine> Core<S> {
     pub(super) fn arm(&self, timer: CoreTimer, after: impl Into<SpanRange>, ctx: &mut Context<Message<S>>) {
         let after = after.into();
         let Some(tick) = self.settings.tick.map(Span::as_nanos) else { return ctx.arm(timer, after) };
-        let (least, most) = (after.min.as_nanos().div_ceil(tick).max(1), after.max.as_nanos().div_ceil(tick).max(1));
+        let least = after.min.as_nanos().div_ceil(tick).max(1);
+        let most = after.max.as_nanos().div_ceil(tick).max(1);
         let ticks = least + ctx.choose(most - least + 1);
         let into_this_tick = ctx.clock().since(self.started).as_nanos() % tick;
         ctx.arm(timer, Span::from_nanos(ticks * tick - into_this_tick));

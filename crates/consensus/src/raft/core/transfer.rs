@@ -27,7 +27,8 @@ pub(super) struct Transfer {
 impl<S: StateMachine> Core<S> {
     /// Handles a request to make `to` the leader.
     pub(super) fn on_transfer(&mut self, op: OpId, to: NodeId, ctx: &mut Context<Message<S>>) {
-        let (hint, voters) = (self.leader_hint(), self.parts().voters);
+        let hint = self.leader_hint();
+        let voters = self.parts().voters;
         let slot = self.slot(to).filter(|slot| voters.contains(*slot));
         let Role::Leader(leader) = &mut self.role else {
             return ctx.reply(op, CoreRet::NotLeader { leader: hint });

@@ -139,7 +139,7 @@ impl Answers {
     /// The value of a key as of `revision`.
     fn value(&self, key: Key, revision: Index) -> Option<Value> {
         let values = self.values.get(&key)?;
-        // Most questions are about the latest value.
+        // Most reads are about the latest value.
         if let Some((_, value)) = values.last().filter(|(index, _)| *index <= revision) {
             return *value;
         }

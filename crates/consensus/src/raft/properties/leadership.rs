@@ -1,6 +1,6 @@
-//! Elections in the calm: there are none while a leader works, and otherwise one of them succeeds.
+//! Elections in a fault-free period: there are none while a leader works, and otherwise one of them succeeds.
 //!
-//! Without these claims a cluster could change its leader all the time, or have none, and break no rule of safety. They hold only for
+//! Without these properties a cluster could change its leader all the time, or have none, and break no rule of safety. They hold only for
 //! timeouts that suit the network: heartbeats must come in time, and votes must not be split again and again. An operator who moves
 //! members or the leadership causes elections, at once or when a late message arrives. So a run is judged until the first such request.
 
@@ -14,12 +14,12 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const STAYS: Property = Property::always(
-    "leaders-stay-in-the-calm",
+    "leaders-stay-when-healthy",
     "While nothing goes wrong, no election replaces a leader that all servers follow",
     "Each election interrupts the service.",
 );
 const RETURNS: Property = Property::always(
-    "leaders-return-in-the-calm",
+    "leaders-return-when-healthy",
     "While nothing goes wrong and a majority is up, a leader is elected within a bound",
     "A cluster without a leader answers no request.",
 );
@@ -64,10 +64,10 @@ impl Leadership {
 
     fn look(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let (now, delay) = (world.now(), world.slowest());
-        let calm = world.fault_free_since().unwrap_or(now);
+        let fault_free_since = world.fault_free_since().unwrap_or(now);
         let Some((node, _, disk)) = leader(world) else {
             let up = world.ids().take(self.voters).filter(|node| world.is_up(*node)).count();
-            let alone = now.since(calm.max(self.led));
+            let alone = now.since(fault_free_since.max(self.led));
             if 2 * up > self.voters && delay.times(16) < self.spread && alone > self.longest.times(ELECTIONS) {
                 findings.violated(&RETURNS, format!("there has been no leader for {alone}, and {up} servers are up"));
             }
@@ -80,12 +80,12 @@ impl Leadership {
         }
         if let Some((old, term, since)) = self.leader.replace((node, disk.term, now)) {
             // The elections after its fall do not count.
-            let calm = led.since(calm.max(since));
+            let healthy_for = led.since(fault_free_since.max(since));
             let in_time = self.heartbeat + delay.times(6) < self.shortest;
-            if in_time && calm > self.longest.times(3) {
+            if in_time && healthy_for > self.longest.times(3) {
                 let name = |node: NodeId| &world.info(node).name;
                 let text = format!(
-                    "{} replaced {}, which had led since term {term}, and nothing had gone wrong for {calm}",
+                    "{} replaced {}, which had led since term {term}, and nothing had gone wrong for {healthy_for}",
                     name(node),
                     name(old)
                 );

@@ -9,17 +9,17 @@
 //! | [`members`] | changes of the members |
 //! | [`Leadership`] | elections while nothing goes wrong |
 //! | [`Operator`] | what the operator is told |
-//! | `calm` | what clients, followers and the operator wait for while nothing goes wrong |
-//! | `rules` | single steps: what a node must send, answer and set when it receives an input |
+//! | `liveness` | what clients, followers and the operator wait for while nothing goes wrong |
+//! | `rules` | single steps: what every correct Raft does with an input |
 //! | [`answers`] | what the clients of the key-value service receive |
 //!
 //! `history` translates the requests of clients for [`Linearizable`](faultlab_check::Linearizable), which judges them without
 //! looking at the servers. `quiescence` says what a cluster still waits for, and `replay` what a log comes to.
 
 pub mod answers;
-pub(super) mod calm;
 pub(super) mod history;
 mod leadership;
+pub(super) mod liveness;
 pub mod members;
 mod operator;
 pub(super) mod quiescence;

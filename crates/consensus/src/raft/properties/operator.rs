@@ -3,7 +3,7 @@
 //! An operator that is told that a server has left switches it off. So each request that is reported as carried out is compared with who
 //! took part, and who led, while the operator asked.
 
-use crate::raft::admin::{Admin, Wish};
+use crate::raft::admin::{Admin, AdminRequest};
 use crate::raft::disk::{Content, Index};
 use crate::raft::membership::Membership;
 use crate::raft::server::core_of;
@@ -59,18 +59,18 @@ impl Operator {
     }
 
     /// Whether it was so at some moment from `since` on.
-    fn was_so(&self, wish: Wish, since: Time) -> bool {
-        if let Wish::Lead(node) = wish {
+    fn was_fulfilled(&self, request: AdminRequest, since: Time) -> bool {
+        if let AdminRequest::Lead(node) = request {
             return self.led.get(node.index()).is_some_and(|led| *led >= Some(since));
         }
         let first = self.committed.partition_point(|(_, at, _)| *at <= since).saturating_sub(1);
         let mut meanwhile = self.committed[first..].iter().filter(|(.., members)| members.outgoing.is_empty());
-        meanwhile.any(|(.., Membership { voters, learners, .. })| match wish {
-            Wish::Add(node) => voters.contains(&node),
-            Wish::AddLearner(node) => learners.contains(&node) && !voters.contains(&node),
-            Wish::Remove(node) => !voters.contains(&node) && !learners.contains(&node),
-            Wish::Become(servers) => servers.iter().eq(voters.iter().copied()),
-            Wish::Lead(_) => false,
+        meanwhile.any(|(.., Membership { voters, learners, .. })| match request {
+            AdminRequest::Add(node) => voters.contains(&node),
+            AdminRequest::AddLearner(node) => learners.contains(&node) && !voters.contains(&node),
+            AdminRequest::Remove(node) => !voters.contains(&node) && !learners.contains(&node),
+            AdminRequest::Become(servers) => servers.iter().eq(voters.iter().copied()),
+            AdminRequest::Lead(_) => false,
         })
     }
 }
@@ -102,10 +102,10 @@ impl Monitor<Msg> for Operator {
                 self.asked.entry(number).or_insert(world.now());
             }
             // A request that was just carried out was asked before, so it is judged once.
-            for (number, wish) in admin.arranged() {
+            for (number, request) in admin.arranged() {
                 let Some(since) = self.asked.remove(&number) else { continue };
-                if !self.was_so(wish, since) {
-                    findings.violated(&TOLD, format!("the operator was told that `{wish:?}` is so, and it was not"));
+                if !self.was_fulfilled(request, since) {
+                    findings.violated(&TOLD, format!("the operator was told that `{request:?}` is so, and it was not"));
                 }
             }
         }

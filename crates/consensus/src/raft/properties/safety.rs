@@ -265,7 +265,9 @@ impl<P: Protocol, S: StateMachine> Watcher<P, S> for Safety {
         }
         let (server, past) = (&mut self.servers[node.index()], &mut self.past);
         if restarted {
-            (server.leads, server.commit, server.applied) = (None, 0, 0);
+            server.leads = None;
+            server.commit = 0;
+            server.applied = 0;
         }
         let (start, last) = (disk.start().index, disk.last_index());
         if core.commit() < server.commit || core.applied() < server.applied {

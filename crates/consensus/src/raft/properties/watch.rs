@@ -124,7 +124,8 @@ impl Servers {
             leads: core.leads(),
         };
         let (heard, asked) = (seen.heard, seen.asked);
-        (seen.heard, seen.asked) = (core.heard_leader(), asked || !core.is_follower());
+        seen.heard = core.heard_leader();
+        seen.asked = asked || !core.is_follower();
         let before = mem::replace(&mut seen.standing, standing);
         let restarted = before.incarnation != standing.incarnation;
         (before != standing).then_some(Look { world, node, core, disk, restarted, heard, asked, view })

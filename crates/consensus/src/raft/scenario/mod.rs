@@ -19,10 +19,8 @@ pub mod workload;
 use crate::raft::admin::Admin;
 use crate::raft::counters::COUNTERS;
 use crate::raft::properties::history::CALLS;
-use crate::raft::properties::quiescence;
-use crate::raft::properties::rules::Rules;
 use crate::raft::properties::watchers::Watchers;
-use crate::raft::properties::{Leadership, Operator, calm};
+use crate::raft::properties::{Leadership, Operator, liveness, quiescence, rules};
 use crate::raft::server::core_of;
 use crate::raft::{Bug, Client, Config, Msg, Op, Server};
 use faultlab_check::{Linearizable, Monitor};
@@ -50,6 +48,10 @@ impl Pattern for Raft {
     const NOTATION: &'static str =
         "3@2 is entry 3, of term 2; [2:put k1=1] are entries, each behind its term; 2:- and `empty` hold no command";
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader", "learner", "standby"];
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[
+        ("leaders-stay-in-the-calm", "leaders-stay-when-healthy"),
+        ("leaders-return-in-the-calm", "leaders-return-when-healthy"),
+    ];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         let clients =
@@ -100,8 +102,7 @@ impl Pattern for Raft {
     }
 
     fn tolerance(config: &Config) -> Tolerance {
-        let (patience, drift) = (config.election_timeout.min, config.clock_drift);
-        Tolerance { patience, drift, any_write_lost: true }
+        Tolerance { patience: config.election_timeout.min, drift: config.clock_drift, any_write_lost: true }
     }
 
     fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
@@ -115,8 +116,8 @@ impl Pattern for Raft {
             Box::new(Leadership::new(config)),
             Box::new(Operator::new(config, load.reconfigure.len() + load.transfer.len())),
         ];
-        let rules: Box<dyn Monitor<Msg>> = Box::new(Rules::new(config, load));
-        own.into_iter().chain(calm::monitors(config, load.clients)).chain([rules]).collect()
+        let rules: Box<dyn Monitor<Msg>> = Box::new(rules::monitor(config));
+        own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules]).collect()
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

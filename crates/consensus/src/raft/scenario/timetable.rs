@@ -1,6 +1,6 @@
 //! How scenarios write what an operator wants, and when.
 
-use crate::raft::admin::{Step, Wish};
+use crate::raft::admin::{AdminRequest, Step};
 use crate::raft::{Changes, Config};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_scenario::SettingProblem;
@@ -55,16 +55,16 @@ fn server(name: &str, config: &Config) -> Result<NodeId, (String, String)> {
 }
 
 impl Reconfigure {
-    fn wish(&self, config: &Config) -> Result<Wish, (String, String)> {
+    fn request(&self, config: &Config) -> Result<AdminRequest, (String, String)> {
         match self {
             Self { add: Some(name), add_learner: None, remove: None, members: None, .. } => {
-                server(name, config).map(Wish::Add)
+                server(name, config).map(AdminRequest::Add)
             }
             Self { add: None, add_learner: Some(name), remove: None, members: None, .. } => {
-                server(name, config).map(Wish::AddLearner)
+                server(name, config).map(AdminRequest::AddLearner)
             }
             Self { add: None, add_learner: None, remove: Some(name), members: None, .. } => {
-                server(name, config).map(Wish::Remove)
+                server(name, config).map(AdminRequest::Remove)
             }
             Self { add: None, add_learner: None, remove: None, members: Some(names), .. } => {
                 if names.is_empty() {
@@ -76,7 +76,7 @@ impl Reconfigure {
                     return Err((message.into(), "write one step for each server, or changes = \"joint\"".into()));
                 }
                 let servers: Result<_, _> = names.iter().map(|name| server(name, config)).collect();
-                servers.map(Wish::Become)
+                servers.map(AdminRequest::Become)
             }
             _ => {
                 let message = "a change says exactly one of `add`, `add_learner`, `remove` and `members`";
@@ -93,12 +93,13 @@ pub(super) fn steps(
     config: &Config,
 ) -> Result<Vec<Step>, Vec<SettingProblem>> {
     let changes = reconfigure.iter().enumerate().map(|(place, line)| {
-        let wish = line.wish(config).map(|wish| Step { at: line.at, wish, within: line.within });
-        wish.map_err(|(message, help)| problem("reconfigure", place, &message, help))
+        let step = line.request(config).map(|wish| Step { at: line.at, wish, within: line.within });
+        step.map_err(|(message, help)| problem("reconfigure", place, &message, help))
     });
     let transfers = transfer.iter().enumerate().map(|(place, line)| {
-        let wish = server(&line.to, config).map(|to| Step { at: line.at, wish: Wish::Lead(to), within: line.within });
-        wish.map_err(|(message, help)| problem("transfer", place, &message, help))
+        let step =
+            server(&line.to, config).map(|to| Step { at: line.at, wish: AdminRequest::Lead(to), within: line.within });
+        step.map_err(|(message, help)| problem("transfer", place, &message, help))
     });
     let (mut steps, mut problems) = (Vec::new(), Vec::new());
     for step in changes.chain(transfers) {

@@ -152,18 +152,18 @@ fn few_who_write(config: &Config, load: &mut Load, rng: &mut Stream) {
 fn hand_over_and_back(config: &Config, load: &mut Load, rng: &mut Stream) {
     let pause = SpanRange::new(config.election_timeout.min, config.election_timeout.min.times(3));
     let mut at = Span::from_millis(500);
-    while load.transfer.len() < WISHES && at < Span::from_secs(8) {
+    while load.transfer.len() < MOST_REQUESTS && at < Span::from_secs(8) {
         let to = format!("n{}", 1 + rng.below(config.nodes.into()));
         load.transfer.push(Handover { at, within: Some(config.election_timeout.min), to });
         at = at + rng.span(pause);
     }
 }
 
-/// How long the operator pauses between two wishes: hardly, a moment, or until what was done has settled.
+/// How long the operator pauses between two requests: hardly, a moment, or until what was done has settled.
 const PAUSES: [SpanRange; 3] = [millis(0, 30), millis(20, 300), millis(100, 1_500)];
 
-/// The most wishes of one plan.
-const WISHES: usize = 60;
+/// The most requests of the operator in one plan.
+const MOST_REQUESTS: usize = 60;
 
 /// What an operator wants, over eight seconds.
 fn operator(config: &Config, load: &mut Load, rng: &mut Stream) {
@@ -172,8 +172,8 @@ fn operator(config: &Config, load: &mut Load, rng: &mut Stream) {
     let within = Some(Span::from_millis(rng.one_of(&[300, 1_000])));
     let transfers = rng.one_of(&[1, 5, 10]);
     let mut at = Span::from_millis(300);
-    for _ in 0..WISHES {
-        // Wishes come in bursts.
+    for _ in 0..MOST_REQUESTS {
+        // Requests come in bursts.
         let pause = if rng.below(8) == 0 { PAUSES[2] } else { pauses };
         at = at + rng.span(pause);
         if at > Span::from_secs(8) {

@@ -1,16 +1,19 @@
 //! The operator: changes the members and hands over leadership, by a timetable.
 //!
 //! An [`Admin`] is a node of its own. When the time of a step has come it asks the servers, one after another, until one
-//! that leads has done it. A refusal that will pass is no reason to give up, one that will not is. Everything that it asks
+//! that leads has done it. It retries after a temporary refusal, and gives up after a permanent one. Everything that it asks
 //! may be asked twice, so it needs no sessions.
 
 use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer};
 use crate::raft::Change;
 use crate::raft::counters::{ADMIN_GIVEN_UP, ADMIN_REFUSALS, ADMIN_STEPS};
-use faultlab_core::actor::{Actor, Context, Input, Line, OpId, Transcript};
+use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::old_names::Wish;
 
 /// A set of servers by number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -29,9 +32,9 @@ impl Servers {
     }
 }
 
-/// What an operator wants.
+/// A request of an operator.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Wish {
+pub enum AdminRequest {
     /// This server gets a vote.
     Add(NodeId),
     /// This server gets the log, without a vote.
@@ -44,8 +47,8 @@ pub enum Wish {
     Lead(NodeId),
 }
 
-impl Wish {
-    /// The change of the members that is wanted, or else who is to lead.
+impl AdminRequest {
+    /// The requested membership change, or else the server that is to lead.
     pub fn change(self) -> Result<Change, NodeId> {
         Ok(match self {
             Self::Add(node) => Change::Add(node),
@@ -62,9 +65,9 @@ impl Wish {
 pub struct Step {
     /// How long after the start.
     pub at: Span,
-    /// What is wanted then.
-    pub wish: Wish,
-    /// How long the operator keeps asking; `None` until it is so.
+    /// The request.
+    pub wish: AdminRequest,
+    /// How long the operator keeps asking; `None` until the request is fulfilled.
     pub within: Option<Span>,
 }
 
@@ -76,12 +79,12 @@ enum Stage {
     Asking {
         target: usize,
         since: LocalTime,
-        /// How many hints it has followed since it last waited: servers that point at each other must not keep it running in
-        /// circles.
+        /// How many hints it has followed since it last waited: servers that point at each other must not keep it in a
+        /// cycle.
         hints: usize,
     },
     Over {
-        /// Whether the operator was told that it is so.
+        /// Whether the operator was told that the request is fulfilled.
         arranged: bool,
     },
 }
@@ -98,7 +101,6 @@ pub struct Admin {
     /// The place among the servers of the one that the next step asks first. It moves on from servers that were silent.
     first: usize,
     steps: Vec<(Step, Stage)>,
-    pub(in super::super) transcript: Transcript<Msg>,
 }
 
 impl Admin {
@@ -115,7 +117,6 @@ impl Admin {
             retry_pause: config.retry_pause,
             first: 0,
             steps: steps.iter().map(|step| (*step, Stage::NotYet)).collect(),
-            transcript: super::transcript(),
         }
     }
 
@@ -126,8 +127,8 @@ impl Admin {
         (0..).zip(&self.steps).filter_map(asks)
     }
 
-    /// The steps that it was told to be so, with their numbers.
-    pub fn arranged(&self) -> impl Iterator<Item = (u32, Wish)> {
+    /// The requests that were reported as fulfilled, with their numbers.
+    pub fn arranged(&self) -> impl Iterator<Item = (u32, AdminRequest)> {
         let arranged = |(_, (_, stage)): &(u32, &(Step, Stage))| *stage == Stage::Over { arranged: true };
         (0..).zip(&self.steps).filter(arranged).map(|(number, (step, _))| (number, step.wish))
     }
@@ -142,8 +143,9 @@ impl Admin {
             return ctx.count(ADMIN_GIVEN_UP, 1);
         }
         *stage = Stage::Asking { target, since, hints };
-        let (serial, op) = (Serial { boot: 1, number }, Op::Admin(step.wish));
-        ctx.send(self.servers[target], Msg::Request { serial, op });
+        // Its requests are idempotent, so the same number may be used again after a restart.
+        let serial = Serial { boot: 1, number };
+        ctx.send(self.servers[target], Msg::Request { serial, op: Op::Admin(step.wish) });
         ctx.arm(Timer::Step(number), self.request_timeout);
     }
 
@@ -161,7 +163,7 @@ impl Admin {
                 ctx.disarm(Timer::Step(number));
                 ctx.count(ADMIN_REFUSALS, 1);
             }
-            // An old answer.
+            // Another server was asked meanwhile; wait for that one.
             _ if from != self.servers[target] => {}
             Reply::NotLeader { leader: Some(leader) } if leader != from && hints < self.servers.len() => {
                 if let Some(target) = self.servers.iter().position(|server| *server == leader) {
@@ -181,46 +183,29 @@ impl Admin {
         }
         self.ask(number, self.first, 0, ctx);
     }
-
-    #[inline(always)]
-    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        Transcript::record(self, |admin| &mut admin.transcript, input, ctx, Self::dispatch);
-    }
-
-    /// Passes an input to its handler.
-    #[inline(always)]
-    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        match input {
-            Input::Start => {
-                for (number, (step, _)) in self.steps.iter().enumerate() {
-                    ctx.arm(Timer::Step(number as u32), step.at);
-                }
-            }
-            Input::Op { id, .. } => ctx.reply(id, Answer::Refused),
-            Input::Message { from, message: Msg::Response { serial, reply } } => {
-                self.on_response(from, serial.number, reply, ctx)
-            }
-            Input::Timer(Timer::Step(number)) => self.on_due(number, ctx),
-            Input::Message { .. } | Input::Timer(_) => {}
-        }
-    }
 }
 
 impl Actor<Msg> for Admin {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.handle(Input::Start, ctx);
+        for (number, (step, _)) in self.steps.iter().enumerate() {
+            ctx.arm(Timer::Step(number as u32), step.at);
+        }
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.handle(Input::Message { from, message }, ctx);
+        if let Msg::Response { serial, reply } = message {
+            self.on_response(from, serial.number, reply, ctx);
+        }
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.handle(Input::Timer(timer), ctx);
+        if let Timer::Step(number) = timer {
+            self.on_due(number, ctx);
+        }
     }
 
-    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
-        self.handle(Input::Op { id, op }, ctx);
+    fn on_op(&mut self, id: OpId, _: Op, ctx: &mut Context<Msg>) {
+        ctx.reply(id, Answer::Refused);
     }
 
     fn role(&self) -> &'static str {
@@ -235,6 +220,6 @@ impl Actor<Msg> for Admin {
             _ => format!("{:?} (over)", step.wish),
         });
         let words = words.collect::<Vec<_>>().join(", ");
-        vec![Line::new("wished last", if words.is_empty() { "nothing yet".into() } else { words })]
+        vec![Line::new("latest requests", if words.is_empty() { "nothing yet".into() } else { words })]
     }
 }

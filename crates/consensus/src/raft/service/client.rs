@@ -13,7 +13,7 @@ use super::config::Config;
 use super::server::{Answer, Disk, Msg, Op, Reply, Serial, Timer, Write};
 use crate::raft::Reads;
 use crate::raft::counters::{GIVEN_UP, REDIRECTS, RETRIES};
-use faultlab_core::actor::{Actor, Context, Input, OpId, StateLines, Transcript};
+use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::{NodeId, Span, SpanRange};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,14 +27,14 @@ struct Current {
     id: OpId,
     op: Op,
     serial: Serial,
-    /// How many hints it has followed since it last waited: servers that point at each other must not keep it running
-    /// in circles.
+    /// How many hints it has followed since it last waited: servers that point at each other must not keep it in a
+    /// cycle.
     hints: u32,
 }
 
 /// What the retry timer is running for. It belongs to the server that was asked, not to the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Standing {
+enum Contact {
     /// It is not running: the server has answered, or has not been asked.
     Fresh,
     /// The server has been asked, and has been silent since.
@@ -54,12 +54,11 @@ pub struct Client {
     reads_anywhere: bool,
     /// The place among the servers of the one that it asks.
     target: usize,
-    standing: Standing,
+    contact: Contact,
     /// How many operations it has begun since it started.
     begun: u32,
     current: Option<Current>,
     waiting: VecDeque<(OpId, Op)>,
-    pub(in super::super) transcript: Transcript<Msg>,
 }
 
 impl Client {
@@ -77,11 +76,10 @@ impl Client {
             op_timeout: config.op_timeout,
             reads_anywhere: config.reads == Reads::Local || config.follower_reads,
             target: 0,
-            standing: Standing::Fresh,
+            contact: Contact::Fresh,
             begun: 0,
             current: None,
             waiting: VecDeque::new(),
-            transcript: super::transcript(),
         }
     }
 
@@ -94,6 +92,7 @@ impl Client {
         self.begun += 1;
         let serial = Serial { boot: ctx.disk().boots, number: self.begun };
         self.current = Some(Current { id, op, serial, hints: 0 });
+        // Spread the reads over the servers, since any of them can answer.
         if self.reads_anywhere && matches!(op, Op::Get { .. }) {
             let target = ctx.choose(self.servers.len() as u64) as usize;
             if target != self.target {
@@ -101,22 +100,24 @@ impl Client {
             }
         }
         // During a pause the retry timer asks the next server.
-        if self.standing != Standing::Pausing {
+        if self.contact != Contact::Pausing {
             self.ask(ctx);
         }
     }
 
     /// The next request goes to the server at this place.
     fn turn_to(&mut self, target: usize) {
-        (self.target, self.standing) = (target, Standing::Fresh);
+        self.target = target;
+        self.contact = Contact::Fresh;
     }
 
     /// Sends the current operation to the server believed to lead.
     fn ask(&mut self, ctx: &mut Context<Msg>) {
         let Some(Current { op, serial, .. }) = self.current else { return };
         ctx.send(self.servers[self.target], Msg::Request { serial, op });
-        if self.standing != Standing::Silent {
-            self.standing = Standing::Silent;
+        // The timeout runs from the first request that this server left unanswered.
+        if self.contact != Contact::Silent {
+            self.contact = Contact::Silent;
             ctx.arm(Timer::Retry, self.request_timeout);
         }
     }
@@ -143,7 +144,7 @@ impl Client {
             Reply::Refused { why } if matches!(current.op, Op::Admin(_)) => self.finish(Answer::Declined { why }, ctx),
             // The leader is unknown or is handing over: an election is under way. Ask again after a pause.
             Reply::NotLeader { .. } | Reply::Refused { .. } => {
-                self.standing = Standing::Pausing;
+                self.contact = Contact::Pausing;
                 ctx.arm(Timer::Retry, self.retry_pause);
             }
         }
@@ -152,7 +153,7 @@ impl Client {
     /// The current operation is answered; begins the next.
     fn finish(&mut self, answer: Answer, ctx: &mut Context<Msg>) {
         let Some(Current { id, .. }) = self.current.take() else { return };
-        self.standing = Standing::Fresh;
+        self.contact = Contact::Fresh;
         ctx.disarm(Timer::Retry);
         ctx.disarm(Timer::GiveUp(id));
         ctx.reply(id, answer);
@@ -181,53 +182,36 @@ impl Client {
         ctx.reply(id, answer);
         self.begin_next(ctx);
     }
+}
 
-    /// Takes an operation. Those that arrive faster than the service answers are refused, or the queue would only grow.
-    fn enqueue(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
+impl Actor<Msg> for Client {
+    fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        // Request numbers contain the count of starts, so none is used again after a crash.
+        ctx.write(Write::Boot);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
+        if let Msg::Response { serial, reply } = message {
+            self.on_response(from, serial, reply, ctx);
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        match timer {
+            Timer::Retry => self.on_retry(ctx),
+            Timer::GiveUp(id) => self.on_give_up(id, ctx),
+            Timer::Raft(_) | Timer::Step(_) => {}
+        }
+    }
+
+    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
+        // Operations that arrive faster than the service answers are refused, or the queue would only grow.
         if self.waiting.len() >= MOST_WAITING {
             return ctx.reply(id, Answer::Refused);
         }
         ctx.arm(Timer::GiveUp(id), self.op_timeout);
         self.waiting.push_back((id, op));
         self.begin_next(ctx);
-    }
-
-    #[inline(always)]
-    fn handle(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        Transcript::record(self, |client| &mut client.transcript, input, ctx, Self::dispatch);
-    }
-
-    /// Passes an input to its handler.
-    #[inline(always)]
-    fn dispatch(&mut self, input: Input<Msg>, ctx: &mut Context<Msg>) {
-        match input {
-            Input::Start => ctx.write(Write::Boot),
-            Input::Op { id, op } => self.enqueue(id, op, ctx),
-            Input::Message { from, message: Msg::Response { serial, reply } } => {
-                self.on_response(from, serial, reply, ctx)
-            }
-            Input::Timer(Timer::Retry) => self.on_retry(ctx),
-            Input::Timer(Timer::GiveUp(id)) => self.on_give_up(id, ctx),
-            Input::Message { .. } | Input::Timer(_) => {}
-        }
-    }
-}
-
-impl Actor<Msg> for Client {
-    fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.handle(Input::Start, ctx);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        self.handle(Input::Message { from, message }, ctx);
-    }
-
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
-        self.handle(Input::Timer(timer), ctx);
-    }
-
-    fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
-        self.handle(Input::Op { id, op }, ctx);
     }
 
     fn role(&self) -> &'static str {

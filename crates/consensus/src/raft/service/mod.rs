@@ -17,16 +17,3 @@ mod parse;
 pub(super) mod profile;
 pub mod server;
 pub(super) mod store;
-
-use faultlab_core::actor::{Protocol, Transcript};
-use faultlab_core::engine::NodeId;
-
-/// Whether the rules of single steps judge a node. All servers run the same code, and so do all clients, so every third node is enough.
-pub(super) fn records(node: NodeId) -> bool {
-    node.0.is_multiple_of(3)
-}
-
-/// The transcript that each node keeps for those rules. The README names the size of the sample.
-fn transcript<P: Protocol>() -> Transcript<P> {
-    Transcript::new(500, records)
-}

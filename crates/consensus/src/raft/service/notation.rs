@@ -2,14 +2,14 @@
 //!
 //! A client's number for an operation is written as its start and its count since, `1.7`.
 
-use super::admin::Wish;
+use super::admin::AdminRequest;
 use super::server::{Answer, Msg, Op, Reply, Serial, Timer, Write};
 use super::store::{Command, Key, Output, Value};
 use crate::raft::core::notation::Or;
 use faultlab_core::debug_as_display;
 use std::fmt::{Debug, Display, Formatter, Result};
 
-impl Debug for Wish {
+impl Debug for AdminRequest {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
             Self::Add(node) => write!(f, "add {node}"),
@@ -79,7 +79,7 @@ impl Debug for Op {
         match self {
             Self::Get { key } => write!(f, "get {key}"),
             Self::Change(command) => command.fmt(f),
-            Self::Admin(wish) => wish.fmt(f),
+            Self::Admin(request) => request.fmt(f),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Operations as a person writes them, in scenario files and conversations: `get k1`, `put k1=7`.
 
-use super::admin::Wish;
+use super::admin::AdminRequest;
 use super::server::Op;
 use super::store::{Command, Key, Value};
 use faultlab_core::engine::NodeId;
@@ -36,13 +36,13 @@ impl FromStr for Op {
                 let expected = if expected == "none" { None } else { Some(value(expected)?) };
                 Self::Change(Command::CompareAndSet { key: key(k)?, expected, value: value(v)? })
             }
-            ["add", n] => Self::Admin(Wish::Add(server(n)?)),
-            ["add-learner", n] => Self::Admin(Wish::AddLearner(server(n)?)),
-            ["remove", n] => Self::Admin(Wish::Remove(server(n)?)),
+            ["add", n] => Self::Admin(AdminRequest::Add(server(n)?)),
+            ["add-learner", n] => Self::Admin(AdminRequest::AddLearner(server(n)?)),
+            ["remove", n] => Self::Admin(AdminRequest::Remove(server(n)?)),
             ["become", ..] => {
-                Self::Admin(Wish::Become(words[1..].iter().map(|word| server(word)).collect::<Result<_, _>>()?))
+                Self::Admin(AdminRequest::Become(words[1..].iter().map(|word| server(word)).collect::<Result<_, _>>()?))
             }
-            ["lead", n] => Self::Admin(Wish::Lead(server(n)?)),
+            ["lead", n] => Self::Admin(AdminRequest::Lead(server(n)?)),
             _ => {
                 let clients = "`get k1`, `put k1=7`, `delete k1`, `cas k1=none->7`";
                 let operators = "`add n4`, `add-learner n4`, `remove n1`, `become n2 n3` or `lead n2`";

@@ -3,7 +3,7 @@
 //! A [`Server`] is thin on purpose. It hands its core whatever servers say to each other, turns a client's request into
 //! an operation of the core, and the core's answer into a response.
 
-use super::admin::Wish;
+use super::admin::AdminRequest;
 use super::config::Config;
 use super::store::{Command, Key, Output, Query, Store};
 use crate::raft::Core;
@@ -11,7 +11,7 @@ use crate::raft::core::summary::standing;
 use crate::raft::disk::{Index, RaftDisk, RaftWrite};
 use crate::raft::membership::Refusal;
 use crate::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use faultlab_core::actor::{Actor, Context, Durable, Embeds, Input, OpId, Protocol, StateLines, Transcript};
+use faultlab_core::actor::{Actor, Context, Durable, Embeds, OpId, Protocol, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
@@ -62,7 +62,7 @@ pub enum Reply {
         /// The leader, as far as the server knows.
         leader: Option<NodeId>,
     },
-    /// What the operator wants is so.
+    /// The operator's request is fulfilled.
     Arranged,
     /// The server leads, and has done nothing.
     Refused {
@@ -81,8 +81,8 @@ pub enum Op {
     },
     /// A change of the store.
     Change(Command),
-    /// What an operator wants of the cluster.
-    Admin(Wish),
+    /// A request of an operator.
+    Admin(AdminRequest),
 }
 
 /// What the outside world gets back from a client.
@@ -96,9 +96,9 @@ pub enum Answer {
         /// larger ones.
         revision: Index,
     },
-    /// What the operator wants is so.
+    /// The operator's request is fulfilled.
     Arranged,
-    /// The leader does not do what the operator wants.
+    /// The leader declines the operator's request.
     Declined {
         /// Why.
         why: Refusal,
@@ -236,7 +236,6 @@ impl Serial {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     core: Core<Store>,
-    pub(in super::super) transcript: Transcript<Message<Store>>,
 }
 
 impl Server {
@@ -244,7 +243,7 @@ impl Server {
     pub fn new(servers: impl IntoIterator<Item = NodeId>, config: &Config) -> Self {
         let core = Core::new(servers, Store::default(), config.settings());
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
-        Self { core: core.beginning_with(voters), transcript: super::transcript() }
+        Self { core: core.beginning_with(voters) }
     }
 
     /// This server's part in the consensus.
@@ -253,12 +252,8 @@ impl Server {
     }
 
     /// Hands an input to the core, and sends what it answers to the clients that asked.
-    fn drive(&mut self, input: impl FnOnce() -> Input<Message<Store>>, ctx: &mut Context<Msg>) {
-        let ((), replies) = ctx.embed(|inner| {
-            // Each caller gets a copy of this code that knows the kind of input.
-            let handle = |server: &mut Self, input, ctx: &mut Context<_>| server.core.handle(input, ctx);
-            Transcript::record(self, |server| &mut server.transcript, input(), inner, handle);
-        });
+    fn drive(&mut self, ctx: &mut Context<Msg>, input: impl FnOnce(&mut Core<Store>, &mut Context<Message<Store>>)) {
+        let ((), replies) = ctx.embed(|inner| input(&mut self.core, inner));
         for (op, ret) in replies {
             let (client, serial) = Serial::of(op);
             let reply = match ret {
@@ -275,22 +270,22 @@ impl Server {
 
 impl Actor<Msg> for Server {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.drive(move || Input::Start, ctx);
+        self.drive(ctx, Core::on_start);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
-            Msg::Raft(message) => self.drive(move || Input::Message { from, message }, ctx),
+            Msg::Raft(message) => self.drive(ctx, |core, ctx| core.on_message(from, message, ctx)),
             Msg::Request { serial, op } => {
                 let asked = match op {
                     Op::Get { key } => CoreOp::Read { query: Query { key } },
                     Op::Change(command) => CoreOp::Propose { client: from, sequence: serial.sequence(), command },
-                    Op::Admin(wish) => match wish.change() {
+                    Op::Admin(request) => match request.change() {
                         Ok(change) => CoreOp::Change { change },
                         Err(to) => CoreOp::Transfer { to },
                     },
                 };
-                self.drive(move || Input::Op { id: serial.op(from), op: asked }, ctx);
+                self.drive(ctx, |core, ctx| core.on_op(serial.op(from), asked, ctx));
             }
             // Servers ask nothing, so this is a stray.
             Msg::Response { .. } => {}
@@ -299,7 +294,7 @@ impl Actor<Msg> for Server {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if let Timer::Raft(timer) = timer {
-            self.drive(move || Input::Timer(timer), ctx);
+            self.drive(ctx, |core, ctx| core.on_timer(timer, ctx));
         }
     }
 

@@ -65,7 +65,7 @@ pub struct Query {
 /// What a store answers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Output {
-    /// To a question: the value, if the key has one.
+    /// To a query: the value, if the key has one.
     Value(Option<Value>),
     /// To a put or a delete.
     Done,

@@ -10,7 +10,7 @@ use faultlab_consensus::raft::{
     message, server,
 };
 use faultlab_core::actor::{Effect, FirstChoice, Input, Node, OpId, StateLines};
-use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange, Time};
 use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, VecDeque};
 struct Network {
     nodes: Vec<Node<Msg>>,
     flying: VecDeque<(NodeId, NodeId, Msg)>,
-    armed: BTreeMap<(NodeId, Timer), ()>,
+    armed: BTreeMap<(NodeId, Timer), SpanRange>,
     cut: Vec<NodeId>,
     answers: Vec<(OpId, Answer)>,
     notes: BTreeMap<&'static str, u64>,
@@ -54,7 +54,7 @@ impl Network {
         for effect in effects {
             match effect {
                 Effect::Send { to, message } => self.flying.push_back((id, to, message)),
-                Effect::Arm { timer, .. } => drop(self.armed.insert((id, timer), ())),
+                Effect::Arm { timer, after } => drop(self.armed.insert((id, timer), after)),
                 Effect::Disarm(timer) => drop(self.armed.remove(&(id, timer))),
                 Effect::Reply { op, ret } => self.answers.push((op, ret)),
                 Effect::Note { name, amount } => *self.notes.entry(name).or_default() += amount,
@@ -95,10 +95,16 @@ impl Network {
     }
 
     fn crash(&mut self, id: u32) {
-        self.armed.retain(|(node, _), ()| node.0 != id);
+        self.armed.retain(|(node, _), _| node.0 != id);
         let disk = self.nodes[id as usize].disk().clone();
         self.nodes[id as usize].crash(disk);
         self.handle(NodeId(id), Input::Start);
+    }
+
+    /// The timers that run on a node, with the lengths to which they were set.
+    fn timers(&self, id: u32) -> String {
+        let own = self.armed.iter().filter(|((node, _), _)| node.0 == id);
+        own.map(|((_, timer), after)| format!("{timer:?} {after}")).collect::<Vec<_>>().join(", ")
     }
 
     fn server(&self, id: u32) -> &Server {
@@ -219,10 +225,40 @@ fn reads_of_every_kind_see_what_was_written() {
     }
 }
 
+/// Conversations do not show timers.
+#[test]
+fn each_role_runs_its_timers_as_the_settings_name_them() {
+    let mut network = Network::new(&Config { nodes: 3, ..Config::default() });
+    network.ask(1, GET);
+    assert_eq!(network.timers(3), "Retry 10ms..50ms, GiveUp(op1) 2s");
+    network.elect(1);
+    assert_eq!(network.timers(0), "Election 150ms..300ms");
+    assert_eq!(network.timers(1), "Heartbeat 50ms, Quorum 300ms");
+    network.fire(3, Timer::Retry);
+    assert_eq!(network.timers(3), "");
+    network.cut = vec![NodeId(0), NodeId(2)];
+    network.ask(2, Op::Admin(admin::AdminRequest::Lead(NodeId(0))));
+    assert_eq!(network.timers(1), "Heartbeat 50ms, Quorum 300ms, Transfer 300ms");
+    assert_eq!(network.timers(3), "Retry 200ms, GiveUp(op2) 2s");
+    for _ in 0..2 {
+        network.fire(1, Timer::Raft(message::CoreTimer::Quorum));
+    }
+    assert_eq!(network.timers(1), "Election 150ms..300ms");
+}
+
+#[test]
+fn with_ticks_a_timer_ends_on_a_tick() {
+    let mut network = Network::new(&Config { nodes: 3, tick: Some(Span::from_millis(30)), ..Config::default() });
+    // The election is after 1 s, which is 10 ms into a tick.
+    network.elect(0);
+    assert_eq!(network.timers(0), "Heartbeat 50ms, Quorum 140ms");
+    assert_eq!(network.timers(1), "Election 140ms");
+}
+
 /// Each of these servers takes another one for the leader. An operator that followed all their hints would never stop.
 #[test]
-fn an_operator_follows_no_hints_in_circles() {
-    let step = admin::Step { at: Span::ZERO, wish: admin::Wish::Lead(NodeId(0)), within: None };
+fn an_operator_does_not_follow_a_cycle_of_hints() {
+    let step = admin::Step { at: Span::ZERO, wish: admin::AdminRequest::Lead(NodeId(0)), within: None };
     let config = Config { nodes: 3, ..Config::default() };
     let mut operator = Node::new(NodeId(3), admin::Admin::new((0..3).map(NodeId), &[step], &config));
     let mut handle = |input| {
@@ -241,7 +277,7 @@ fn an_operator_follows_no_hints_in_circles() {
         let reply = Reply::NotLeader { leader: Some(NodeId((from.0 + 1) % 3)) };
         next = handle(Input::Message { from, message: Msg::Response { serial, reply } });
     }
-    assert_eq!(asked, 4, "one question, and a hint from each server");
+    assert_eq!(asked, 4, "one request, and a hint from each server");
     assert!(handle(Input::Timer(Timer::Step(0))).is_some(), "after a pause it asks again");
 }
 
@@ -256,14 +292,14 @@ fn a_node_that_looks_different_says_so() {
     let fault = |at, action| Fault { at: Time::ZERO + Span::from_secs(at), lasts: Some(Span::from_secs(1)), action };
     setup.faults = vec![fault(1, Action::Pause(leader())), fault(3, Action::Crash(leader()))];
     let mut world = World::new(setup);
-    let (mut sheets, mut same) = (vec![StateLines::default(); world.len()], 0);
+    let (mut states, mut same) = (vec![StateLines::default(); world.len()], 0);
     while world.step().is_some() {
-        for (id, sheet) in world.ids().zip(&mut sheets) {
+        for (id, lines) in world.ids().zip(&mut states) {
             let node = world.node(id);
-            sheet.begin();
-            node.actor().describe(node.disk(), sheet);
-            same += u32::from(!sheet.end());
-            let told = sheet.lines().iter().map(|told| &told.line);
+            lines.begin();
+            node.actor().describe(node.disk(), lines);
+            same += u32::from(!lines.end());
+            let told = lines.lines().iter().map(|told| &told.line);
             assert!(told.eq(&node.actor().show(node.disk())), "{id} at {}", world.now());
         }
     }

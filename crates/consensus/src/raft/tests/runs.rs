@@ -1,8 +1,11 @@
 //! The pattern as scenario files run it.
 
-use faultlab_check::Verdict;
-use faultlab_consensus::raft::Raft;
-use faultlab_scenario::{AnyPattern, AnyScenario, RunOptions};
+use faultlab_check::{Judge, Verdict};
+use faultlab_consensus::raft::workload::Load;
+use faultlab_consensus::raft::{Client, Config, Raft, Server};
+use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::sim::{Cluster, Setup, World, workload};
+use faultlab_scenario::{AnyPattern, AnyScenario, Pattern, RunOptions};
 
 fn scenario(text: &str) -> Box<dyn AnyScenario> {
     let head = "title = \"A test\"\npattern = \"raft\"\nduration = \"10s\"\n";
@@ -52,7 +55,7 @@ fn local_reads_are_shown_to_be_stale() {
 }
 
 #[test]
-fn calm_runs_elect_once_and_serve() {
+fn fault_free_runs_elect_once_and_serve() {
     let text = "[expect]\nelections = \"= 1\"\noperations_ok = \"> 0\"\n";
     for nodes in [1, 5] {
         let scenario = scenario(&format!("[config]\nnodes = {nodes}\n{text}"));
@@ -93,4 +96,32 @@ fn observers_follow_a_log_that_is_cut_at_both_ends() {
         let report = scenario.run(&RunOptions { seed: Some(seed), trace: false });
         assert_eq!(report.verdict, Verdict::Pass, "seed {seed}: {report:?}");
     }
+}
+
+/// The properties must accept every correct Raft. A server with `max_inflight = 1` has no room in its reorder buffer, so it follows as
+/// in the paper. Only n1 has the settings that the monitors know, and its short timeout makes it the leader.
+#[test]
+fn followers_without_a_reorder_buffer_break_no_property() {
+    let config = Config { nodes: 4, ..Config::default() };
+    let plain = Config { max_inflight: 1, election_timeout: Span::from_secs(1).into(), ..config.clone() };
+    let load = Load { clients: 8, ..Load::default() };
+    let servers = || (0..config.nodes).map(NodeId);
+    let mut cluster = Cluster::new();
+    for id in servers() {
+        cluster.server(format!("n{}", id.0 + 1), Server::new(servers(), if id.0 == 0 { &config } else { &plain }));
+    }
+    for number in 1..=load.clients {
+        cluster.client(format!("c{number}"), Client::new(servers(), &config));
+    }
+    let mut setup = Setup::new(cluster, 1, Span::from_secs(5));
+    let (workload, pace) = <Raft as Pattern>::load(&config, &load);
+    setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
+    setup.network.loss = Share::from_ppm(20_000);
+    let mut world = World::new(setup);
+    let mut judge = Judge::new(Raft::monitors(&config, &load));
+    while let Some(step) = world.step() {
+        assert_eq!(judge.step(&world, step.remark), []);
+    }
+    assert_eq!(world.stats().note("appends_early"), 0);
+    assert!(world.stats().ok > 100, "{:?}", world.stats());
 }

@@ -12,7 +12,7 @@ use faultlab_check::{Backlog, Monitor, Service, Task};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-/// How many delays of messages and disks make up the longest way from a question to its answer: two redirections, an append that is
+/// How many delays of messages and disks make up the longest way from a request to its answer: two redirections, an append that is
 /// refused once, and a read that waits for the leader's first entry.
 const STEPS: u64 = 16;
 
@@ -43,7 +43,7 @@ pub(crate) fn monitors(config: &Config, clients: u32) -> Vec<Box<dyn Monitor<Msg
             return Vec::new();
         }
         let mut tasks = followers(world, leader, core, disk);
-        tasks.extend(wishes(world, leader, core, patience));
+        tasks.extend(admin_requests(world, leader, core, patience));
         tasks
     };
     vec![Box::new(service), Box::new(Backlog::new(within, tasks))]
@@ -71,7 +71,7 @@ fn followers(world: &World<Msg>, leader: NodeId, core: &Core<Store>, disk: &Raft
 }
 
 /// What an operator asked for and the leader has not finished.
-fn wishes(world: &World<Msg>, leader: NodeId, core: &Core<Store>, patience: Span) -> Vec<Task> {
+fn admin_requests(world: &World<Msg>, leader: NodeId, core: &Core<Store>, patience: Span) -> Vec<Task> {
     let mut tasks = Vec::new();
     if let Some((op, learning)) = core.change_under_way() {
         // A majority may need servers that join with an empty log. They may take long, as long as they get further.
