@@ -46,20 +46,20 @@ impl StateMachine for Tickets {
 struct Msg(Message<Tickets>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
+enum Timer {
     Raft(CoreTimer),
     Sell,
 }
 
-protocol!(Msg { Timer = Alarm, Disk = RaftDisk<Tickets> });
+protocol!(Msg { Timer = Timer, Disk = RaftDisk<Tickets> });
 
 impl Embeds<Message<Tickets>> for Msg {
     fn message(inner: Message<Tickets>) -> Self {
         Self(inner)
     }
 
-    fn timer(inner: CoreTimer) -> Alarm {
-        Alarm::Raft(inner)
+    fn timer(inner: CoreTimer) -> Timer {
+        Timer::Raft(inner)
     }
 
     fn disk(disk: &mut RaftDisk<Tickets>) -> &mut RaftDisk<Tickets> {
@@ -98,22 +98,22 @@ impl Office {
 impl Actor<Msg> for Office {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
         self.embed(ctx, |core, inner| core.on_start(inner));
-        ctx.arm(Alarm::Sell, Span::from_millis(50));
+        ctx.arm(Timer::Sell, Span::from_millis(50));
     }
 
     fn on_message(&mut self, from: NodeId, Msg(message): Msg, ctx: &mut Context<Msg>) {
         self.embed(ctx, |core, inner| core.on_message(from, message, inner));
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        match alarm {
-            Alarm::Raft(timer) => self.embed(ctx, |core, inner| core.on_timer(timer, inner)),
-            Alarm::Sell => {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        match timer {
+            Timer::Raft(own) => self.embed(ctx, |core, inner| core.on_timer(own, inner)),
+            Timer::Sell => {
                 // Raft carries out a command once, however often it is proposed under the same number.
                 let sequence = ctx.clock().as_nanos();
                 let sell = CoreOp::Propose { client: ctx.id(), sequence, command: () };
                 self.embed(ctx, |core, inner| core.on_op(OpId(sequence), sell, inner));
-                ctx.arm(Alarm::Sell, Span::from_millis(50));
+                ctx.arm(Timer::Sell, Span::from_millis(50));
             }
         }
     }

@@ -46,7 +46,7 @@ enum Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
+enum Timer {
     /// Of a client: no answer came.
     Patience,
     /// Of the queue: this job is visible again.
@@ -101,10 +101,10 @@ impl Durable for Disk {
     }
 }
 
-protocol!(Msg { Timer = Alarm, Op = Submit, Ret = Ret, Disk = Disk });
+protocol!(Msg { Timer = Timer, Op = Submit, Ret = Ret, Disk = Disk });
 
 impl Service for Msg {
-    const PATIENCE: Alarm = Alarm::Patience;
+    const PATIENCE: Timer = Timer::Patience;
     const NO_ANSWER: Ret = Ret::NoAnswer;
 
     fn ask(id: OpId, _: Submit) -> Self {
@@ -134,7 +134,7 @@ impl Actor<Msg> for Queue {
                 let Some(job) = ctx.disk().open.difference(&self.hidden).next().copied() else { return };
                 if self.keeps {
                     self.hidden.insert(job);
-                    ctx.arm(Alarm::Visible(job), VISIBILITY);
+                    ctx.arm(Timer::Visible(job), VISIBILITY);
                 } else {
                     ctx.write(Write::Delete(job));
                 }
@@ -145,8 +145,8 @@ impl Actor<Msg> for Queue {
         }
     }
 
-    fn on_timer(&mut self, alarm: Alarm, _: &mut Context<Msg>) {
-        if let Alarm::Visible(job) = alarm {
+    fn on_timer(&mut self, timer: Timer, _: &mut Context<Msg>) {
+        if let Timer::Visible(job) = timer {
             self.hidden.remove(&job);
         }
     }
@@ -174,16 +174,16 @@ struct Worker {
 
 impl Actor<Msg> for Worker {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        ctx.arm(Alarm::Ask, Span::from_millis(10)..=Span::from_millis(30));
+        ctx.arm(Timer::Ask, Span::from_millis(10)..=Span::from_millis(30));
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
-        match alarm {
-            Alarm::Prepared(job) => ctx.send(BANK, Msg::Pay(job)),
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        match timer {
+            Timer::Prepared(job) => ctx.send(BANK, Msg::Pay(job)),
             _ => {
                 ctx.send(QUEUE, Msg::Take);
                 // If no job comes, or the bank does not answer, the worker asks for another one.
-                ctx.arm(Alarm::Ask, VISIBILITY);
+                ctx.arm(Timer::Ask, VISIBILITY);
             }
         }
     }
@@ -192,12 +192,12 @@ impl Actor<Msg> for Worker {
         match message {
             Msg::Do(job) => {
                 self.job = Some(job);
-                ctx.arm(Alarm::Prepared(job), Span::from_millis(5)..=Span::from_millis(50));
+                ctx.arm(Timer::Prepared(job), Span::from_millis(5)..=Span::from_millis(50));
             }
             Msg::Paid(job) => {
                 self.job = None;
                 ctx.send(QUEUE, Msg::Done(job));
-                ctx.arm(Alarm::Ask, Span::from_millis(1));
+                ctx.arm(Timer::Ask, Span::from_millis(1));
             }
             _ => {}
         }

@@ -49,7 +49,7 @@ enum Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
+enum Timer {
     LeaseIsOver,
     TryAgain,
 }
@@ -85,7 +85,7 @@ impl Durable for Disk {
     }
 }
 
-faultlab::protocol!(Msg { Timer = Alarm, Disk = Disk });
+faultlab::protocol!(Msg { Timer = Timer, Disk = Disk });
 
 /// Grants one lease at a time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -99,7 +99,7 @@ impl Actor<Msg> for Lock {
             Msg::Acquire if !self.held => {
                 self.held = true;
                 ctx.write(Change::Grant);
-                ctx.arm(Alarm::LeaseIsOver, LEASE);
+                ctx.arm(Timer::LeaseIsOver, LEASE);
                 let token = ctx.disk().granted;
                 ctx.send(from, Msg::Granted { token });
             }
@@ -108,7 +108,7 @@ impl Actor<Msg> for Lock {
         }
     }
 
-    fn on_timer(&mut self, _: Alarm, _: &mut Context<Msg>) {
+    fn on_timer(&mut self, _: Timer, _: &mut Context<Msg>) {
         self.held = false;
     }
 }
@@ -145,12 +145,12 @@ struct Worker {
 
 impl Actor<Msg> for Worker {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        self.on_timer(Alarm::TryAgain, ctx);
+        self.on_timer(Timer::TryAgain, ctx);
     }
 
-    fn on_timer(&mut self, _: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, _: Timer, ctx: &mut Context<Msg>) {
         ctx.send(LOCK, Msg::Acquire);
-        ctx.arm(Alarm::TryAgain, Span::from_millis(20)..=Span::from_millis(60));
+        ctx.arm(Timer::TryAgain, Span::from_millis(20)..=Span::from_millis(60));
     }
 
     fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {

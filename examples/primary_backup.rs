@@ -50,7 +50,7 @@ enum Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
+enum Timer {
     Resend,
     GiveUp,
 }
@@ -84,10 +84,10 @@ impl Durable for Disk {
     }
 }
 
-faultlab::protocol!(Msg { Timer = Alarm, Op = Op, Ret = Ret, Disk = Disk });
+faultlab::protocol!(Msg { Timer = Timer, Op = Op, Ret = Ret, Disk = Disk });
 
 impl Service for Msg {
-    const PATIENCE: Alarm = Alarm::GiveUp;
+    const PATIENCE: Timer = Timer::GiveUp;
     const NO_ANSWER: Ret = Ret::NoAnswer;
 
     fn ask(id: OpId, op: Op) -> Self {
@@ -154,7 +154,7 @@ impl Primary {
 impl Actor<Msg> for Primary {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
         ctx.write(Write::Epoch(ctx.disk().epoch + 1));
-        self.on_timer(Alarm::Resend, ctx);
+        self.on_timer(Timer::Resend, ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
@@ -169,7 +169,7 @@ impl Actor<Msg> for Primary {
         }
     }
 
-    fn on_timer(&mut self, _: Alarm, ctx: &mut Context<Msg>) {
+    fn on_timer(&mut self, _: Timer, ctx: &mut Context<Msg>) {
         let epoch = ctx.disk().epoch;
         if !self.ready {
             ctx.send(self.backup, Msg::Fetch { epoch });
@@ -177,7 +177,7 @@ impl Actor<Msg> for Primary {
         for (number, put) in &self.open {
             ctx.send(self.backup, Msg::Copy { epoch, number: *number, put: *put });
         }
-        ctx.arm(Alarm::Resend, Span::from_millis(30));
+        ctx.arm(Timer::Resend, Span::from_millis(30));
     }
 }
 

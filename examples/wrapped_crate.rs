@@ -104,9 +104,9 @@ impl Codec<Id> for Json {
 struct Datagram(Vec<u8>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
-    /// Of the crate. An alarm is plain data, and the crate's timers are not, so each has a number.
-    Timer(u32),
+enum Timer {
+    /// Of the crate. A timer here is plain data, and the crate's timers are not, so each has a number.
+    Foca(u32),
     /// Of the program around it: announce this member once more.
     Announce,
 }
@@ -123,7 +123,7 @@ impl Durable for Starts {
     }
 }
 
-protocol!(Datagram { Timer = Alarm, Disk = Starts });
+protocol!(Datagram { Timer = Timer, Disk = Starts });
 
 const FIRST: NodeId = NodeId(0);
 const MEMBERS: u32 = 4;
@@ -158,7 +158,7 @@ impl Program {
         // A real program would log errors of the crate, here and below.
         let _ = foca.announce(Id { node: FIRST.0, start: 0 }, runtime);
         if self.announces_again {
-            ctx.arm(Alarm::Announce, Span::from_millis(500));
+            ctx.arm(Timer::Announce, Span::from_millis(500));
         }
     }
 
@@ -171,7 +171,7 @@ impl Program {
         while let Some((after, timer)) = runtime.to_schedule() {
             self.timers += 1;
             timers.insert(self.timers, timer);
-            ctx.arm(Alarm::Timer(self.timers), Span::from_nanos(after.as_nanos() as u64));
+            ctx.arm(Timer::Foca(self.timers), Span::from_nanos(after.as_nanos() as u64));
         }
         while runtime.to_notify().is_some() {}
         self.sees = foca.iter_members().map(|member| NodeId(member.id().node)).collect();
@@ -196,10 +196,10 @@ impl Actor<Datagram> for Program {
         self.carry_out(ctx);
     }
 
-    fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Datagram>) {
-        match alarm {
-            Alarm::Announce => self.announce(ctx),
-            Alarm::Timer(number) => {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Datagram>) {
+        match timer {
+            Timer::Announce => self.announce(ctx),
+            Timer::Foca(number) => {
                 let Machine { foca, runtime, timers } = &mut *self.machine;
                 if let Some(timer) = timers.remove(&number) {
                     let _ = foca.handle_timer(timer, runtime);

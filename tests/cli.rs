@@ -22,6 +22,8 @@ mod exports;
 mod failures;
 #[path = "cli/files.rs"]
 mod files;
+#[path = "cli/former.rs"]
+mod former;
 #[path = "cli/judge.rs"]
 mod judge;
 #[path = "cli/limits.rs"]

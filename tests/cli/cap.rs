@@ -14,7 +14,8 @@ fn each_store_pays_in_its_own_way() {
     let result = json(&place, "cap --partition 5s --no-files");
     assert!(place.tree().is_empty());
     let store = |name: &str| result["stores"].as_array().unwrap().iter().find(|store| store["store"] == name).unwrap();
-    let pays = |name| ["refused", "stale", "overwritten", "lost"].map(|fate| store(name)["operations"][fate] != 0);
+    let pays =
+        |name| ["refused", "stale", "overwritten", "lost"].map(|outcome| store(name)["operations"][outcome] != 0);
     for name in ["raft", "quorum"] {
         assert_eq!(pays(name), [true, false, false, false], "{name}");
         assert_eq!(store(name)["minority"]["answered"], 0, "{name}");

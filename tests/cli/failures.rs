@@ -1,4 +1,4 @@
-//! How a broken property is told to somebody who did not write it.
+//! How a broken property is explained to a reader who did not write it.
 
 use super::support::{Place, code};
 use std::path::Path;

@@ -126,7 +126,7 @@ fn output_is_written_whole_or_not_at_all() {
     assert_eq!(place.read("out/echo/good/summary.json"), "old");
 }
 
-/// `faultlab run .. | head -c 1` is nobody's fault, and the files are complete all the same.
+/// `faultlab run .. | head -c 1` is no error, and the files are complete all the same.
 #[test]
 fn a_pipe_closed_early_is_no_fault() {
     let place = Place::with(&[("lost.toml", BAD)]);
@@ -180,7 +180,7 @@ fn an_output_never_replaces_an_input() {
     assert_eq!((place.read("h.edn").as_str(), place.read("store/history.edn").as_str()), (stale, stale));
 }
 
-/// Wherever a kill strikes, files of two runs never lie side by side, and the next run removes what was left.
+/// Wherever a kill comes, files of two runs never lie side by side, and the next run removes what was left.
 #[cfg(unix)]
 #[test]
 #[ignore = "long"]

@@ -52,7 +52,7 @@ fn a_run_ends_at_its_limit_of_events_without_a_verdict() {
     assert!(ran.out.contains("\"unknown\""), "{}", ran.out);
 }
 
-/// The command with no more memory than this; it would not end well if it read the whole file.
+/// The command with no more memory than this; it would fail if it read the whole file.
 fn with_memory(place: &Place, kibibytes: u32, arguments: &[&str]) -> Ran {
     let within = format!("ulimit -v {kibibytes}; exec \"$0\" \"$@\"");
     let mut command = Command::new("sh");

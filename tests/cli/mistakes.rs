@@ -125,10 +125,10 @@ fn types_are_named_as_the_file_writes_them() {
 }
 
 #[test]
-fn faults_must_be_able_to_strike() {
+fn faults_must_have_a_target() {
     let cases = after_head(&[
-        ("nobody of this name", "[[fault]]\nat = \"1s\"\ncrash = \"servr\""),
-        ("nobody in a group", "[[fault]]\nat = \"1s\"\npartition = [[\"server\"], [\"c1\", \"backup\"]]"),
+        ("no node of this name", "[[fault]]\nat = \"1s\"\ncrash = \"servr\""),
+        ("no such node in a group", "[[fault]]\nat = \"1s\"\npartition = [[\"server\"], [\"c1\", \"backup\"]]"),
         ("empty list", "[[fault]]\nat = \"1s\"\ncrash = []"),
         ("after the end", "[[fault]]\nat = \"30s\"\ncrash = \"server\""),
         ("for no time", "[[fault]]\nat = \"3s\"\nfor = \"0s\"\ncrash = \"server\""),
@@ -141,7 +141,7 @@ fn faults_must_be_able_to_strike() {
         ("two actions", "[[fault]]\nat = \"3s\"\ncrash = \"server\"\npause = \"server\""),
         ("one group", "[[fault]]\nat = \"3s\"\npartition = [[\"server\"]]"),
     ]);
-    snapshot!("faults_must_be_able_to_strike", said(&cases));
+    snapshot!("faults_must_have_a_target", said(&cases));
 }
 
 #[test]

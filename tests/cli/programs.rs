@@ -1,4 +1,4 @@
-//! Programs as nodes. These tests need `python3`, `node` and `cc`, and a system with simulated time.
+//! Programs as nodes. These tests need a system with simulated time. Those that need more than `cc` are ignored.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
@@ -13,7 +13,7 @@ const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/nodes");
 /// The interpreter itself: a version manager's wrapper takes longer than a run.
 static PYTHON: LazyLock<String> = LazyLock::new(|| {
     let asked = Command::new("python3").args(["-c", "import sys; print(sys.executable, end='')"]).output();
-    Ran::from(asked.unwrap()).out
+    Ran::from(asked.expect("this test needs `python3` in PATH")).exits(0).out
 });
 
 /// A scenario of the test node. `more` has further keys with dots, or tables.
@@ -39,7 +39,7 @@ fn says(ran: &Ran, part: &str) {
 }
 
 #[test]
-#[ignore = "long"]
+#[ignore = "needs Python 3"]
 fn every_workload_passes_a_right_node_and_fails_each_wrong_one() {
     let set = [("loses", "lost:"), ("doubles", "duplicated:"), ("invents", "unexpected:"), ("denies", "failed:")];
     let log = [
@@ -77,6 +77,7 @@ fn every_workload_passes_a_right_node_and_fails_each_wrong_one() {
 }
 
 #[test]
+#[ignore = "needs Python 3"]
 fn each_service_is_as_consistent_as_its_name_says() {
     run(&scenario("unique-ids", "lin-tso", "config.nodes = 2")).exits(PASSED);
     for (service, linearizable, sequential) in [("lin-kv", PASSED, PASSED), ("seq-kv", VIOLATED, PASSED)] {
@@ -90,7 +91,7 @@ fn each_service_is_as_consistent_as_its_name_says() {
 }
 
 #[test]
-#[ignore = "long"]
+#[ignore = "needs Python 3"]
 fn a_node_that_misbehaves_is_stopped_with_its_log_and_a_cure() {
     let real = "config.time = 'real'";
     for (flaw, more, code, message) in [
@@ -117,6 +118,7 @@ fn a_node_that_misbehaves_is_stopped_with_its_log_and_a_cure() {
 }
 
 #[test]
+#[ignore = "needs Python 3"]
 fn what_cannot_run_is_refused_with_its_line() {
     let with = |more| scenario("broadcast", "none", more);
     for (text, line, message) in [
@@ -173,6 +175,7 @@ fault = [
 }
 
 #[test]
+#[ignore = "needs Python 3"]
 fn a_run_that_may_not_repeat_says_so() {
     for flaw in ["alarm", "busy-wait"] {
         says(&run(&scenario("echo", flaw, "config.max_time = '60s'")).exits(PASSED), "this run may not repeat");
@@ -182,7 +185,7 @@ fn a_run_that_may_not_repeat_says_so() {
 }
 
 #[test]
-#[ignore = "long"]
+#[ignore = "needs Python 3 and Node.js"]
 fn the_examples_repeat_their_runs() {
     for name in ["languages.toml#", "languages.toml#javascript", "told.toml#", "told.toml#javascript"] {
         says(
@@ -193,6 +196,7 @@ fn the_examples_repeat_their_runs() {
 }
 
 #[test]
+#[ignore = "needs Python 3"]
 fn a_tape_replays_a_run_in_real_time_without_the_program() {
     let text = scenario("unique-ids", "none", "config.time = 'real'").replace("12s", "1500ms");
     let place = Place::with(&[("s.toml", &text)]);
@@ -207,7 +211,7 @@ fn a_tape_replays_a_run_in_real_time_without_the_program() {
 }
 
 #[test]
-#[ignore = "long"]
+#[ignore = "needs Python 3"]
 fn a_sweep_draws_only_tolerated_faults_and_shrinking_keeps_the_cause() {
     let text = |more| scenario("g-set", "none", more).replace("200/s", "10/s");
     let place = Place::with(&[("s.toml", &text("")), ("crashes.toml", &text("config.tolerates = ['restart']"))]);
@@ -220,6 +224,7 @@ fn a_sweep_draws_only_tolerated_faults_and_shrinking_keeps_the_cause() {
 }
 
 #[test]
+#[ignore = "needs Python 3"]
 fn glomers_takes_levels_and_the_options_of_maelstrom() {
     let (place, node) = (Place::new(), format!("{FIXTURES}/node.py"));
     let glomers = |line: &str| {

@@ -1,4 +1,4 @@
-//! A claim that something happens at some time: a run in which it never does fails, unless the scenario says otherwise.
+//! A *sometimes* property: a run in which it never happens fails, unless the scenario says otherwise.
 
 use super::support::{Place, code};
 

@@ -111,7 +111,7 @@ fn a_sweep_goes_on_with_more_seeds() {
 /// What Ctrl-C leaves is never a pass.
 #[cfg(unix)]
 #[test]
-fn an_interrupted_sweep_says_that_nobody_knows() {
+fn an_interrupted_sweep_says_that_the_verdict_is_unknown() {
     let place = Place::with(&[("correct.toml", CORRECT)]);
     let mut command = place.command(&["sweep", "correct.toml", "--seeds", "1000000", "--quiet"]);
     let child = command.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped()).spawn().unwrap();
@@ -165,7 +165,7 @@ fn parts_make_the_whole() {
     assert_eq!(place.read("whole/sweep.jsonl"), journal_of_whole);
     place.run(&["sweep", "double.toml", "--seeds", "60"]).exits(code::VIOLATED);
     assert_eq!(place.read("whole/failure.txt"), place.read(&format!("{SWEEP}/failure.txt")));
-    // What was swept is not here any more, so nobody can tell how it broke.
+    // What was swept is not here any more, so the failure cannot be explained.
     place.write("double.toml", DOUBLE.replace("3s", "2s"));
     let ran = place.run(&["merge", &three, &one, &two, "--out", "whole"]).exits(code::VIOLATED);
     assert!(ran.err.contains("double.toml is missing or has changed since the sweep"), "{}", ran.err);

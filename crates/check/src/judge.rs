@@ -7,7 +7,7 @@ use faultlab_core::engine::Time;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::{End, World};
 
-/// How a claim broke first.
+/// How a property broke first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// When.
@@ -22,7 +22,7 @@ pub struct Violation {
     pub against: Option<RecordId>,
 }
 
-/// Where a claim stands.
+/// Where a property stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PropertyStatus {
     /// It held throughout the run.
@@ -37,10 +37,10 @@ pub enum PropertyStatus {
     Unknown,
 }
 
-/// A claim and where it stands.
+/// A property and where it stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged {
-    /// The claim.
+    /// The property.
     pub claim: Property,
     /// Where it stands.
     pub standing: PropertyStatus,
@@ -62,18 +62,18 @@ struct Watch<P: Protocol> {
     claims: Ledger,
 }
 
-/// Where the claims of one monitor stand. It names no protocol, so it is compiled once.
+/// Where the properties of one monitor stand. It names no protocol, so it is compiled once.
 struct Ledger(Vec<(Property, Option<PropertyStatus>)>);
 
-/// The claims of these monitors, in their order.
+/// The properties of these monitors, in their order.
 #[doc(hidden)]
-pub fn claims_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Property> {
+pub fn properties_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Property> {
     let mut claims = Vec::new();
     monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
     claims
 }
 
-/// The claim that every run is judged by: no handler panics.
+/// The property that every run is judged by: no handler panics.
 #[doc(hidden)]
 pub const NO_PANIC: Property = Property {
     name: "no-panic",
@@ -94,7 +94,7 @@ impl<P: Protocol> Judge<P> {
         Self { monitors, constant: Vec::new(), awaited: Interest::ALL, findings: Findings::default() }
     }
 
-    /// Looks at the world after an event. Returns the claims that broke just now, with what was seen.
+    /// Looks at the world after an event. Returns the properties that broke just now, with what was seen.
     #[inline]
     pub fn step(&mut self, world: &World<P>, record: RecordId) -> Vec<(&'static str, String)> {
         let mut broken = Vec::new();
@@ -132,7 +132,7 @@ impl<P: Protocol> Judge<P> {
         self.monitors.iter().find_map(|watch| watch.monitor.history())
     }
 
-    /// Looks at the world when the run is over and judges every claim.
+    /// Looks at the world when the run is over and judges every property.
     pub fn finish(self, world: &World<P>) -> Vec<Judged> {
         self.conclude(world).0
     }
@@ -190,7 +190,7 @@ impl Ledger {
         Self(claims.into_iter().map(|claim| (claim, None)).collect())
     }
 
-    /// Judges all claims at the end of a run, which is `complete` unless it was stopped.
+    /// Judges all properties at the end of a run, which is `complete` unless it was stopped.
     fn close(&mut self, complete: bool, judged: &mut Vec<Judged>) {
         for (claim, standing) in self.0.drain(..) {
             let standing = standing.unwrap_or(match (claim.kind, complete) {
@@ -203,7 +203,7 @@ impl Ledger {
         }
     }
 
-    /// Books findings; only the first of each claim counts.
+    /// Books findings; only the first of each property counts.
     fn take(
         &mut self,
         findings: &mut Findings,

@@ -1,65 +1,56 @@
-//! Judging a run: claims, and the monitors that test them.
+//! Judging a run: properties, and the monitors that test them.
 //!
 //! A [`Property`] is a sentence that should be true of every run. A [`Monitor`] watches a run from outside and reports
-//! when one of its claims breaks, or, for claims that something must happen, when it has happened. A [`Judge`] runs the
-//! monitors of a run and turns their findings into a [`PropertyStatus`] for each claim. One monitor may test several claims: Raft's, for
+//! when one of its properties breaks, or, for one that demands that something happens, when it has happened. A [`Judge`] runs the
+//! monitors of a run and turns their findings into a [`PropertyStatus`] for each property. One monitor may test several properties: Raft's, for
 //! example, share one picture of the logs.
 //!
 //! A monitor sees the world between two events by shared reference, so it can change nothing. It should look only at
 //! what the last event changed ([`World::changed`], [`World::history`]): a monitor that looks at everything after every
 //! event is what makes checked simulations slow. One that needs only some events says so by its [`Interest`].
+//!
+//! [`liveness`] has ready monitors for what must happen in time, and a table that says which to use.
 
-mod backlog;
-mod deadline;
 pub mod exhaustive;
 mod fork;
-mod good_path;
+#[doc(hidden)]
+pub mod former;
 mod interest;
 mod judge;
 mod linearizable;
+pub mod liveness;
 mod lookahead;
 mod memory;
 mod old_names;
-mod progress;
-mod prompt;
-mod service;
-mod settling;
 pub mod violation;
 
-pub use backlog::{Backlog, Task};
-pub use deadline::Deadline;
 pub use faultlab_core::sim::Remark;
 pub use faultlab_history::{
     Verdict, convergence, history, judgement, linearizability, models, sequential, sessions, story, transactions,
     workloads,
 };
 pub use fork::{Fork, Output, Packet, Ruling};
-pub use good_path::GoodPath;
 pub use interest::Interest;
 pub use judge::{Judge, Judged, PropertyStatus, Violation};
 #[doc(hidden)]
 pub use linearizable::NAME as LINEARIZABLE;
 pub use linearizable::{Calls, Linearizable, Words};
+pub use liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling, Task};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
 #[doc(hidden)]
 pub use old_names::{Claim, Standing};
-pub use progress::Progress;
-pub use service::Service;
-pub use settling::Settling;
 
 #[doc(hidden)]
-pub use judge::{NO_PANIC, claims_of};
+pub use judge::{NO_PANIC, properties_of};
 #[doc(hidden)]
-pub use progress::CLAIM as PROGRESS;
-#[doc(hidden)]
-pub use settling::CLAIM as SETTLING;
+pub use liveness::{progress::PROGRESS, settling::SETTLING};
 
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 
-/// When a claim must hold.
+/// When a property must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
     /// After every event.
@@ -98,25 +89,25 @@ pub struct Property {
 }
 
 impl Property {
-    /// A claim that must hold after every event. As a constant it is named in one place, so that no name can be misspelt.
+    /// A property that must hold after every event. As a constant it is named in one place, so that no name can be misspelt.
     pub const fn always(name: &'static str, claim: &'static str, why: &'static str) -> Self {
         Self { name, claim, why, kind: Kind::Always }
     }
 
-    /// A claim about something that must happen at some moment of the run.
+    /// A property of something that must happen at some moment of the run.
     pub const fn sometimes(name: &'static str, claim: &'static str, why: &'static str) -> Self {
         Self { name, claim, why, kind: Kind::Sometimes }
     }
 
-    /// A claim about the state in which the run ends.
+    /// A property of the state in which the run ends.
     pub const fn at_end(name: &'static str, claim: &'static str, why: &'static str) -> Self {
         Self { name, claim, why, kind: Kind::AtEnd }
     }
 }
 
-/// Watches a run and tests claims about it.
+/// Watches a run and tests properties of it.
 pub trait Monitor<P: Protocol>: Send {
-    /// The claims that this monitor tests.
+    /// The properties that this monitor tests.
     fn claims(&self) -> Vec<Property>;
 
     /// Looks at the world after an event.
@@ -145,7 +136,7 @@ pub trait Monitor<P: Protocol>: Send {
     }
 }
 
-/// What a monitor found out about one claim.
+/// What a monitor found out about one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Finding {
     Broken(String, Option<RecordId>),

@@ -37,7 +37,7 @@ pub struct Lookahead<P: Protocol> {
 }
 
 impl<P: Protocol> Lookahead<P> {
-    /// A monitor of these claims. The rules get a continuation and the node to try.
+    /// A monitor of these properties. The rules get a continuation and the node to try.
     pub fn new(claims: Vec<Property>, rules: impl Fn(Fork<P>, NodeId) -> Ruling + Send + 'static) -> Self {
         Self { claims, rules: Box::new(rules), next: FIRST }
     }

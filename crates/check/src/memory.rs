@@ -54,7 +54,7 @@ impl<'a, P: Protocol> Memory<'a, P> {
     }
 
     /// It judges how long things take. In a check any message may take any time, so the checker leaves it out and says so. A monitor that has
-    /// other properties too ends the names of such properties with `-in-the-calm`.
+    /// other properties too ends the names of such properties with `-when-healthy`.
     pub fn timing() -> Self {
         Self(Recall::Timing)
     }

@@ -5,10 +5,13 @@ use super::layout::wrapped;
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::text::replay;
 use super::{Exit, catalogue, faults, format, lab, limits, list};
-use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING};
+use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
 use faultlab_scenario::{AnyPattern, EVERY_FAULT, SettingInfo, SettingTable, nearest};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+
+/// The owner of the properties that all runs have.
+const EVERY_PATTERN: &str = "every pattern";
 
 /// Explain a pattern, one of its properties, or what can go wrong
 #[derive(clap::Args)]
@@ -75,7 +78,15 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         output::result(&text)?;
         return Ok(Exit::Passed);
     }
-    let found: Vec<_> = claims().filter(|(_, claim)| claim.name == name).collect();
+    let mut found: Vec<_> = claims().filter(|(_, claim)| claim.name == name).collect();
+    if found.is_empty() {
+        let present =
+            catalogue::all().iter().map(|pattern| (pattern.name(), former::present(pattern.former_properties(), name)));
+        let is_meant = |(owner, claim): &(&str, Property)| {
+            present.clone().any(|(pattern, present)| claim.name == present && [pattern, EVERY_PATTERN].contains(owner))
+        };
+        found = claims().filter(is_meant).collect();
+    }
     if found.is_empty() {
         return Err(unknown(name));
     }
@@ -107,7 +118,7 @@ fn topics() -> String {
 fn claims() -> impl Iterator<Item = (&'static str, Property)> {
     let own =
         catalogue::all().iter().flat_map(|pattern| pattern.claims().into_iter().map(|claim| (pattern.name(), claim)));
-    [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT].into_iter().map(|claim| ("every pattern", claim)).chain(own)
+    [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT].into_iter().map(|claim| (EVERY_PATTERN, claim)).chain(own)
 }
 
 fn unknown(name: &str) -> Failure {
@@ -222,7 +233,7 @@ fn property(pattern: &str, claim: &Property) -> String {
 fn property_json(found: &[(&str, Property)]) -> String {
     let value = |(pattern, claim): &(&str, Property)| serde_json::json!({ "pattern": pattern, "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
     let values: Vec<_> = found.iter().map(value).collect();
-    serde_json::to_string_pretty(&values).expect("an explanation is plain data") + "\n"
+    crate::json::pretty(&values)
 }
 
 fn json(pattern: &dyn AnyPattern) -> String {
@@ -244,5 +255,5 @@ fn json(pattern: &dyn AnyPattern) -> String {
         "studies": pattern.studies().iter().map(|s| serde_json::json!({ "name": s.name, "about": s.about })).collect::<Vec<_>>(),
         "bugs": pattern.bugs().iter().map(|b| serde_json::json!({ "name": b.name, "about": b.about, "history": b.history, "caught_by": b.caught_by, "scenario": b.scenario })).collect::<Vec<_>>(),
     });
-    serde_json::to_string_pretty(&value).expect("an explanation is plain data") + "\n"
+    crate::json::pretty(&value)
 }

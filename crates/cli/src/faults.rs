@@ -28,7 +28,7 @@ pub(super) fn text(faults: &[FaultInfo], scenarios: &Path) -> String {
     let _ = writeln!(out, "{}", styled(BOLD, "When: beside every fault"));
     settings(&mut out, &faultlab_scenario::timetable());
     let _ = writeln!(out, "\n{}\n    {}", styled(BOLD, "Whom"), wrapped(&faultlab_scenario::whom(), "    "));
-    let about = "Whom a fault strikes is decided at the moment when it begins. Roles, \"random\", \"minority\", \"majority\" and \"all\" \
+    let about = "The targets of a fault are chosen at the moment when it begins. Roles, \"random\", \"minority\", \"majority\" and \"all\" \
         choose among servers; names, globs and regions among all nodes.";
     let _ = writeln!(out, "    {}", styled(DIM, &wrapped(about, "    ")));
     out
@@ -119,5 +119,5 @@ pub(super) fn json(faults: &[FaultInfo], scenarios: &Path) -> String {
         "timetable": faultlab_scenario::timetable(),
         "whom": faultlab_scenario::whom(),
     });
-    serde_json::to_string_pretty(&all).expect("an explanation is plain data") + "\n"
+    crate::json::pretty(&all)
 }

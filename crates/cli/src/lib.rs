@@ -23,6 +23,7 @@ mod glomers;
 mod import;
 mod interrupt;
 mod journal;
+mod json;
 mod judge;
 mod lab;
 mod layout;

@@ -76,5 +76,5 @@ pub(super) fn json() -> String {
         .iter()
         .flat_map(|(section, limits)| limits.iter().map(|one| limit(section, one)).collect::<Vec<_>>())
         .collect();
-    serde_json::to_string_pretty(&all).expect("limits are plain data") + "\n"
+    crate::json::pretty(&all)
 }

@@ -52,7 +52,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     match arguments.json {
         true => {
             let all = serde_json::json!({ "patterns": rows, "scenarios": scenarios });
-            output::data(&(serde_json::to_string_pretty(&all).expect("a list is plain data") + "\n"))?;
+            output::data(&crate::json::pretty(&all))?;
         }
         false => output::result(&listing(&rows, &scenarios))?,
     }

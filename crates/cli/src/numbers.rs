@@ -2,18 +2,7 @@
 
 use faultlab_core::engine::{Span, Time};
 
-/// A number with commas: 12,345.
-pub(super) fn thousands(number: u64) -> String {
-    let digits = number.to_string();
-    let mut out = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out
-}
+pub(super) use faultlab_core::engine::printable::{count, thousands};
 
 /// How many of something, as a person types it: `10000`, `10,000` or `10_000`; never none.
 pub(super) fn how_many(text: &str) -> Result<u64, String> {
@@ -26,12 +15,6 @@ pub(super) fn how_many(text: &str) -> Result<u64, String> {
 pub(super) fn jobs(text: &str) -> Result<u32, String> {
     let jobs = text.parse().ok().filter(|jobs| (1..=1024).contains(jobs));
     jobs.ok_or_else(|| "expected a whole number from 1 to 1024".into())
-}
-
-/// A count of things: `1 event`, `2,049 events`.
-pub(super) fn count(number: u64, thing: &str) -> String {
-    let ending = if number == 1 { "" } else { "s" };
-    format!("{} {thing}{ending}", thousands(number))
 }
 
 /// `1 property`, `19 properties`.

@@ -241,5 +241,5 @@ fn json(arguments: &Arguments, scenario: &dyn AnyScenario, shrunk: &Shrunk, plac
         "finished": shrunk.finished,
         "wrote": place.display().to_string(),
     });
-    value.to_string() + "\n"
+    crate::json::line(&value)
 }

@@ -9,10 +9,11 @@ use std::hash::{Hash, Hasher};
 
 pub use crate::actor::StateLines as Sheet;
 pub use crate::engine::network::window::MessageFault as Treatment;
+pub use crate::engine::random::Draws as Fate;
 pub use crate::engine::trace::{Delivery as Passage, RecordKind as What};
-pub use crate::sim::Injected as Inflicted;
 pub use crate::sim::fault::Targets as Who;
 pub use crate::sim::moment::NodeEvent as Deed;
+pub use crate::sim::{FaultEffect as Strike, Injected as Inflicted};
 
 #[doc(hidden)]
 pub mod ailment {
@@ -37,6 +38,14 @@ impl<P: Protocol> World<P> {
 
     pub fn relieve(&mut self, fault: Inflicted) {
         self.clear(fault);
+    }
+
+    pub fn strikes(&self) -> impl Iterator<Item = Strike> {
+        self.fault_effects()
+    }
+
+    pub fn struck(&self, fault: usize) -> &[Vec<NodeId>] {
+        self.fault_targets(fault)
     }
 
     pub fn calm_since(&self) -> Option<Time> {

@@ -12,7 +12,7 @@
 //! | writes follow reads | read `a`, then write `b` | `b` is newer |
 //!
 //! The first version, nil, is older than all others. A guarantee is broken if no order of the versions meets its demands,
-//! that is, if they run in a circle; they are also held together, because each may be met by an order of its own. Keys are
+//! that is, if they form a cycle; they are also held together, because each may be met by an order of its own. Keys are
 //! judged one by one, so what only several keys together would show is not seen. Operations of unknown outcome
 //! demand nothing, but the values that they write may be read.
 
@@ -60,13 +60,13 @@ pub fn judge<M: Model>(model: &M, history: &History) -> Result<Judgement, BadHis
         let mut together = Vec::new();
         for (name, earlier, later) in GUARANTEES {
             let demands = demands(&accesses, earlier, later);
-            if let Some(circle) = circle(versions.len(), &demands) {
-                return Ok(broken(history, &part, name, &circle));
+            if let Some(cycle) = cycle(versions.len(), &demands) {
+                return Ok(broken(history, &part, name, &cycle));
             }
             together.extend(demands);
         }
-        if let Some(circle) = circle(versions.len(), &together) {
-            return Ok(broken(history, &part, "the four session guarantees together", &circle));
+        if let Some(cycle) = cycle(versions.len(), &together) {
+            return Ok(broken(history, &part, "the four session guarantees together", &cycle));
         }
     }
     Ok(Judgement::pass("the four session guarantees hold"))
@@ -164,14 +164,14 @@ fn demands(accesses: &[Access], earlier: Side, later: Side) -> Vec<Demand> {
     demands
 }
 
-/// Demands that run in a circle. That the first version is the oldest is demanded without a reason.
-fn circle(versions: usize, demands: &[Demand]) -> Option<Vec<Demand>> {
+/// Demands that form a cycle. That the first version is the oldest is demanded without a reason.
+fn cycle(versions: usize, demands: &[Demand]) -> Option<Vec<Demand>> {
     let mut edges: Vec<Vec<(usize, Option<&Demand>)>> = vec![Vec::new(); versions];
     edges[0] = (1..versions).map(|version| (version, None)).collect();
     for demand in demands {
         edges[demand.older].push((demand.newer, Some(demand)));
     }
-    // The shortest circle through each demand; the shortest of all is the easiest to understand.
+    // The shortest cycle through each demand; the shortest of all is the easiest to understand.
     let mut best: Option<Vec<Demand>> = None;
     let knots = knots(&edges);
     let candidates = demands.iter().filter(|demand| knots[demand.older] == knots[demand.newer]).take(64);
@@ -217,20 +217,20 @@ fn knots(edges: &[Vec<(usize, Option<&Demand>)>]) -> Vec<usize> {
     knots
 }
 
-fn broken<O>(history: &History, part: &Part<'_, O>, name: &str, circle: &[Demand]) -> Judgement {
+fn broken<O>(history: &History, part: &Part<'_, O>, name: &str, cycle: &[Demand]) -> Judgement {
     let of_key = part.key.map_or(String::new(), |key| format!(" of key {key}"));
-    let mut shown: Vec<u32> = circle.iter().flat_map(|demand| demand.because).collect();
+    let mut shown: Vec<u32> = cycle.iter().flat_map(|demand| demand.because).collect();
     shown.sort_unstable();
     shown.dedup();
     let tell = |place: &u32| history.tell(&history.operations[*place as usize]);
     let mut text = format!("No order of the versions{of_key} gives {name}. These demands contradict each other:\n");
-    for demand in circle {
+    for demand in cycle {
         let [before, after] = demand.because;
         text.push_str(&format!("  first  {}\n  then   {}\n\n", tell(&before), tell(&after)));
     }
-    let conflict = format!("{} contradicts what went before in its session or in others", tell(&circle[0].because[1]));
+    let conflict = format!("{} contradicts what went before in its session or in others", tell(&cycle[0].because[1]));
     let headline = format!("{name} is broken{of_key}: {conflict}");
-    let culprits = [circle[0].because[1]];
+    let culprits = [cycle[0].because[1]];
     let story = Story::of(history, format!("Broken: {name}{of_key}"), conflict, &shown, &[], &culprits);
     let detail = serde_json::json!({ "guarantee": name, "key": part.key, "operations": shown.iter().map(tell).collect::<Vec<_>>() });
     Judgement { verdict: Verdict::Fail, headline, text, detail, picture: Some(Picture::Lanes(story)) }

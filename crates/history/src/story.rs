@@ -2,18 +2,21 @@
 
 use super::history::{History, Moment};
 
+#[doc(hidden)]
+pub use crate::old_names::Circle;
+
 /// What a picture shows: one of the two ways in which a history can be wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Picture {
     /// Operations in the lanes of their clients: there is no legal order.
     Lanes(Story),
     /// Transactions that each came before the next, and the last before the first.
-    Circle(Circle),
+    Circle(Cycle),
 }
 
 /// Transactions that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Circle {
+pub struct Cycle {
     /// The anomaly, and what it rules out.
     pub title: String,
     /// What the anomaly is, in a sentence.
@@ -27,7 +30,7 @@ pub struct Circle {
     pub closing: String,
 }
 
-/// A transaction of a [`Circle`].
+/// A transaction of a [`Cycle`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Card {
     /// Its name: `T3`.

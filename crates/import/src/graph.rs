@@ -86,7 +86,7 @@ pub(super) struct Call {
     pub(super) times: u64,
     /// Whether the request goes on without it if it fails.
     pub(super) optional: bool,
-    /// How sure or how frequent it is. Where calls go in a circle, the one with the least weight is left out.
+    /// How sure or how frequent it is. Where calls form a cycle, the one with the least weight is left out.
     pub(super) weight: u64,
 }
 
@@ -192,7 +192,7 @@ impl Row {
         self.first[to.service] + to.endpoint.map_or(0, |endpoint| endpoint + 1)
     }
 
-    /// How many steps each work is away from clients, on the longest way; and all works, callers before the called. Works in circles are not
+    /// How many steps each work is away from clients, on the longest way; and all works, callers before the called. Works in cycles are not
     /// among them.
     pub(super) fn levels(&self, works: &[&Work]) -> (Vec<usize>, Vec<usize>) {
         let called = |place: usize| works[place].stages.iter().flatten().map(|call| self.place(call.to));

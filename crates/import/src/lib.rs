@@ -6,13 +6,13 @@
 //!
 //! 1. `kind` finds out what a file is, by its content.
 //! 2. Each notation has a reader: `traces`, `dependencies`, `isotope` and `compose`. All of them make a `Graph`.
-//! 3. `circles` and `thinning` leave out calls that no scenario may have, and `sizing` adds what a run needs and no source has.
+//! 3. `cycles` and `thinning` leave out calls that no scenario may have, and `sizing` adds what a run needs and no source has.
 //! 4. `write` makes the text. It names the pattern by its name only: this layer uses no pattern.
 //!
 //! The same files give the same text.
 
-mod circles;
 mod compose;
+mod cycles;
 mod dependencies;
 mod graph;
 mod isotope;
@@ -111,7 +111,7 @@ impl Importer {
             None => Err(Refusal::whole("there is no file", "name one")),
         };
         let mut graph = graph.map_err(|refusal| refusal.of(&files))?;
-        leave_out_circles(&mut graph);
+        leave_out_cycles(&mut graph);
         thinning::thin(&mut graph);
         names::keep_from_nodes(&mut graph);
         let names: Vec<&str> = self.files.iter().filter_map(|file| file.rsplit(['/', '\\']).next()).collect();
@@ -119,16 +119,16 @@ impl Importer {
     }
 }
 
-/// Leaves out what would close a circle of calls, and says so.
-fn leave_out_circles(graph: &mut Graph) {
+/// Leaves out what would close a cycle of calls, and says so.
+fn leave_out_cycles(graph: &mut Graph) {
     let mut cut: OrderedMap<usize, Vec<String>> = OrderedMap::new();
-    for (from, to) in circles::cut(graph) {
+    for (from, to) in cycles::cut(graph) {
         let called = if from == to { "itself".to_owned() } else { graph.services[to].name.clone() };
         cut.entry(from).or_default().push(called);
     }
     for (from, called) in cut {
         let called = called.join(", ");
-        let note = format!("Calls {called} as well. That is left out, because it would close a circle of calls.");
+        let note = format!("Calls {called} as well. That is left out, because it would close a cycle of calls.");
         graph.services[from].notes.push(note);
     }
 }

@@ -2,6 +2,8 @@
 
 use faultlab_core::engine::Span;
 
+pub(super) use faultlab_core::engine::printable::count;
+
 /// A number with at most three digits that are not zero.
 pub(super) fn rounded(number: u64) -> u64 {
     let unit = 10_u64.pow(number.checked_ilog10().unwrap_or(0).saturating_sub(2));
@@ -21,17 +23,4 @@ pub(super) fn rate(per_thousand_seconds: u64) -> String {
         return format!("{whole}/s");
     }
     format!("{whole}.{}/s", format!("{rest:03}").trim_end_matches('0'))
-}
-
-/// `1 span`, `2,049 spans`.
-pub(super) fn count(number: u64, thing: &str) -> String {
-    let digits = number.to_string();
-    let mut out = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    format!("{out} {thing}{}", if number == 1 { "" } else { "s" })
 }

@@ -21,7 +21,7 @@ const BUSY: f64 = 2e4;
 /// The most workers that are guessed.
 const MOST_WORKERS: f64 = 1_000.0;
 
-/// A run passes if nine of ten requests are answered well in the end. With more failures than this it does not, by chance or for sure.
+/// A run passes if nine of ten requests succeed in the end. With more failures than this it does not, by chance or for sure.
 const FAILURES: f64 = 0.07;
 
 /// What the file should say beside what was read.
@@ -50,7 +50,7 @@ struct Answer {
     good: f64,
 }
 
-/// Sizes for a graph without circles.
+/// Sizes for a graph without cycles.
 pub(super) fn sizes(graph: &Graph) -> Sizes {
     let (row, works) = (Row::of(graph), graph.works());
     let (_, order) = row.levels(&works);

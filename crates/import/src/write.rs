@@ -10,7 +10,7 @@ use std::fmt::Write as _;
 /// How long a line may be before its calls get lines of their own.
 const WIDTH: usize = 120;
 
-/// The scenario of a graph without circles.
+/// The scenario of a graph without cycles.
 pub(super) fn scenario(graph: &Graph, title: &str) -> String {
     let sizes = sizing::sizes(graph);
     let mut out = String::new();

@@ -2,7 +2,7 @@
 //! detectors.
 //!
 //! Each policy is a small state machine. It does no I/O, owns no thread and reads no clock: the program that holds it tells it what
-//! happened and when, and asks it what to do. Time is a [`LocalTime`](faultlab_core::engine::LocalTime), chance a source of
+//! happened and when, and asks it what to do. Time is a [`LocalTime`](faultlab_core::engine::LocalTime), randomness a source of
 //! [`Choices`](faultlab_core::actor::Choices), and all arithmetic is on integers. So the same policy runs in a simulated service, in a test,
 //! and in production code.
 //!

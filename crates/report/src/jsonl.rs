@@ -25,7 +25,13 @@ const GATHER: usize = 1 << 16;
 
 /// Writes the whole trace.
 pub fn write(trace: &Trace, out: &mut impl Write) -> io::Result<()> {
-    let mut lines = Lines { bytes: Vec::with_capacity(GATHER + 1024) };
+    write_named(trace, |property| property, out)
+}
+
+/// The same, with the name under which each broken property is written.
+#[doc(hidden)]
+pub fn write_named(trace: &Trace, name_of: fn(&str) -> &str, out: &mut impl Write) -> io::Result<()> {
+    let mut lines = Lines { bytes: Vec::with_capacity(GATHER + 1024), name_of };
     lines.header(trace);
     let names = trace.header.nodes.iter().map(|node| escaped(&node.name)).collect::<Vec<_>>();
     for record in &trace.records {
@@ -46,6 +52,7 @@ fn escaped(text: &str) -> Vec<u8> {
 /// Lines in the making. Keys are pushed with their punctuation: they are ours and need no escaping.
 struct Lines {
     bytes: Vec<u8>,
+    name_of: fn(&str) -> &str,
 }
 
 impl Lines {
@@ -59,19 +66,9 @@ impl Lines {
     }
 
     /// Most of a trace is numbers, and the formatting machinery would take most of the time.
-    fn number(&mut self, key: &str, mut value: u64) {
+    fn number(&mut self, key: &str, value: u64) {
         self.raw(key);
-        let mut digits = [0; 20];
-        let mut start = digits.len();
-        loop {
-            start -= 1;
-            digits[start] = b'0' + (value % 10) as u8;
-            value /= 10;
-            if value == 0 {
-                break;
-            }
-        }
-        self.bytes.extend_from_slice(&digits[start..]);
+        self.raw(itoa::Buffer::new().format(value));
     }
 
     fn time(&mut self, key: &str, value: Time) {
@@ -207,7 +204,7 @@ impl Lines {
             }
             RecordKind::Panic { text } => self.text("\"panic\",\"text\":", text),
             RecordKind::Violation { property, text } => {
-                self.text("\"violation\",\"property\":", property);
+                self.text("\"violation\",\"property\":", (self.name_of)(property));
                 self.text(",\"text\":", text);
             }
         }

@@ -46,8 +46,12 @@ pub trait AnyPattern: Sync {
     fn kinds(&self) -> Vec<&'static str> {
         Vec::new()
     }
-    /// The claims that its runs are judged by under default settings.
+    /// The properties that its runs are judged by under default settings.
     fn claims(&self) -> Vec<Property>;
+    /// [`Pattern::FORMER_PROPERTIES`](super::Pattern::FORMER_PROPERTIES).
+    fn former_properties(&self) -> &'static [(&'static str, &'static str)] {
+        &[]
+    }
     /// [`Pattern::bugs`](super::Pattern::bugs).
     fn bugs(&self) -> &'static [Bug];
     /// [`Pattern::studies`](super::Pattern::studies).
@@ -88,7 +92,7 @@ impl AnyPattern for &dyn AnyPattern {
         name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str], kinds: Vec<&'static str>,
         claims: Vec<Property>, bugs: &'static [Bug], studies: &'static [Study], models: &'static [Model], counters: &'static [Counter],
         gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>,
-        tables: Vec<SettingTable>, schema: schemars::Schema
+        tables: Vec<SettingTable>, schema: schemars::Schema, former_properties: &'static [(&'static str, &'static str)]
     }
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
@@ -102,7 +106,7 @@ impl AnyPattern for &dyn AnyPattern {
 
 /// A scenario whose types are hidden.
 pub trait AnyScenario: Send + Sync {
-    /// Its claim.
+    /// Its title.
     fn title(&self) -> &str;
     /// What to look for.
     fn about(&self) -> &str;
@@ -116,9 +120,9 @@ pub trait AnyScenario: Send + Sync {
     fn violates(&self) -> &[String];
     /// The names of its nodes, and whether each is a client.
     fn nodes(&self) -> Vec<(String, bool)>;
-    /// The same run as a document without a nemesis: every fault once, at its moment, and with the names of those whom it
-    /// struck as far as [`RunReport::struck`] tells them.
-    fn explicit(&self, struck: &[Vec<Vec<String>>]) -> Document;
+    /// The same run as a document without a nemesis: every fault once, at its moment, and with the names of its targets
+    /// as far as [`RunReport::struck`] has them.
+    fn explicit(&self, targets: &[Vec<Vec<String>>]) -> Document;
     /// The kinds of its faults, each once.
     fn faults(&self) -> Vec<&'static str>;
     /// Runs it.

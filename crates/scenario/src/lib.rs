@@ -20,6 +20,7 @@ mod catalogue;
 mod faults;
 mod file;
 mod load;
+mod old_names;
 mod pattern;
 mod plans;
 mod reading;
@@ -66,10 +67,10 @@ pub use reading::reader::made;
 #[doc(hidden)]
 pub use reading::syntax::MOST_LEVELS;
 pub use running::checking::{CheckError, CheckReport, Counterexample};
-pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
 #[doc(hidden)]
-pub use running::struck::EVERY_FAULT;
-pub use running::struck::{DrawnFault, FaultReport};
+pub use running::effects::EVERY_FAULT;
+pub use running::effects::{DrawnFault, FaultReport};
+pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
 pub use running::summary::{MachineSummary, Summary};
 pub use running::troubles;
 pub use schema::catalogue_schema;

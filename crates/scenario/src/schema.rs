@@ -12,6 +12,10 @@ use super::tables::schedule::ScheduleTable;
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How a reference to a definition begins.
+const DEFINITIONS: &str = "#/definitions/";
 
 /// The schema of the scenario files of one pattern.
 pub(super) fn of_pattern<P: Pattern>() -> Schema {
@@ -24,7 +28,7 @@ pub(super) fn of_pattern<P: Pattern>() -> Schema {
 fn of_scenario(mut generator: SchemaGenerator, about: &About, own: [(&str, Schema); 2]) -> Schema {
     let beside = [
         ("check", "The bounds of `faultlab check`.", generator.subschema_for::<CheckTable>()),
-        ("schedule", "Every event of the run, in place of chance.", generator.subschema_for::<ScheduleTable>()),
+        ("schedule", "Every event of the run, in place of random choices.", generator.subschema_for::<ScheduleTable>()),
     ];
     let mut schema = generator.into_root_schema_for::<Base>();
     schema.insert("title".into(), format!("A scenario of {}", about.name).into());
@@ -85,24 +89,24 @@ fn usual(properties: &mut Map<String, Value>, usual: &Usual) {
 
 /// One schema for the files of all patterns: which one applies is decided by `pattern = ".."`.
 pub fn catalogue_schema(catalogue: &Catalogue) -> Value {
-    let branch = |name: &'static str, schema: Schema| {
-        serde_json::json!({
-            "if": { "properties": { "pattern": { "const": name } }, "required": ["pattern"] },
-            "then": { "$ref": format!("#/definitions/{name}") },
-            "definition": schema.to_value(),
-        })
-    };
+    let parts: Vec<Part> = catalogue.iter().map(|pattern| Part::of(pattern.name(), pattern.schema())).collect();
+    let names: Vec<_> = parts.iter().map(|part| part.names_among(&parts)).collect();
     let mut definitions = Map::new();
     let mut branches = Vec::new();
-    for pattern in catalogue {
-        let mut branch = branch(pattern.name(), pattern.schema());
-        let mut schema = branch["definition"].take();
-        if let Some(branch) = branch.as_object_mut() {
-            branch.remove("definition");
+    for (Part { pattern, schema, definitions: own }, names) in parts.into_iter().zip(&names) {
+        branches.push(serde_json::json!({
+            "if": { "properties": { "pattern": { "const": pattern } }, "required": ["pattern"] },
+            "then": { "$ref": format!("{DEFINITIONS}{pattern}") },
+        }));
+        let own = own.into_iter().map(|(name, definition)| (names[&name].clone(), definition));
+        for (name, mut definition) in own.chain([(pattern.to_owned(), schema)]) {
+            each_reference(&mut definition, &mut |target| {
+                if let Some(name) = names.get(referred(target)) {
+                    *target = format!("{DEFINITIONS}{name}");
+                }
+            });
+            definitions.insert(name, definition);
         }
-        branches.push(branch);
-        lift_definitions(pattern.name(), &mut schema, &mut definitions);
-        definitions.insert(pattern.name().into(), schema);
     }
     let names: Vec<&str> = catalogue.iter().map(|pattern| pattern.name()).collect();
     serde_json::json!({
@@ -116,31 +120,66 @@ pub fn catalogue_schema(catalogue: &Catalogue) -> Value {
     })
 }
 
-/// Moves a pattern's own definitions to the top under a name with the pattern's in front, and renames references to them.
-fn lift_definitions(pattern: &str, schema: &mut Value, all: &mut Map<String, Value>) {
-    let Some(table) = schema.as_object_mut() else { return };
-    table.remove("$schema");
-    let Some(Value::Object(own)) = table.remove("definitions") else { return };
-    rename_references(pattern, schema);
-    for (name, mut definition) in own {
-        rename_references(pattern, &mut definition);
-        all.insert(format!("{pattern}.{name}"), definition);
+/// The schema of one pattern, and the definitions that it refers to.
+struct Part {
+    pattern: &'static str,
+    schema: Value,
+    definitions: Map<String, Value>,
+}
+
+impl Part {
+    fn of(pattern: &'static str, mut schema: Schema) -> Self {
+        schema.remove("$schema");
+        let definitions = match schema.remove("definitions") {
+            Some(Value::Object(definitions)) => definitions,
+            _ => Map::new(),
+        };
+        Self { pattern, schema: schema.to_value(), definitions }
+    }
+
+    /// The name of each definition in the schema of all patterns. One that most patterns share keeps its name. Any other has the name
+    /// of the first pattern that has it in front: `raft.Config`.
+    fn names_among(&self, parts: &[Self]) -> BTreeMap<String, String> {
+        let name_of = |name: &String| {
+            let needed = self.needed_by(name);
+            let agrees =
+                |other: &&Self| needed.iter().all(|name| other.definitions.get(name) == self.definitions.get(name));
+            let sharing: Vec<_> = parts.iter().filter(agrees).collect();
+            if sharing.len() * 2 > parts.len() { name.clone() } else { format!("{}.{name}", sharing[0].pattern) }
+        };
+        self.definitions.keys().map(|name| (name.clone(), name_of(name))).collect()
+    }
+
+    /// A definition and all that it refers to, directly or not. Two patterns share it only if they agree on all of these.
+    fn needed_by(&self, name: &str) -> BTreeSet<String> {
+        let mut needed = BTreeSet::new();
+        let mut open = vec![name.to_owned()];
+        while let Some(name) = open.pop() {
+            if needed.insert(name.clone()) {
+                let mut definition = self.definitions.get(&name).cloned().unwrap_or_default();
+                each_reference(&mut definition, &mut |target| open.push(referred(target).to_owned()));
+            }
+        }
+        needed
     }
 }
 
-fn rename_references(pattern: &str, value: &mut Value) {
+/// The name of the definition that a reference points to.
+fn referred(target: &str) -> &str {
+    target.trim_start_matches(DEFINITIONS)
+}
+
+fn each_reference(value: &mut Value, visit: &mut dyn FnMut(&mut String)) {
     match value {
         Value::Object(table) => {
             for (key, value) in table {
                 match value {
-                    Value::String(target) if key == "$ref" => {
-                        *target = target.replace("#/definitions/", &format!("#/definitions/{pattern}."));
-                    }
-                    value => rename_references(pattern, value),
+                    Value::String(target) if key == "$ref" => visit(target),
+                    value => each_reference(value, visit),
                 }
             }
         }
-        Value::Array(list) => list.iter_mut().for_each(|value| rename_references(pattern, value)),
+        Value::Array(list) => list.iter_mut().for_each(|value| each_reference(value, visit)),
         _ => {}
     }
 }

@@ -113,7 +113,7 @@ impl Graph {
                 component.sort_unstable();
                 let entry = component.iter().copied().min_by_key(distance)?;
                 let is_met = |owed: &u64| {
-                    component.iter().any(|state| self.within(&component, *state).any(|arc| self.relieves(arc, *owed)))
+                    component.iter().any(|state| self.within(&component, *state).any(|arc| self.discharges(arc, *owed)))
                 };
                 let nearer = best.as_ref().is_none_or(|(other, _)| distance(&entry) < distance(other));
                 if nearer && self.graph[entry].obligations.iter().all(is_met) {
@@ -130,7 +130,7 @@ impl Graph {
         arcs.filter(|(_, target)| component.binary_search(target).is_ok())
     }
 
-    fn relieves(&self, (arc, target): (Arc, NodeIndex), owed: u64) -> bool {
+    fn discharges(&self, (arc, target): (Arc, NodeIndex), owed: u64) -> bool {
         arc.meets == owed || !self.graph[target].obligations.contains(&owed)
     }
 
@@ -140,10 +140,10 @@ impl Graph {
         while !owed.is_empty() || at != entry {
             let is_goal = |arc: (Arc, NodeIndex)| match owed.is_empty() {
                 true => arc.1 == entry,
-                false => owed.iter().any(|owed| self.relieves(arc, *owed)),
+                false => owed.iter().any(|owed| self.discharges(arc, *owed)),
             };
             for arc in self.shortest(at, component, &is_goal) {
-                owed.retain(|owed| !self.relieves(arc, *owed));
+                owed.retain(|owed| !self.discharges(arc, *owed));
                 cycle.push(arc.0.edge);
                 at = arc.1;
             }

@@ -17,7 +17,7 @@ pub const FOLLOWED: Property = Property::always(
 pub const LIVE: Property = Property::at_end(
     "no-node-waits-for-ever",
     "No node waits for ever in a run in which every message arrives and every timer fires",
-    "A cluster that goes round in circles, or stands still, breaks no safety property.",
+    "A cluster that repeats a cycle, or stands still, breaks no safety property.",
 );
 
 /// What the servers of a pattern wait for.

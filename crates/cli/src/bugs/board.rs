@@ -24,7 +24,7 @@ pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[O
     let interrupted = interrupt::asked();
     let board = json_of(arguments, pattern, &lines);
     match arguments.json {
-        true => output::data(&(board.to_string() + "\n"))?,
+        true => output::data(&crate::json::line(&board))?,
         false => output::result(&table(arguments, pattern, &lines))?,
     }
     match interrupted {
@@ -93,7 +93,7 @@ fn write(
     lines: &[Line],
     board: &Value,
 ) -> crate::Result<()> {
-    let text = serde_json::to_string_pretty(board).expect("a scoreboard is plain data") + "\n";
+    let text = crate::json::pretty(board);
     batch.add("bugs.json", |file| file.write_all(text.as_bytes()))?;
     let rates = rates(arguments, pattern, lines);
     for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {

@@ -30,7 +30,7 @@ pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[O
         lines.push(Line { bug: *bug, rows });
     }
     match arguments.json {
-        true => output::data(&(json_of(arguments, pattern, &lines).to_string() + "\n"))?,
+        true => output::data(&crate::json::line(&json_of(arguments, pattern, &lines)))?,
         false => output::result(&text(arguments, pattern, &lines))?,
     }
     if let Some(exit) = our_fault(lines.iter().flat_map(|line| &line.rows)) {

@@ -1,11 +1,11 @@
 //! `faultlab cap`: the same clients and the same partition for several stores.
 //!
-//! An `experiment` fixes sites, partition and operations. `stores` makes a scenario of it for each store, and `fates` reads from the
+//! An `experiment` fixes sites, partition and operations. `stores` makes a scenario of it for each store, and `outcomes` reads from the
 //! history of the run what became of each operation. `table`, `picture` and `page` show that, and `study` compares it with the theory.
 //! The laboratory knows a store only by its scenario text, so users can run and change everything that it runs.
 
 mod experiment;
-mod fates;
+mod outcomes;
 mod page;
 mod picture;
 mod stores;
@@ -19,8 +19,8 @@ use super::files::Batch;
 use super::output::{self, Failure};
 use super::{Exit, Result};
 use experiment::Experiment;
-use fates::Fate;
 use faultlab_check::Verdict;
+use outcomes::OpOutcome;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use stores::{Run, STORES, TRACED};
@@ -80,7 +80,7 @@ pub(super) fn run(arguments: &Arguments) -> Result {
 /// Stale reads and lost writes are results. A run fails only if its store breaks what it promises.
 fn exit(run: &Run) -> Exit {
     let (exit, what) = match run.report.verdict {
-        Verdict::Pass if run.count(Fate::Unverified) == 0 => return Exit::Passed,
+        Verdict::Pass if run.count(OpOutcome::Unverified) == 0 => return Exit::Passed,
         Verdict::Pass => (Exit::Unknown, "did not answer all final reads, so it may have lost more writes"),
         Verdict::Unknown => (Exit::Unknown, "was not judged to the end"),
         Verdict::Fail => (Exit::Violated, "broke one of its own properties"),

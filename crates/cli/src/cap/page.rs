@@ -1,7 +1,7 @@
 //! The page: the picture, the numbers, and links to the scenario and the run of each store. It needs no script and no other file.
 
 use super::experiment::Experiment;
-use super::fates::Fate;
+use super::outcomes::OpOutcome;
 use super::stores::{Run, Store, give_up};
 use super::table::{COLUMNS, cells};
 
@@ -15,7 +15,9 @@ pub(super) fn html(it: &Experiment, runs: &[Run], picture: &str) -> String {
         ("{rows}", runs.iter().map(row).collect()),
         (
             "{meanings}",
-            Fate::COSTS.map(|fate| format!("<dt>{}</dt><dd>{}</dd>\n", fate.word(), fate.meaning())).concat(),
+            OpOutcome::COSTS
+                .map(|outcome| format!("<dt>{}</dt><dd>{}</dd>\n", outcome.word(), outcome.meaning()))
+                .concat(),
         ),
         ("{stores}", runs.iter().map(|run| card(run.store)).collect()),
         ("{latency}", it.latency.to_string()),

@@ -1,7 +1,7 @@
 //! The picture: a panel for each store, a row for each client, and a mark for each operation.
 
 use super::experiment::Experiment;
-use super::fates::{Fate, Mark};
+use super::outcomes::{Mark, OpOutcome};
 use super::stores::Run;
 use super::table::{Availability, latencies, millis};
 use faultlab_core::engine::Span;
@@ -61,12 +61,13 @@ impl Picture<'_> {
     }
 
     /// A square for a write and a circle for a read, around this point. A browser shows the hint under the pointer.
-    fn mark(&mut self, fate: Fate, is_write: bool, (x, y): (u64, u64), hint: &str) {
+    fn mark(&mut self, outcome: OpOutcome, is_write: bool, (x, y): (u64, u64), hint: &str) {
         let (element, shape) = match is_write {
             true => ("path", format!(r#"d="M{} {}h8v8h-8z""#, x - 4, y - 4)),
             false => ("circle", format!(r#"cx="{x}" cy="{y}" r="4""#)),
         };
-        let _ = writeln!(self.svg, r#"<{element} class="{}" {shape}><title>{hint}</title></{element}>"#, fate.word());
+        let _ =
+            writeln!(self.svg, r#"<{element} class="{}" {shape}><title>{hint}</title></{element}>"#, outcome.word());
     }
 
     fn x(&self, time: Span) -> u64 {
@@ -75,19 +76,19 @@ impl Picture<'_> {
 
     fn legend(&mut self, runs: &[Run]) {
         let mut entries = vec![
-            (Fate::Ok, true, "write"),
-            (Fate::Ok, false, "read"),
-            (Fate::Refused, true, "refused or timed out"),
-            (Fate::Stale, false, "stale read"),
-            (Fate::Overwritten, true, "overwritten unseen"),
-            (Fate::Lost, true, "acknowledged and lost"),
+            (OpOutcome::Ok, true, "write"),
+            (OpOutcome::Ok, false, "read"),
+            (OpOutcome::Refused, true, "refused or timed out"),
+            (OpOutcome::Stale, false, "stale read"),
+            (OpOutcome::Overwritten, true, "overwritten unseen"),
+            (OpOutcome::Lost, true, "acknowledged and lost"),
         ];
-        if runs.iter().any(|run| run.count(Fate::Unverified) > 0) {
-            entries.push((Fate::Unverified, true, "not verified"));
+        if runs.iter().any(|run| run.count(OpOutcome::Unverified) > 0) {
+            entries.push((OpOutcome::Unverified, true, "not verified"));
         }
         let mut x = MARGIN + 4;
-        for (fate, is_write, label) in entries {
-            self.mark(fate, is_write, (x, 58), fate.meaning());
+        for (outcome, is_write, label) in entries {
+            self.mark(outcome, is_write, (x, 58), outcome.meaning());
             self.text("plain", (x + 11, 62), label);
             x += 36 + 7 * label.len() as u64;
         }
@@ -116,10 +117,10 @@ impl Picture<'_> {
     fn caption(&mut self, run: &Run, top: u64) {
         self.text("name", (MARGIN, top + 13), run.store.title);
         self.text("quiet", (MARGIN, top + 30), &format!("like {}", run.store.like));
-        for (fate, line) in Fate::COSTS.into_iter().filter(|fate| run.count(*fate) > 0).zip(0..) {
+        for (outcome, line) in OpOutcome::COSTS.into_iter().filter(|outcome| run.count(*outcome) > 0).zip(0..) {
             let y = top + 54 + 17 * line;
-            self.mark(fate, fate != Fate::Stale, (MARGIN + 4, y - 4), fate.meaning());
-            self.text("plain", (MARGIN + 15, y), &format!("{} {}", run.count(fate), fate.word()));
+            self.mark(outcome, outcome != OpOutcome::Stale, (MARGIN + 4, y - 4), outcome.meaning());
+            self.text("plain", (MARGIN + 15, y), &format!("{} {}", run.count(outcome), outcome.word()));
         }
     }
 
@@ -133,10 +134,15 @@ impl Picture<'_> {
             self.text("quiet end", (GRID_LEFT - 8, y + 4), side);
             self.text("name", (ANSWERED_LEFT, y + 5), &availability.percent());
         }
-        for Mark { client, at, is_write, fate, words, .. } in &run.marks {
+        for Mark { client, at, is_write, outcome, words, .. } in &run.marks {
             let gap = if it.is_cut_off(*client) { 0 } else { GAP };
             let y = top + gap + rows(it.site(*client)) + ROW * u64::from(client / it.sites) + ROW / 2;
-            self.mark(*fate, *is_write, (self.x(*at + it.slot() / 2), y), &format!("c{} at {at}: {words}", client + 1));
+            self.mark(
+                *outcome,
+                *is_write,
+                (self.x(*at + it.slot() / 2), y),
+                &format!("c{} at {at}: {words}", client + 1),
+            );
         }
     }
 

@@ -1,7 +1,7 @@
 //! The stores that are compared, and the scenario of each.
 
 use super::experiment::{Experiment, Request};
-use super::fates::{self, Fate, Mark};
+use super::outcomes::{self, Mark, OpOutcome};
 use crate::output::Failure;
 use crate::{Result, catalogue};
 use faultlab_core::engine::Span;
@@ -156,8 +156,8 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn count(&self, fate: Fate) -> usize {
-        self.marks.iter().filter(|mark| mark.fate == fate).count()
+    pub(super) fn count(&self, outcome: OpOutcome) -> usize {
+        self.marks.iter().filter(|mark| mark.outcome == outcome).count()
     }
 }
 
@@ -167,7 +167,8 @@ impl Store {
         let scenario = faultlab_scenario::load(catalogue::all(), &format!("{}.toml", self.name), &text);
         let scenario = scenario.map_err(|error| Failure::Scenario(Box::new(error)))?;
         let report = scenario.run(&TRACED);
-        let marks = report.history.as_ref().map(|history| fates::judge(history, experiment.end())).unwrap_or_default();
+        let marks =
+            report.history.as_ref().map(|history| outcomes::judge(history, experiment.end())).unwrap_or_default();
         Ok(Run { store: self, text, scenario, report, marks })
     }
 

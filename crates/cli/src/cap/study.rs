@@ -1,7 +1,7 @@
 //! What the theory says about a consistent and an available store, for `faultlab reproduce cap`.
 
 use super::experiment::{Experiment, Request};
-use super::fates::Fate;
+use super::outcomes::OpOutcome;
 use super::stores::{CRDT, LOCAL, RAFT, Run, Store, anti_entropy};
 use super::table::Availability;
 use faultlab_core::engine::Span;
@@ -63,7 +63,9 @@ const CASES: [Case; 6] = [
         measures: Measurement::Count,
         expected: |_| 0.0,
         requests: Experiment::requests,
-        measured: |_, run| vec![ratio((run.marks.len() - run.count(Fate::Ok) - run.count(Fate::Refused)) as u64, 1)],
+        measured: |_, run| {
+            vec![ratio((run.marks.len() - run.count(OpOutcome::Ok) - run.count(OpOutcome::Refused)) as u64, 1)]
+        },
     },
     Case {
         name: "a write at the leader's site, without a partition",
@@ -130,6 +132,6 @@ fn across(it: &Experiment, at: Span) -> Vec<Request> {
 }
 
 fn visible(it: &Experiment, run: &Run) -> Vec<Span> {
-    let fresh = run.marks.iter().filter(|mark| !mark.is_write && mark.fate == Fate::Ok);
+    let fresh = run.marks.iter().filter(|mark| !mark.is_write && mark.outcome == OpOutcome::Ok);
     vec![ratio(fresh.count() as u64, it.clients().into())]
 }

@@ -1,7 +1,7 @@
 //! The results in numbers, for a terminal and as JSON.
 
 use super::experiment::Experiment;
-use super::fates::{Fate, Mark};
+use super::outcomes::{Mark, OpOutcome};
 use super::stores::{Run, give_up};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_core::engine::Span;
@@ -19,7 +19,7 @@ impl Availability {
     pub(super) fn of(run: &Run, counts: &dyn Fn(&Mark) -> bool) -> Self {
         let asked = run.marks.iter().filter(|mark| counts(mark));
         Self {
-            answered: asked.clone().filter(|mark| mark.fate != Fate::Refused).count() as u64,
+            answered: asked.clone().filter(|mark| mark.outcome != OpOutcome::Refused).count() as u64,
             asked: asked.count() as u64,
         }
     }
@@ -39,8 +39,8 @@ impl Availability {
 /// The mean latency of reads and that of writes, before the partition.
 pub(super) fn latencies(it: &Experiment, run: &Run) -> [Option<Span>; 2] {
     [false, true].map(|is_write| {
-        let calm = run.marks.iter().filter(|mark| mark.at < it.outage().start && mark.is_write == is_write);
-        let nanos = calm.filter_map(|mark| mark.latency).map(Span::as_nanos);
+        let before = run.marks.iter().filter(|mark| mark.at < it.outage().start && mark.is_write == is_write);
+        let nanos = before.filter_map(|mark| mark.latency).map(Span::as_nanos);
         nanos.clone().sum::<u64>().checked_div(nanos.count() as u64).map(Span::from_nanos)
     })
 }
@@ -56,7 +56,7 @@ pub(super) const COLUMNS: [&str; 8] =
 
 /// The numbers of a store under these columns.
 pub(super) fn cells(it: &Experiment, run: &Run) -> Vec<String> {
-    let costs = Fate::COSTS.map(|fate| run.count(fate).to_string());
+    let costs = OpOutcome::COSTS.map(|outcome| run.count(outcome).to_string());
     [&Availability::of_sides(it, run).map(Availability::percent)[..], &costs, &latencies(it, run).map(millis)].concat()
 }
 
@@ -75,8 +75,8 @@ pub(super) fn text(it: &Experiment, runs: &[Run]) -> String {
         let _ = writeln!(out, "{}", row(run.store.name, &cells(it, run)));
     }
     out.push('\n');
-    for fate in Fate::COSTS {
-        let _ = writeln!(out, "{}", styled(DIM, &format!("{:14}{}", fate.word(), fate.meaning())));
+    for outcome in OpOutcome::COSTS {
+        let _ = writeln!(out, "{}", styled(DIM, &format!("{:14}{}", outcome.word(), outcome.meaning())));
     }
     out
 }
@@ -85,13 +85,13 @@ pub(super) fn json(it: &Experiment, runs: &[Run]) -> String {
     let store = |run: &Run| {
         let [minority, majority] = Availability::of_sides(it, run);
         let [read, write] = latencies(it, run).map(|latency| latency.map(Span::as_nanos));
-        let fates = Fate::ALL.map(|fate| (fate.word().to_owned(), run.count(fate).into()));
+        let outcomes = OpOutcome::ALL.map(|outcome| (outcome.word().to_owned(), run.count(outcome).into()));
         json!({
             "store": run.store.name,
             "pattern": run.store.pattern,
             "verdict": run.report.verdict.word(),
             "digest": run.report.digest.to_string(),
-            "operations": serde_json::Map::from_iter(fates),
+            "operations": serde_json::Map::from_iter(outcomes),
             "minority": minority,
             "majority": majority,
             "read_mean_ns": read,

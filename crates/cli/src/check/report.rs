@@ -88,8 +88,10 @@ impl Checked<'_> {
             }
         }
         if explored.properties.iter().any(|(_, coverage)| *coverage == EveryStep) {
-            out +=
-                &paragraph("", "No run of a check is calm. What a property demands only in the calm is not checked.");
+            out += &paragraph(
+                "",
+                "A check has no fault-free periods. What a property demands only in them is not checked.",
+            );
         }
         let timer =
             |(name, fired): &(String, bool)| if *fired { name.clone() } else { format!("{name} (never fired)") };
@@ -151,6 +153,6 @@ impl Checked<'_> {
             "timers": timers.collect::<Vec<_>>(),
             "violation": violation,
         });
-        value.to_string() + "\n"
+        crate::json::line(&value)
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn find(paths: &[PathBuf]) -> super::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// Folders are not followed through symbolic links, which may lead in circles; hidden ones are not looked into.
+/// Folders are not followed through symbolic links, which may form cycles; hidden ones are not looked into.
 fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.order_by_key(fs::DirEntry::file_name);

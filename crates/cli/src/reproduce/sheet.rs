@@ -152,7 +152,7 @@ impl Sheet {
             "unit": first.filter(|first| self.parts.iter().all(|part| unit(part.measures) == *first)),
             "cases": self.parts.iter().map(Part::json).collect::<Vec<_>>(),
         });
-        serde_json::to_string_pretty(&value).expect("a study is plain data") + "\n"
+        crate::json::pretty(&value)
     }
 }
 

@@ -372,5 +372,5 @@ fn json(path: &Path, report: &RunReport) -> String {
     }
 
     let line = Line { file: path.display().to_string(), summary: &Summary::from(report) };
-    serde_json::to_string(&line).expect("a summary is plain data") + "\n"
+    crate::json::line(&line)
 }

@@ -57,7 +57,7 @@ pub(super) fn write(
 }
 
 fn write_rest(report: &RunReport, batch: &mut Batch, replay: &str, png: bool) -> Result<()> {
-    let summary = serde_json::to_string_pretty(&Summary::from(report)).expect("a summary is plain data") + "\n";
+    let summary = crate::json::pretty(&Summary::from(report));
     batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
     if !report.failures.is_empty() {
         let cards: Vec<String> = report.failures.iter().map(|failure| failure.card(replay)).collect();
@@ -67,7 +67,7 @@ fn write_rest(report: &RunReport, batch: &mut Batch, replay: &str, png: bool) ->
         batch.add("history.jsonl", |file| history::jsonl::write(history, file))?;
     }
     let Some(trace) = &report.trace else { return Ok(()) };
-    batch.add("trace.jsonl", |file| jsonl::write(trace, file))?;
+    batch.add("trace.jsonl", |file| jsonl::write_named(trace, crate::json::released_name, file))?;
     if png {
         let names = trace.header.nodes.iter().map(|node| node.name.as_str());
         sweep_report::warn_of_letters(&names.chain([report.title.as_str()]).collect::<String>());

@@ -21,7 +21,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     broken(&mut out, shown);
     unknown(&mut out, tally);
     out.push('\n');
-    let not_tried: Vec<&str> = tally.never_struck().chain(tally.never_drawn()).collect();
+    let not_tried: Vec<&str> = tally.never_injected().chain(tally.never_drawn()).collect();
     let indented = |text: &str| wrapped(text, FACT);
     out.push_str(&fact("Seeds", &indented(&classes(tally))));
     out.push_str(&fact("Median run", &indented(&median(tally))));

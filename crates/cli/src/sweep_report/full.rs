@@ -118,9 +118,9 @@ fn never(out: &mut String, tally: &Tally) {
         let text = format!("{}; these runs prove less than they seem to", happened.join(", "));
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "Never happened"), wrapped(&text, "  "));
     }
-    let struck: Vec<&str> = tally.never_struck().collect();
-    if !struck.is_empty() {
-        let _ = writeln!(out, "{} {}", styled(BOLD, "Never struck"), wrapped(&struck.join(", "), "  "));
+    let idle: Vec<&str> = tally.never_injected().collect();
+    if !idle.is_empty() {
+        let _ = writeln!(out, "{} {}", styled(BOLD, "Never injected"), wrapped(&idle.join(", "), "  "));
     }
     let drawn: Vec<&str> = tally.never_drawn().collect();
     if !drawn.is_empty() {

@@ -70,7 +70,7 @@ pub(super) fn forget(folder: &Path) -> super::Result<()> {
 /// Writes the summary and the charts.
 pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Result<()> {
     let subject = shown.subject;
-    let summary = serde_json::to_string_pretty(&shown.summary()).expect("a summary is plain data") + "\n";
+    let summary = crate::json::pretty(&shown.summary());
     batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
     NAMES.iter().for_each(|name| batch.without(name));
     if !shown.cards.is_empty() {
@@ -182,7 +182,7 @@ fn json(shown: &Shown<'_>) -> String {
 
     let summary = Summary { verdict: shown.verdict(), ..shown.summary() };
     let line = Line { file: shown.file.display().to_string(), summary: &summary };
-    serde_json::to_string(&line).expect("a summary is plain data") + "\n"
+    crate::json::line(&line)
 }
 
 /// One line.

@@ -133,10 +133,10 @@ fn machines(report: &RunReport) -> String {
         (stats.disk_failures, "disk failure", ""),
     ];
     let counts = counts.iter().filter(|(number, ..)| *number > 0);
-    counts.map(|(number, what, fate)| format!("{}{fate}", count(*number, what))).collect::<Vec<_>>().join(", ")
+    counts.map(|(number, what, outcome)| format!("{}{outcome}", count(*number, what))).collect::<Vec<_>>().join(", ")
 }
 
-/// How many faults of each kind met a node, a link or a message. What chance did to messages stands with the messages.
+/// How many faults of each kind met a node, a link or a message. What random faults did to messages stands with the messages.
 fn faults(report: &RunReport) -> String {
     let faults = report.troubles.iter().filter(|(kind, _)| !kind.starts_with("messages "));
     faults.map(|(kind, count)| format!("{kind} {}", thousands(*count))).collect::<Vec<_>>().join(", ")

@@ -117,7 +117,8 @@ fn machines(out: &mut String, report: &RunReport) {
         (stats.disk_failures, "disk failure", ""),
     ];
     let counts = counts.iter().filter(|(number, ..)| *number > 0);
-    let counts: Vec<String> = counts.map(|(number, what, fate)| format!("{}{fate}", count(*number, what))).collect();
+    let counts: Vec<String> =
+        counts.map(|(number, what, outcome)| format!("{}{outcome}", count(*number, what))).collect();
     if !counts.is_empty() {
         let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, "Machines"), counts.join(", "));
     }

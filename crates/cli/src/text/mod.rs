@@ -216,7 +216,7 @@ fn quantile(report: &RunReport, per_mille: u32) -> String {
     report.stats.latency.quantile(per_mille).map_or("none".into(), short)
 }
 
-/// Throughput: operations that ended well in a second of simulated time.
+/// Throughput: operations that succeeded in a second of simulated time.
 fn throughput(report: &RunReport) -> String {
     let tenths = u128::from(report.stats.ok) * 10_000_000_000 / u128::from(report.ended.as_nanos().max(1));
     format!("{}.{}/s", thousands((tenths / 10) as u64), tenths % 10)

@@ -1,10 +1,10 @@
 //! Values as short labelled lines, for people who have to understand a state that they did not write.
 //!
 //! A node may choose its lines itself ([`Actor::show`]). For one that does not, [`lines`] takes
-//! apart what `Debug` prints. That text has a grammar as long as it was derived: `Name { field: value }`, `Name(value)`,
-//! `[value]`, `{key: value}`. A value that is short stays in one piece; so does one with a `Debug` of its own that does
-//! not follow the grammar.
+//! apart what `Debug` prints. A value that is short stays in one piece; so does one with a `Debug` of its own that does
+//! not follow the grammar of derived ones.
 
+use super::debug_text::{Group, is_name, split};
 use super::{Actor, Protocol};
 use crate::engine::NodeId;
 use serde::Serialize;
@@ -182,71 +182,6 @@ fn join(label: &str, field: &str) -> String {
         true => format!("{label}.{field}"),
         false => format!("{label}[{field}]"),
     }
-}
-
-fn is_name(text: &str) -> bool {
-    text.chars().all(|c| c.is_alphanumeric() || c == '_' || c == ':')
-}
-
-/// Something in brackets, perhaps with a name before it.
-struct Group<'a> {
-    name: &'a str,
-    bracket: char,
-    inner: &'a str,
-}
-
-impl<'a> Group<'a> {
-    /// The text as one group, if it is exactly that.
-    fn of(text: &'a str) -> Option<Self> {
-        let open = text.find(['{', '[', '('])?;
-        let name = text[..open].trim_end();
-        let mut depth = 0;
-        let (close, _) = bare(&text[open..]).find(|(_, c)| {
-            depth += nesting(*c);
-            depth == 0
-        })?;
-        let whole = open + close + 1 == text.len() && is_name(name);
-        let inner = text[open + 1..open + close].trim();
-        whole.then(|| Self { name, bracket: char::from(text.as_bytes()[open]), inner })
-    }
-}
-
-/// The parts of a text between separators that stand in no brackets and no quotes.
-fn split<'a>(text: &'a str, by: &str) -> Vec<&'a str> {
-    let (mut depth, mut begin, mut parts) = (0, 0, Vec::new());
-    for (at, c) in bare(text) {
-        depth += nesting(c);
-        if depth == 0 && text[at..].starts_with(by) {
-            parts.push(&text[begin..at]);
-            begin = at + by.len();
-        }
-    }
-    parts.extend((begin < text.len()).then(|| &text[begin..]));
-    parts
-}
-
-/// How a character changes the depth of brackets.
-fn nesting(c: char) -> i64 {
-    match c {
-        '{' | '[' | '(' => 1,
-        '}' | ']' | ')' => -1,
-        _ => 0,
-    }
-}
-
-/// The characters of a text that stand in no double quotes.
-fn bare(text: &str) -> impl Iterator<Item = (usize, char)> {
-    let (mut quoted, mut escaped) = (false, false);
-    text.char_indices().filter(move |(_, c)| {
-        let was = quoted;
-        match c {
-            _ if escaped => escaped = false,
-            '\\' if quoted => escaped = true,
-            '"' => quoted = !quoted,
-            _ => {}
-        }
-        !was && !quoted
-    })
 }
 
 #[cfg(test)]

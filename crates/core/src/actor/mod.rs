@@ -51,6 +51,8 @@
 
 mod context;
 mod counter;
+#[doc(hidden)]
+pub mod debug_text;
 mod embed;
 mod exchange;
 pub mod history;

@@ -185,8 +185,8 @@ pub enum Effect<P: Protocol> {
 /// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 /// enum Msg { Beat }
 /// #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-/// enum Alarm { Beat }
-/// protocol!(Msg { Timer = Alarm });
+/// enum Timer { Beat }
+/// protocol!(Msg { Timer = Timer });
 /// ```
 #[macro_export]
 macro_rules! protocol {

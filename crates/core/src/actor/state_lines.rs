@@ -1,27 +1,27 @@
 //! The lines of a node that is looked at again and again.
 //!
-//! To put a state into words takes far longer than the event that changed it, and hardly ever more than one of its lines is new. A
-//! sheet therefore remembers what each line was made from. A program that tells its lines ([`Actor::tell`](super::Actor::tell))
-//! names that along with each, and only what was made from something else than the last time is put into words again.
+//! To put a state into words takes far longer than the event that changed it, and hardly ever more than one of its lines is new. So
+//! [`StateLines`] remembers the source of each line. [`Actor::describe`](super::Actor::describe) names the source along with the line, and
+//! a line is formatted again only if its source has changed.
 
 use super::line::{Line, Words};
 use crate::engine::digest::Digest;
 use std::hash::Hash;
 use std::mem;
 
-/// The lines of a node as they were told last.
+/// The lines of a node as it last described them.
 #[derive(Clone, Debug, Default)]
 pub struct StateLines {
     lines: Vec<Told>,
-    /// How many have been told since it was begun.
-    told: usize,
+    /// How many have been added since [`begin`](Self::begin).
+    added: usize,
     /// How many there were before.
     before: usize,
     /// The type of the actor whose default method is calling its other name.
     forwarding: &'static str,
 }
 
-/// A line of a sheet.
+/// A line, and what changed in it.
 #[derive(Clone, Debug)]
 pub struct Told {
     /// The line.
@@ -31,7 +31,7 @@ pub struct Told {
     source: Option<Digest>,
 }
 
-/// What is new about the line at one place of a sheet.
+/// What is new about the line at one position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum News {
     /// Nothing.
@@ -55,9 +55,9 @@ impl News {
 impl StateLines {
     /// The lines that `describe` adds.
     pub fn of(describe: impl FnOnce(&mut Self)) -> Vec<Line> {
-        let mut sheet = Self::default();
-        describe(&mut sheet);
-        sheet.lines.into_iter().map(|told| told.line).collect()
+        let mut state = Self::default();
+        describe(&mut state);
+        state.lines.into_iter().map(|entry| entry.line).collect()
     }
 
     /// Calls a method of the actor `A` under its other name, unless that name has led here: then the actor defines neither.
@@ -70,47 +70,49 @@ impl StateLines {
         self.forwarding = outer;
     }
 
-    /// Tells a line whose value is put into words only if its `source` is not what it was the last time. Whatever the words depend on must
+    /// Adds a line whose value is put into words only if its `source` is not what it was the last time. Whatever the words depend on must
     /// be part of that.
     pub fn line(&mut self, label: &'static str, source: impl Hash, words: impl FnOnce(Words) -> Words) {
         let mut digest = Digest::default();
         source.hash(&mut digest);
-        let (source, (told, known)) = (Some(digest), self.next());
-        told.news = News::of(known && told.line.label == label, told.source == source);
-        if told.news == News::Nothing {
+        let (source, (entry, known)) = (Some(digest), self.next());
+        entry.news = News::of(known && entry.line.label == label, entry.source == source);
+        if entry.news == News::Nothing {
             return;
         }
-        told.source = source;
-        told.line.label = label.into();
-        told.line.value = words(Words::in_place_of(mem::take(&mut told.line.value))).into();
+        entry.source = source;
+        entry.line.label = label.into();
+        entry.line.value = words(Words::in_place_of(mem::take(&mut entry.line.value))).into();
     }
 
-    /// Tells a number.
+    /// Adds a number.
     pub fn number(&mut self, label: &'static str, number: u64) {
         self.line(label, number, |words| words.number(number));
     }
 
-    /// Tells a line that is in words already.
+    /// Adds a line that is in words already.
     pub fn ready(&mut self, line: Line) {
-        let (told, known) = self.next();
-        told.news = News::of(known && told.line.label == line.label, told.line.value == line.value);
-        (told.line, told.source) = (line, None);
+        let (entry, known) = self.next();
+        entry.news = News::of(known && entry.line.label == line.label, entry.line.value == line.value);
+        entry.line = line;
+        entry.source = None;
     }
 
-    /// Begins to tell all lines once more.
+    /// Begins a new description, which is compared with the last one.
     pub fn begin(&mut self) {
-        (self.before, self.told) = (self.lines.len(), 0);
+        self.before = self.lines.len();
+        self.added = 0;
     }
 
-    /// Whether any line has been told since.
+    /// Whether any line has been added since [`begin`](Self::begin).
     pub fn is_told(&self) -> bool {
-        self.told > 0
+        self.added > 0
     }
 
-    /// All lines are told. Whether any is new or gone.
+    /// Ends the description. Returns whether any is new or gone.
     pub fn end(&mut self) -> bool {
-        self.lines.truncate(self.told);
-        self.told != self.before || self.lines.iter().any(|told| told.news != News::Nothing)
+        self.lines.truncate(self.added);
+        self.added != self.before || self.lines.iter().any(|entry| entry.news != News::Nothing)
     }
 
     /// The lines.
@@ -120,12 +122,12 @@ impl StateLines {
 
     /// The next place, and whether a line stood there before.
     fn next(&mut self) -> (&mut Told, bool) {
-        let known = self.told < self.before;
-        if self.told == self.lines.len() {
+        let known = self.added < self.before;
+        if self.added == self.lines.len() {
             self.lines.push(Told { line: Line::new("", ""), news: News::Line, source: None });
         }
-        self.told += 1;
-        (&mut self.lines[self.told - 1], known)
+        self.added += 1;
+        (&mut self.lines[self.added - 1], known)
     }
 }
 
@@ -133,39 +135,39 @@ impl StateLines {
 mod tests {
     use super::*;
 
-    fn news(sheet: &mut StateLines, tell: impl FnOnce(&mut StateLines)) -> (bool, Vec<News>) {
-        sheet.begin();
-        tell(sheet);
-        (sheet.end(), sheet.lines().iter().map(|told| told.news).collect())
+    fn news(state: &mut StateLines, describe: impl FnOnce(&mut StateLines)) -> (bool, Vec<News>) {
+        state.begin();
+        describe(state);
+        (state.end(), state.lines().iter().map(|entry| entry.news).collect())
     }
 
     #[test]
     fn only_what_was_made_from_something_else_is_put_into_words() {
-        let mut sheet = StateLines::default();
+        let mut state = StateLines::default();
         let mut worded = 0;
-        let mut tell = |sheet: &mut StateLines, log: &[u64]| {
-            sheet.number("term", 1);
-            sheet.line("log", log, |words| {
+        let mut describe = |state: &mut StateLines, log: &[u64]| {
+            state.number("term", 1);
+            state.line("log", log, |words| {
                 worded += 1;
                 words.shown(&log)
             });
         };
-        assert_eq!(news(&mut sheet, |sheet| tell(sheet, &[1])), (true, vec![News::Line, News::Line]));
-        assert_eq!(news(&mut sheet, |sheet| tell(sheet, &[1])), (false, vec![News::Nothing, News::Nothing]));
-        assert_eq!(news(&mut sheet, |sheet| tell(sheet, &[1, 2])), (true, vec![News::Nothing, News::Value]));
-        assert_eq!((sheet.lines()[1].line.value.as_str(), worded), ("[1, 2]", 2));
+        assert_eq!(news(&mut state, |state| describe(state, &[1])), (true, vec![News::Line, News::Line]));
+        assert_eq!(news(&mut state, |state| describe(state, &[1])), (false, vec![News::Nothing, News::Nothing]));
+        assert_eq!(news(&mut state, |state| describe(state, &[1, 2])), (true, vec![News::Nothing, News::Value]));
+        assert_eq!((state.lines()[1].line.value.as_str(), worded), ("[1, 2]", 2));
     }
 
     #[test]
     fn lines_that_come_and_go_are_new() {
-        let mut sheet = StateLines::default();
+        let mut state = StateLines::default();
         let of = |labels: &'static [&'static str]| {
-            move |sheet: &mut StateLines| labels.iter().for_each(|label| sheet.ready(Line::new(*label, "")))
+            move |state: &mut StateLines| labels.iter().for_each(|label| state.ready(Line::new(*label, "")))
         };
-        assert_eq!(news(&mut sheet, of(&["a", "b"])), (true, vec![News::Line, News::Line]));
-        assert_eq!(news(&mut sheet, of(&["b"])), (true, vec![News::Line]));
-        assert_eq!(news(&mut sheet, of(&["b"])), (false, vec![News::Nothing]));
-        assert_eq!(news(&mut sheet, of(&["b", "a"])), (true, vec![News::Nothing, News::Line]));
-        assert_eq!(news(&mut sheet, of(&["b", "a", ""])), (true, vec![News::Nothing, News::Nothing, News::Line]));
+        assert_eq!(news(&mut state, of(&["a", "b"])), (true, vec![News::Line, News::Line]));
+        assert_eq!(news(&mut state, of(&["b"])), (true, vec![News::Line]));
+        assert_eq!(news(&mut state, of(&["b"])), (false, vec![News::Nothing]));
+        assert_eq!(news(&mut state, of(&["b", "a"])), (true, vec![News::Nothing, News::Line]));
+        assert_eq!(news(&mut state, of(&["b", "a", ""])), (true, vec![News::Nothing, News::Nothing, News::Line]));
     }
 }

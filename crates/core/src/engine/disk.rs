@@ -5,7 +5,7 @@
 //! it begins no sync, but the next sync includes it. This module only counts writes; the layers above keep their content.
 
 use super::distribution::Distribution;
-use super::random::{Domain, Fate};
+use super::random::{Domain, Draws};
 use super::time::Span;
 
 /// The count of a disk's writes, from the first of the run to the last.
@@ -16,7 +16,7 @@ pub struct SyncQueue {
     durable: u64,
     /// The last write that is not lazy.
     forced: u64,
-    law: Distribution,
+    distribution: Distribution,
     key: u64,
     syncs: u64,
     /// The sync under way makes the writes up to this one durable.
@@ -24,15 +24,15 @@ pub struct SyncQueue {
 }
 
 impl SyncQueue {
-    /// The disk of node `node`, whose syncs take as long as `law` says.
-    pub fn new(seed: u64, node: u32, law: Distribution) -> Self {
-        let key = Fate::key(seed, Domain::Disk, u64::from(node));
-        Self { law, key, syncs: 0, written: 0, durable: 0, forced: 0, syncing: None }
+    /// The disk of node `node`, whose syncs take as long as `distribution` says.
+    pub fn new(seed: u64, node: u32, distribution: Distribution) -> Self {
+        let key = Draws::key(seed, Domain::Disk, u64::from(node));
+        Self { distribution, key, syncs: 0, written: 0, durable: 0, forced: 0, syncing: None }
     }
 
     /// Whether a write is durable the moment it is made.
     pub fn is_instant(&self) -> bool {
-        self.law.is_zero()
+        self.distribution.is_zero()
     }
 
     /// The number of the last write; they count from one.
@@ -76,7 +76,7 @@ impl SyncQueue {
             return None;
         }
         self.syncing = Some(self.written);
-        let span = self.law.draw(Fate::of(self.key, self.syncs).bits(0));
+        let span = self.distribution.draw(Draws::of(self.key, self.syncs).bits(0));
         self.syncs += 1;
         Some(span)
     }
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lazy_write_waits_for_somebody_elses_sync() {
+    fn a_lazy_write_waits_for_the_sync_of_another_write() {
         let mut disk = SyncQueue::new(1, 0, Distribution::Constant(Span::from_millis(2)));
         disk.write_lazily();
         assert_eq!((disk.begin(), disk.is_behind()), (None, false));

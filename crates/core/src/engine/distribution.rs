@@ -1,6 +1,6 @@
-//! Laws of chance for lengths of time: how long a message travels, a sync takes, a client thinks.
+//! Distributions of lengths of time: how long a message travels, a sync takes, a client thinks.
 //!
-//! A law turns 64 random bits into a length with integer arithmetic alone. Laws that need logarithms are tables of
+//! A distribution turns 64 random bits into a length with integer arithmetic alone. Distributions that need logarithms are tables of
 //! quantiles, made once when a scenario is loaded; between two quantiles the length is interpolated.
 
 use super::random::scale;
@@ -23,7 +23,7 @@ pub enum Distribution {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Quantiles {
     points: Arc<[u64]>,
-    /// Whether the law begins anew in the last step: what follows the last point but one is drawn from the whole table again.
+    /// Whether the distribution begins anew in the last step: what follows the last point but one is drawn from the whole table again.
     begins_anew: bool,
 }
 
@@ -87,7 +87,7 @@ impl Distribution {
         }
     }
 
-    /// The exponential law with the given mean, as a table of 1,024 quantiles.
+    /// The exponential distribution with the given mean, as a table of 1,024 quantiles.
     ///
     /// The quantile of a share `p` is `-mean * ln(1 - p)`; the logarithm is computed bit by bit in integers, so that every
     /// machine gets the same table. The longest draw is 10.4 times the mean, and one draw in 1,024 is interpolated up to it. That makes the
@@ -97,9 +97,9 @@ impl Distribution {
         Self::Table(Quantiles::new(Self::exponential_points(mean)))
     }
 
-    /// The exponential law with the given mean, up to 44 times the mean.
+    /// The exponential distribution with the given mean, up to 44 times the mean.
     ///
-    /// It has the points of [`exponential`](Self::exponential), but in the last step it begins anew. That is exact, because this law has no
+    /// It has the points of [`exponential`](Self::exponential), but in the last step it begins anew. That is exact, because this distribution has no
     /// memory: a length that has reached seven times the mean goes on as if it had just begun.
     pub fn memoryless(mean: Span) -> Self {
         Self::Table(Quantiles { begins_anew: true, ..Quantiles::new(Self::exponential_points(mean)) })
@@ -119,7 +119,7 @@ impl Distribution {
     }
 }
 
-/// The quantiles of the exponential law with mean 1, in units of 2^-32. A sweep makes such laws for every seed, so the logarithms are
+/// The quantiles of the exponential distribution with mean 1, in units of 2^-32. A sweep makes such distributions for every seed, so the logarithms are
 /// computed only once.
 static UNIT_QUANTILES: LazyLock<Vec<u128>> = LazyLock::new(|| {
     const STEPS: u128 = 1024;
@@ -176,30 +176,31 @@ impl fmt::Display for Distribution {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::random::Fate;
+    use crate::engine::random::Draws;
 
     #[test]
     fn a_table_gives_its_quantiles_back() {
-        let law = Distribution::Table(Quantiles::new([0, 10, 100, 1000].map(Span::from_millis).to_vec()));
+        let distribution = Distribution::Table(Quantiles::new([0, 10, 100, 1000].map(Span::from_millis).to_vec()));
         let third = u64::MAX / 3;
-        assert_eq!(law.draw(0), Span::ZERO);
-        assert!(law.draw(third).as_nanos().abs_diff(10_000_000) < 100);
-        assert!(law.draw(u64::MAX).as_nanos() > 999_000_000);
+        assert_eq!(distribution.draw(0), Span::ZERO);
+        assert!(distribution.draw(third).as_nanos().abs_diff(10_000_000) < 100);
+        assert!(distribution.draw(u64::MAX).as_nanos() > 999_000_000);
     }
 
     #[test]
-    fn a_uniform_law_reaches_both_ends_and_never_leaves_them() {
-        let law = Distribution::from(SpanRange::new(Span::from_nanos(5), Span::from_nanos(7)));
-        let drawn: crate::engine::ordered::OrderedSet<u64> = (0..64).map(|n| law.draw(n << 58).as_nanos()).collect();
+    fn a_uniform_distribution_reaches_both_ends_and_never_leaves_them() {
+        let distribution = Distribution::from(SpanRange::new(Span::from_nanos(5), Span::from_nanos(7)));
+        let drawn: crate::engine::ordered::OrderedSet<u64> =
+            (0..64).map(|n| distribution.draw(n << 58).as_nanos()).collect();
         assert_eq!(drawn.into_iter().collect::<Vec<_>>(), [5, 6, 7]);
     }
 
     /// A queue's waiting time grows with the second moment of its service times.
     #[test]
-    fn the_memoryless_law_has_the_moments_of_the_exponential_one() {
+    fn the_memoryless_distribution_has_the_moments_of_the_exponential_one() {
         let draws = 1_u64 << 20;
-        let moments = |law: &Distribution| {
-            let evenly = (0..draws).map(|n| u128::from(law.draw((2 * n + 1) << 43).as_nanos()));
+        let moments = |distribution: &Distribution| {
+            let evenly = (0..draws).map(|n| u128::from(distribution.draw((2 * n + 1) << 43).as_nanos()));
             let (sum, squares) =
                 evenly.fold((0, 0), |(sum, squares), length| (sum + length, squares + length * length));
             // In parts per million of the mean, and of its square.
@@ -209,23 +210,23 @@ mod tests {
         assert!(mean.abs_diff(1_000_000) < 300, "the mean is {mean} millionths of what it should be");
         assert!(square.abs_diff(2_000_000) < 3_000, "the second moment is {square} millionths of the squared mean");
         let (_, square) = moments(&Distribution::exponential(Span::from_millis(1)));
-        assert!(square > 2_010_000, "digests depend on the coarse end of the other law: {square}");
+        assert!(square > 2_010_000, "digests depend on the coarse end of the other distribution: {square}");
     }
 
     #[test]
-    fn the_memoryless_law_ends_somewhere() {
-        let law = Distribution::memoryless(Span::from_secs(1));
-        let longest = law.draw(u64::MAX);
+    fn the_memoryless_distribution_ends_somewhere() {
+        let distribution = Distribution::memoryless(Span::from_secs(1));
+        let longest = distribution.draw(u64::MAX);
         assert!((Span::from_secs(43)..Span::from_secs(45)).contains(&longest), "{longest}");
         assert_eq!(Distribution::memoryless(Span::MAX).draw(u64::MAX), Span::MAX);
-        assert_eq!(law.draw(1 << 63), Distribution::exponential(Span::from_secs(1)).draw(1 << 63));
+        assert_eq!(distribution.draw(1 << 63), Distribution::exponential(Span::from_secs(1)).draw(1 << 63));
     }
 
     #[test]
-    fn the_exponential_table_has_the_mean_and_the_median_of_the_law() {
-        let law = Distribution::exponential(Span::from_millis(100));
+    fn the_exponential_table_has_the_mean_and_the_median_of_the_distribution() {
+        let distribution = Distribution::exponential(Span::from_millis(100));
         let draws = 100_000;
-        let lengths = (0..draws).map(|n| law.draw(Fate::of(1, n).bits(0)).as_nanos());
+        let lengths = (0..draws).map(|n| distribution.draw(Draws::of(1, n).bits(0)).as_nanos());
         let (sum, below) =
             lengths.fold((0, 0), |(sum, below), length| (sum + length, below + u64::from(length < 69_314_718)));
         let mean = sum / draws;

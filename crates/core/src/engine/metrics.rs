@@ -110,7 +110,7 @@ impl Histogram {
 /// One equal slice of a run's time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bin {
-    /// Operations that ended well in this slice, and how long they took.
+    /// Operations that succeeded in this slice, and how long they took.
     pub latency: Histogram,
     /// Operations that ended with a refusal.
     pub failed: u64,

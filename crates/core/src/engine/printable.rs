@@ -1,4 +1,4 @@
-//! Text from files, made safe to print.
+//! Text from files, made safe to print, and numbers as a person reads them.
 //!
 //! A terminal obeys control characters: a title with an escape sequence could clear the screen, rename the window or hide the
 //! rest of a line. Directional marks reorder what is shown. Everything that comes from a user's file and goes to a terminal passes
@@ -40,6 +40,27 @@ fn is_obeyed(letter: char) -> bool {
         '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
         other => other.is_control(),
     }
+}
+
+/// A number with commas: 12,345.
+#[doc(hidden)]
+pub fn thousands(number: u64) -> String {
+    let digits = number.to_string();
+    let mut out = String::new();
+    for (place, digit) in digits.chars().enumerate() {
+        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+            out.push(',');
+        }
+        out.push(digit);
+    }
+    out
+}
+
+/// A count of things: `1 event`, `2,049 events`.
+#[doc(hidden)]
+pub fn count(number: u64, thing: &str) -> String {
+    let ending = if number == 1 { "" } else { "s" };
+    format!("{} {thing}{ending}", thousands(number))
 }
 
 #[cfg(test)]

@@ -1,12 +1,12 @@
-//! Chance that can be replayed: streams for entities, fates for messages.
+//! Randomness that can be replayed: streams for entities, and stateless draws for messages.
 //!
 //! One generator for everything would re-roll the universe whenever one draw is added. Here every random decision is
 //! a pure function of (seed, domain, entity, ordinal), in one of two forms:
 //!
-//! - a [`Stream`] for an entity that draws as often as it likes for one decision (what a client asks, whom a random
-//!   selector strikes): ChaCha with 8 rounds, whose 256-bit key *is* (seed, domain, entity), so two streams never meet;
-//! - a [`Fate`] for one thing among many of an entity (a message of a link, a timer or a choice of a node, a sync of a
-//!   disk): a counter-based hash. It holds no state, so the n-th message of a link meets the same fate whatever happens
+//! - a [`Stream`] for an entity that draws as often as it likes for one decision (what a client asks, which nodes a random
+//!   selector picks): ChaCha with 8 rounds, whose 256-bit key *is* (seed, domain, entity), so two streams never meet;
+//! - [`Draws`] for one thing among many of an entity (a message of a link, a timer or a choice of a node, a sync of a
+//!   disk): a counter-based hash. It holds no state, so the n-th message of a link gets the same numbers whatever happens
 //!   elsewhere, and 100 million possible links cost nothing until they are used.
 //!
 //! Bounded integers come from Lemire's multiplication with rejection, written out here: the convenience methods of
@@ -16,6 +16,9 @@ use super::time::{Span, SpanRange};
 use super::units::Share;
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+
+#[doc(hidden)]
+pub use crate::old_names::Fate;
 
 /// What a stream is for; part of its key. The numbers are part of the trace format: never reuse one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +32,7 @@ pub enum Domain {
     Client = 3,
     /// Latency of a node's disk; the entity is the node.
     Disk = 4,
-    /// Whom a fault with a random selector strikes; the entity is the fault, known by what it is and when it begins.
+    /// The targets of a fault with a random selector; the entity is the fault, known by what it is and when it begins.
     Fault = 5,
     /// How long a node's timers take; the entity is the node.
     Timer = 6,
@@ -103,13 +106,13 @@ impl Stream {
     }
 }
 
-/// The fate of one thing: as many random words as there are questions about it, each a pure function of
+/// The random draws of one thing, such as a message: as many random words as there are questions about it, each a pure function of
 /// (seed, domain, entity, ordinal, question).
 #[derive(Clone, Copy, Debug)]
-pub struct Fate(u64);
+pub struct Draws(u64);
 
-impl Fate {
-    /// The key of an entity under `seed`, from which the fates of its things follow.
+impl Draws {
+    /// The key of an entity under `seed`, from which the draws of its things follow.
     #[inline]
     pub fn key(seed: u64, domain: Domain, entity: u64) -> u64 {
         Self::key_within(Self::domain(seed, domain), entity)
@@ -127,7 +130,7 @@ impl Fate {
         mix(domain ^ entity)
     }
 
-    /// The fate of thing number `ordinal` of the entity whose key is `key`.
+    /// The draws of thing number `ordinal` of the entity whose key is `key`.
     #[inline]
     pub fn of(key: u64, ordinal: u64) -> Self {
         Self(mix(key ^ mix(ordinal.wrapping_add(0x9e37_79b9_7f4a_7c15))))
@@ -184,28 +187,28 @@ mod tests {
         let mut stream = Stream::new(7, Domain::Node, 3);
         let drawn: Vec<u64> = (0..4).map(|_| stream.below(1_000_000)).collect();
         assert_eq!(drawn, [317215, 819958, 13399, 541310], "recorded traces depend on these numbers");
-        let fate = Fate::of(Fate::key(7, Domain::Link, 1), 5);
-        assert_eq!([fate.bits(0), fate.bits(1)].map(|bits| scale(bits, 1_000_000)), [462688, 368328]);
+        let draws = Draws::of(Draws::key(7, Domain::Link, 1), 5);
+        assert_eq!([draws.bits(0), draws.bits(1)].map(|bits| scale(bits, 1_000_000)), [462688, 368328]);
     }
 
     #[test]
     fn draws_are_spread_evenly() {
         let mut stream = Stream::new(1, Domain::Client, 0);
         let mut counts = [0_u32; 10];
-        let mut fates = [0_u32; 10];
+        let mut draws = [0_u32; 10];
         for ordinal in 0..100_000 {
             counts[stream.below(10) as usize] += 1;
-            fates[scale(Fate::of(Fate::key(1, Domain::Link, 1), ordinal).bits(0), 10) as usize] += 1;
+            draws[scale(Draws::of(Draws::key(1, Domain::Link, 1), ordinal).bits(0), 10) as usize] += 1;
         }
-        for count in counts.into_iter().chain(fates) {
-            assert!((9_600..10_400).contains(&count), "{counts:?} {fates:?}");
+        for count in counts.into_iter().chain(draws) {
+            assert!((9_600..10_400).contains(&count), "{counts:?} {draws:?}");
         }
     }
 
     #[test]
     fn a_share_happens_about_as_often_as_it_says() {
         let share = Share::from_ppm(20_000);
-        let lost = (0..100_000).filter(|n| Fate::of(Fate::key(3, Domain::Link, 1), *n).happens(1, share)).count();
+        let lost = (0..100_000).filter(|n| Draws::of(Draws::key(3, Domain::Link, 1), *n).happens(1, share)).count();
         assert!((1_850..2_150).contains(&lost), "2 % of 100,000 is not {lost}");
     }
 }

@@ -4,7 +4,7 @@
 //! had reached is drawn for each crash of a node: the n-th crash of a node leaves the same part of its writes,
 //! whatever happens elsewhere.
 
-use super::random::{Domain, Fate, scale};
+use super::random::{Domain, Draws, scale};
 
 /// What becomes of writes that were not durable when their node crashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -33,17 +33,17 @@ pub struct Survivors {
 impl OnCrash {
     /// What crash number `ordinal` of node `node` leaves of `pending` writes.
     pub fn survivors(self, seed: u64, node: u32, ordinal: u32, pending: usize) -> Survivors {
-        let fate = Fate::of(Fate::key(seed, Domain::Disk, u64::from(node)), u64::from(ordinal));
-        // Question 0 of the disk's fates is how long a sync takes.
+        let draws = Draws::of(Draws::key(seed, Domain::Disk, u64::from(node)), u64::from(ordinal));
+        // Question 0 of the disk's draws is how long a sync takes.
         let first = |count: usize| {
-            let kept = scale(fate.bits(1), count as u64) as usize;
+            let kept = scale(draws.bits(1), count as u64) as usize;
             (0..pending).map(|place| place < kept).collect()
         };
         match self {
             Self::Lose => Survivors { kept: vec![false; pending], torn: false },
             Self::Prefix => Survivors { kept: first(pending + 1), torn: false },
             Self::Subset => {
-                let kept = (0..pending as u64).map(|place| fate.bits(1 + place) >> 63 == 1);
+                let kept = (0..pending as u64).map(|place| draws.bits(1 + place) >> 63 == 1);
                 Survivors { kept: kept.collect(), torn: false }
             }
             // One record at least is torn, if there is any.

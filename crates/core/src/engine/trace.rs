@@ -288,7 +288,7 @@ pub enum Outcome {
 pub struct NodeInfo {
     /// Its name, such as `n1`.
     pub name: String,
-    /// Whether it is a client: clients carry out operations and are not struck by faults unless named.
+    /// Whether it is a client: clients carry out operations and are not targeted by faults unless named.
     pub client: bool,
     /// The region that it lies in, if the scenario has regions.
     pub region: Option<String>,

@@ -1,7 +1,7 @@
 //! Availability: in which part of the time clients were served.
 //!
 //! Time is cut into windows of half a second. A window counts if it says something about the service: an operation ended in
-//! it, or a client waited through all of it. It is good if an operation ended well in it. Windows in which no client
+//! it, or a client waited through all of it. It is good if an operation succeeded in it. Windows in which no client
 //! wanted anything say nothing, so a service that is seldom asked is not taken for one that is down.
 //!
 //! Few numbers are enough, whatever the length of the run: how many operations wait, and how many of them have waited since
@@ -21,7 +21,7 @@ pub(super) struct Availability {
     waiting: u64,
     /// How many of them have waited since the present window began.
     carried: u64,
-    /// Whether an operation has ended in the present window, and whether one has ended well.
+    /// Whether an operation has ended in the present window, and whether one has succeeded.
     ended: bool,
     served: bool,
     /// How many earlier windows count, and how many of them are good.
@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn a_window_in_which_a_client_waits_in_vain_is_an_outage() {
-        // It waited through three windows and ended well in the fourth.
+        // It waited through three windows and succeeded in the fourth.
         assert_eq!(percent(&[(300, Some((2_100, true)))], 10_000), Some(25));
         assert_eq!(percent(&[(0, Some((100, true))), (600, Some((700, false)))], 10_000), Some(50));
         // Still open at the end: four windows, the first one good.

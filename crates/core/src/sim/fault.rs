@@ -207,7 +207,7 @@ impl Targets {
         }
     }
 
-    /// Whether this selector can match one of these nodes at all; roles, chance and counts always can.
+    /// Whether this selector can match one of these nodes at all; roles, random choices and counts always can.
     pub fn can_match<'a>(&self, mut nodes: impl Iterator<Item = &'a NodeInfo>) -> bool {
         match self {
             Self::Named(names) => nodes.any(|info| names.iter().any(|name| names::may_mean(name, &info.name))),
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rest_is_all_servers_that_nobody_named() {
+    fn the_rest_is_all_servers_that_are_not_named() {
         assert_eq!(groups(&[Targets::Rest, Targets::Role("leader".into())]), [vec![0, 2], vec![1]]);
         assert_eq!(groups(&[Targets::Named(vec!["c?".into(), "n1".into()]), Targets::Rest]), [vec![0, 3], vec![1, 2]]);
     }

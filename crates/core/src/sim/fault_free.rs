@@ -1,15 +1,15 @@
 //! Since when nothing has gone wrong around the nodes.
 //!
-//! Liveness can be judged only in the calm. A timetable of faults says too little about when that is: messages are also lost by
-//! chance, and faults may target nothing. So the world notes when anything last went wrong: a fault that began or
+//! Liveness can be judged only in a fault-free period. A timetable of faults says too little about when that is: messages are also lost at
+//! random, and a fault may have no target. So the world notes when anything last went wrong: a fault that began or
 //! ended, a message that was lost, a node that stopped or started. What was under way at that moment may still cause trouble, as the last
-//! message of a crashed node does. So the calm begins when all of it has ended.
+//! message of a crashed node does. So the period begins when all of it has ended.
 //!
-//! A network that is slow all the time is calm. So the longest delay is noted as well, and an observer can add it to what it demands.
+//! A network that is slow all the time has no fault. So the longest delay is noted as well, and an observer can add it to what it demands.
 
 use crate::engine::{Span, Time};
 
-/// What is noted of a run's surroundings.
+/// What is noted of faults and delays in a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct FaultFree {
     since: Time,
@@ -46,7 +46,7 @@ impl FaultFree {
         self.takes(now.since(since.max(self.since)));
     }
 
-    /// Something takes so long.
+    /// A delay of this length.
     #[inline]
     fn takes(&mut self, span: Span) {
         self.slowest = self.slowest.max(span);
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_calm_begins_when_what_was_under_way_has_ended() {
+    fn the_period_begins_when_what_was_under_way_has_ended() {
         let at = |millis| Time::ZERO + Span::from_millis(millis);
         let mut fault_free = FaultFree::default();
         fault_free.ends(at(10), at(300));

@@ -8,7 +8,7 @@ use crate::actor::{Choices, Durable, Effect, Input, Node, Protocol};
 use crate::engine::disk::SyncQueue;
 use crate::engine::distribution::Distribution;
 use crate::engine::queue::EventId;
-use crate::engine::random::{Domain, Fate};
+use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::{NodeInfo, RecordId};
 use crate::engine::{LocalTime, NodeId, Time};
 use std::collections::VecDeque;
@@ -92,7 +92,7 @@ impl<P: Protocol> Host<P> {
             disk: Disk::new(seed, id, sync),
             held: VecDeque::new(),
             ops: OpenOps::default(),
-            chooser: Chooser { key: Fate::key(seed, Domain::Node, u64::from(id.0)), chosen: 0 },
+            chooser: Chooser { key: Draws::key(seed, Domain::Node, u64::from(id.0)), chosen: 0 },
             machine: Machine::default(),
             node,
         }
@@ -155,11 +155,11 @@ pub(super) struct Disk<P: Protocol> {
 }
 
 impl<P: Protocol> Disk<P> {
-    fn new(seed: u64, id: NodeId, law: Distribution) -> Self {
+    fn new(seed: u64, id: NodeId, distribution: Distribution) -> Self {
         Self {
             synced: P::Disk::default(),
             unsynced: VecDeque::new(),
-            queue: SyncQueue::new(seed, id.0, law),
+            queue: SyncQueue::new(seed, id.0, distribution),
             lied: Vec::new(),
             sync: None,
             cause: RecordId::default(),
@@ -216,7 +216,7 @@ impl<P: Protocol> Disk<P> {
     }
 }
 
-/// The node's own chance: its n-th choice, whatever other nodes do.
+/// The node's own randomness: its n-th choice, whatever other nodes do.
 pub(super) struct Chooser {
     key: u64,
     chosen: u64,
@@ -225,6 +225,6 @@ pub(super) struct Chooser {
 impl Choices for Chooser {
     fn choose(&mut self, n: u64) -> u64 {
         self.chosen += 1;
-        Fate::of(self.key, self.chosen).below(n)
+        Draws::of(self.key, self.chosen).below(n)
     }
 }

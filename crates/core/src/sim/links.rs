@@ -7,7 +7,7 @@ use crate::engine::network::window::{Change, Degraded, MessageFault, Release, Se
 use crate::engine::random::Stream;
 use std::fmt;
 
-/// Links chosen by their ends, at the moment when a fault strikes.
+/// Links chosen by their ends, at the moment when a fault begins.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Links {
     /// The senders.
@@ -80,7 +80,7 @@ impl fmt::Display for Settings<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Degraded { latency, loss, duplicate, reorder, reorder_delay } = self.0;
         let said = [
-            latency.as_ref().map(|law| format!("latency {law}")),
+            latency.as_ref().map(|distribution| format!("latency {distribution}")),
             loss.map(|share| format!("loss {share}")),
             duplicate.map(|share| format!("duplicate {share}")),
             reorder.map(|share| format!("reorder {share}")),

@@ -62,7 +62,7 @@ mod world;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
 pub use stats::{KindCounts, Stats};
-pub use world::{End, Injected, Panic, Settled, Step, Strike, World};
+pub use world::{End, FaultEffect, Injected, Panic, Settled, Step, World};
 
 #[doc(hidden)]
-pub use crate::old_names::{Inflicted, ailment};
+pub use crate::old_names::{Inflicted, Strike, ailment};

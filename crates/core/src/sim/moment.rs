@@ -1,7 +1,7 @@
 //! Moments that faults wait for: a node receives a message, sends one, or writes to its disk.
 //!
 //! Some bugs need a crash at one moment, such as between two steps of a transaction, and its time is not known before the run. So a fault
-//! may wait from its time on. It begins right after the event in which the moment comes, and can strike the node where that happened.
+//! may wait from its time on. It begins right after the event in which the moment comes, and can target the node where that happened.
 
 use super::fault::{Action, Targets};
 use crate::engine::Span;
@@ -41,8 +41,8 @@ pub struct Moment {
 
 impl Moment {
     /// The first time that any server does this.
-    pub fn new(deed: NodeEvent) -> Self {
-        Self { deed, kind: None, on: Targets::All, nth: 1, after: Span::ZERO, within: None }
+    pub fn new(event: NodeEvent) -> Self {
+        Self { deed: event, kind: None, on: Targets::All, nth: 1, after: Span::ZERO, within: None }
     }
 }
 

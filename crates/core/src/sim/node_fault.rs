@@ -1,12 +1,12 @@
 //! What can be wrong with single nodes: how they crash, their speed, their disk, their clock.
 //!
-//! An ailment is of the machine, not of the process: a crash does not end it, and a node that is down has it too.
+//! A node fault belongs to the machine, not to the process: a crash does not end it, and a node that is down has it too.
 
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
 use crate::engine::{Drift, NodeId, SignedSpan, Span, SpanRange};
 
-/// Something wrong with nodes while a fault lasts.
+/// What a fault does to single nodes while it lasts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeFault {
     /// Nodes crash as in [`Action::Crash`](super::fault::Action::Crash), with circumstances.
@@ -68,7 +68,7 @@ impl Default for NodeSettings {
 }
 
 impl NodeFault {
-    /// What it does to those struck, for people: `slow n1 (the leader): work x10, disk x1`.
+    /// A description of the fault's effect: `slow n1 (the leader): work x10, disk x1`.
     pub(super) fn describe(&self, whom: &str) -> String {
         match self {
             Self::Crash { wipe, restart_delay } => {
@@ -105,7 +105,7 @@ impl NodeFault {
         }
     }
 
-    /// What the nodes struck are marked with while the fault lasts.
+    /// What its targets are marked with while the fault lasts.
     pub(super) fn impairment(&self) -> Option<Impairment> {
         match self {
             Self::Crash { .. } | Self::ClockStep(_) => None,

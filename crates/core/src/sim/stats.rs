@@ -50,7 +50,7 @@ pub struct Stats {
     notes: Vec<(&'static str, u64)>,
     /// Operations begun.
     pub invoked: u64,
-    /// Operations that ended well.
+    /// Operations that succeeded.
     pub ok: u64,
     /// Operations refused.
     pub failed: u64,
@@ -64,7 +64,7 @@ pub struct Stats {
     pub writes_torn: u64,
     /// Nodes that stopped because a write or a sync failed.
     pub disk_failures: u64,
-    /// How long the operations that ended well took.
+    /// How long the operations that succeeded took.
     pub latency: Histogram,
     /// The same over time.
     pub series: Series,
@@ -127,7 +127,7 @@ impl Stats {
         self.invoked.saturating_sub(self.ok + self.failed + self.unknown)
     }
 
-    /// The share of half-second windows in which an operation ended well, of those in which one ended or a client waited all the
+    /// The share of half-second windows in which an operation succeeded, of those in which one ended or a client waited all the
     /// time; `None` if there is none.
     pub fn availability(&self) -> Option<Share> {
         self.availability.share(self.duration)

@@ -10,7 +10,7 @@ use crate::actor::Protocol;
 use crate::engine::digest::Digest;
 use crate::engine::distribution::Distribution;
 use crate::engine::queue::EventId;
-use crate::engine::random::{Domain, Fate};
+use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::RecordId;
 use crate::engine::{NodeId, Span, SpanRange};
 use std::hash::{Hash, Hasher};
@@ -37,7 +37,7 @@ pub(super) struct Armed<P: Protocol> {
 
 impl<P: Protocol> Timers<P> {
     pub(super) fn new(seed: u64, node: NodeId) -> Self {
-        let key = Fate::key(seed, Domain::Timer, u64::from(node.0));
+        let key = Draws::key(seed, Domain::Timer, u64::from(node.0));
         Self { key, armed: 0, list: Vec::new(), index: Index::default() }
     }
 
@@ -52,7 +52,7 @@ impl<P: Protocol> Timers<P> {
         self.armed += 1;
         match range.is_fixed() {
             true => range.min,
-            false => Distribution::Uniform(range).draw(Fate::of(self.key, self.armed).bits(0)),
+            false => Distribution::Uniform(range).draw(Draws::of(self.key, self.armed).bits(0)),
         }
     }
 
@@ -112,14 +112,14 @@ impl<P: Protocol> Timers<P> {
     fn take(&mut self, place: usize) -> Armed<P> {
         let taken = self.list.swap_remove(place);
         if !self.index.is_off() {
-            self.strike(taken.timer, place);
+            self.unindex(taken.timer, place);
         }
         taken
     }
 
     /// Takes a timer that is no longer in the list out of the index.
     #[inline(never)]
-    fn strike(&mut self, timer: P::Timer, place: usize) {
+    fn unindex(&mut self, timer: P::Timer, place: usize) {
         self.index.remove(hash(&timer), place);
         if let Some(moved) = self.list.get(place) {
             self.index.relocate(hash(&moved.timer), self.list.len(), place);

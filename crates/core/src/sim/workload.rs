@@ -9,7 +9,7 @@ use crate::actor::Protocol;
 use crate::engine::distribution::Distribution;
 use crate::engine::ordered::Sorting;
 use crate::engine::queue::EventId;
-use crate::engine::random::{Domain, Fate, Stream};
+use crate::engine::random::{Domain, Draws, Stream};
 use crate::engine::trace::Outcome;
 use crate::engine::{NodeId, Rate, Span, SpanRange, Time};
 use std::collections::VecDeque;
@@ -131,7 +131,7 @@ impl<P: Protocol> Driver<P> {
             node: *node,
             list: VecDeque::new(),
             rng: Stream::new(seed, Domain::Client, u64::from(node.0)),
-            key: Fate::key(seed, Domain::Client, u64::from(node.0)),
+            key: Draws::key(seed, Domain::Client, u64::from(node.0)),
             number: 0,
             gaps: 0,
             next: (Time::ZERO, None),
@@ -237,7 +237,7 @@ impl<P: Protocol> Driver<P> {
     fn draw_gap(&mut self, client: usize) -> Span {
         let client = &mut self.clients[client];
         client.gaps += 1;
-        self.haste.shorten(self.gap.draw(Fate::of(client.key, client.gaps).bits(0)))
+        self.haste.shorten(self.gap.draw(Draws::of(client.key, client.gaps).bits(0)))
     }
 
     pub(super) fn next(&mut self, client: usize) -> Option<P::Op> {

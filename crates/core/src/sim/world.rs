@@ -33,7 +33,7 @@ mod surge;
 mod tests;
 
 pub use drive::Injected;
-pub use faults::Strike;
+pub use faults::FaultEffect;
 
 /// What is going to happen.
 enum Event<P: Protocol> {
@@ -110,15 +110,15 @@ pub struct World<P: Protocol> {
     network: Network,
     driver: Option<Driver<P>>,
     faults: Vec<Fault>,
-    struck: Vec<faults::Struck>,
-    strikes: Vec<Strike>,
-    /// Whom each fault struck, in its groups.
-    struck_groups: Vec<Vec<Vec<NodeId>>>,
+    active: Vec<faults::Active>,
+    fault_effects: Vec<FaultEffect>,
+    /// The targets of each fault, in groups.
+    target_groups: Vec<Vec<Vec<NodeId>>>,
     settle: Option<Settle>,
     settled: Option<Settled>,
     fault_free: FaultFree,
     driven: drive::Driven<P>,
-    /// For each fault the number that its chance follows from.
+    /// For each fault the number that its random draws follow from.
     fault_keys: Vec<u64>,
     /// What faults wait for.
     moments: moments::Moments,
@@ -181,9 +181,9 @@ impl<P: Protocol> World<P> {
             hosts,
             network: fabric,
             driver: load.filter(|_| !clients.is_empty()).map(|load| Driver::new(load, operations, &clients, seed)),
-            struck: faults.iter().map(|_| faults::Struck::default()).collect(),
-            strikes: vec![Strike::default(); faults.len()],
-            struck_groups: vec![Vec::new(); faults.len()],
+            active: faults.iter().map(|_| faults::Active::default()).collect(),
+            fault_effects: vec![FaultEffect::default(); faults.len()],
+            target_groups: vec![Vec::new(); faults.len()],
             settle,
             settled: None,
             fault_free: FaultFree::default(),

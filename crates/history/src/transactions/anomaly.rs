@@ -52,7 +52,7 @@ impl Dependency {
 pub enum Shape {
     /// Only ww: writes interleave.
     G0,
-    /// ww and at least one wr: information flows in a circle.
+    /// ww and at least one wr: information flows in a cycle.
     G1c,
     /// Exactly one rw: a transaction saw only part of another's effects.
     GSingle,

@@ -43,7 +43,7 @@ macro_rules! levels {
 levels! {
     /// PL-1: writes do not interleave.
     ReadUncommitted = "read-uncommitted",
-    /// PL-2: aborted and intermediate writes are never read, and information does not flow in a circle.
+    /// PL-2: aborted and intermediate writes are never read, and information does not flow in a cycle.
     ReadCommitted = "read-committed",
     /// PL-CS: no update is lost.
     CursorStability = "cursor-stability",

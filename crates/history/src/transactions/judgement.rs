@@ -5,7 +5,7 @@ use super::{Anomaly, Options, Workload, check, edn, history::History, initial, i
 use crate::Verdict;
 use crate::history::{self, BadHistory, Datum};
 use crate::judgement::{self, Judgement, Request};
-use crate::story::{Card, Circle, Picture};
+use crate::story::{Card, Cycle, Picture};
 
 /// Judges a history of any format that was read already.
 ///
@@ -63,7 +63,7 @@ fn judgement(mut history: History, request: &Request) -> Result<Judgement, BadHi
         headline,
         text: if report.anomalies.is_empty() { String::new() } else { body(&report) },
         detail: serde_json::to_value(&report).expect("a report is plain data"),
-        picture: circle(&report).map(Picture::Circle),
+        picture: cycle(&report).map(Picture::Circle),
     })
 }
 
@@ -105,7 +105,7 @@ fn body(report: &Report) -> String {
 }
 
 /// The first occurrence of the worst anomaly.
-fn circle(report: &Report) -> Option<Circle> {
+fn cycle(report: &Report) -> Option<Cycle> {
     let worst = report.anomalies.first()?;
     let example = worst.examples.iter().find(|example| !example.cycle.is_empty()).or(worst.examples.first())?;
     let weakest: Vec<&str> = worst.ruled_out.iter().map(|level| level.name()).collect();
@@ -115,7 +115,7 @@ fn circle(report: &Report) -> Option<Circle> {
         true => example.story.join(" "),
         false => example.story.last().cloned().unwrap_or_default(),
     };
-    Some(Circle { title, meaning: sentence(worst.meaning), cards, links, closing })
+    Some(Cycle { title, meaning: sentence(worst.meaning), cards, links, closing })
 }
 
 fn sentence(meaning: &str) -> String {

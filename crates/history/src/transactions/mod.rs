@@ -2,8 +2,8 @@
 //!
 //! A database promises that transactions take effect as if one after the other, or something weaker. From outside one
 //! sees only what each client asked and was told. This module works out what *must* have happened: which transaction
-//! came before which, from what the reads returned; and if that leads in a circle, no order explains the history, and
-//! the shape of the circle says which promise is broken. The method is Elle's (Kingsbury and Alvaro, VLDB 2020), the
+//! came before which, from what the reads returned; and if that forms a cycle, no order explains the history, and
+//! the shape of the cycle says which promise is broken. The method is Elle's (Kingsbury and Alvaro, VLDB 2020), the
 //! theory Adya's (1999).
 //!
 //! It needs no model and no search through orders, so it is fast, and what it reports is certain: every arrow is

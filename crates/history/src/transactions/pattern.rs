@@ -51,7 +51,7 @@ impl Pattern {
     pub(super) fn starts_at(self, edge: &Edge) -> bool {
         let why = edge.why;
         match self.shape {
-            // Clients and clocks alone never go in a circle.
+            // Clients and clocks alone never form a cycle.
             _ if self.extent == Extent::AtMost => !matches!(why, Dependency::Process | Dependency::Realtime),
             _ if self.extent == Extent::Timed => self.is_clock(why),
             Shape::G0 if self.clock != Clock::Data => self.is_clock(why),

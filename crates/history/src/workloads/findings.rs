@@ -26,7 +26,7 @@ pub(super) struct Case {
     pub(super) against: Vec<u32>,
 }
 
-/// Elements that share a fate.
+/// Elements that share an outcome.
 pub(super) struct Class {
     name: &'static str,
     is_wrong: bool,

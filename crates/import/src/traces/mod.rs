@@ -15,6 +15,7 @@ pub(super) mod zipkin;
 
 pub(super) use graph::graph;
 
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE, Engine as _};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// A name by its place in [`Names`].
@@ -137,31 +138,8 @@ fn id(text: &str) -> u128 {
     base64(text).unwrap_or_else(|| text.bytes().fold(1, |sum, byte| (sum * 257 + u128::from(byte)) & (u128::MAX >> 9)))
 }
 
-/// The number that Base64 stands for, if the text ends as an identifier of 8 or 16 bytes does.
+/// The number that Base64 stands for, if it has the 8 or 16 bytes of an identifier.
 fn base64(text: &str) -> Option<u128> {
-    let digits = text.trim_end_matches('=');
-    if !matches!((digits.len(), text.len() - digits.len()), (11, 1) | (22, 2)) {
-        return None;
-    }
-    let mut number = 0_u128;
-    for (place, byte) in digits.bytes().enumerate() {
-        let digit = match byte {
-            b'A'..=b'Z' => byte - b'A',
-            b'a'..=b'z' => byte - b'a' + 26,
-            b'0'..=b'9' => byte - b'0' + 52,
-            b'+' | b'-' => 62,
-            b'/' | b'_' => 63,
-            _ => return None,
-        };
-        // The last digit has two bits too many for 8 bytes, and four for 16.
-        let (bits, rest) = if place + 1 < digits.len() {
-            (6, 0)
-        } else if digits.len() == 11 {
-            (4, 2)
-        } else {
-            (2, 4)
-        };
-        number = number << bits | u128::from(digit >> rest);
-    }
-    Some(number)
+    let bytes = BASE64_STANDARD.decode(text).or_else(|_| BASE64_URL_SAFE.decode(text)).ok()?;
+    matches!(bytes.len(), 8 | 16).then(|| bytes.iter().fold(0, |number, byte| number << 8 | u128::from(*byte)))
 }

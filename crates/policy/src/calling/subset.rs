@@ -10,7 +10,7 @@
 //! | [`steady`] | equal but for chance | each subset changes by one server at most |
 
 use super::hashing::Rendezvous;
-use faultlab_core::engine::random::Fate;
+use faultlab_core::engine::random::Draws;
 
 /// The subset of one `client`, where clients are numbered from zero: the method of Google's book on site reliability,
 /// chapter "Load Balancing in the Datacenter".
@@ -34,7 +34,7 @@ pub fn even(servers: u32, client: u32, size: u32) -> Vec<u32> {
     let (round, place) = (client / clients_in_a_round, client % clients_in_a_round);
     let mut shuffled: Vec<u32> = (0..servers).collect();
     for last in (1..shuffled.len()).rev() {
-        shuffled.swap(last, Fate::of(round.into(), last as u64).below(last as u64 + 1) as usize);
+        shuffled.swap(last, Draws::of(round.into(), last as u64).below(last as u64 + 1) as usize);
     }
     shuffled.into_iter().skip((place * size) as usize).take(size as usize).collect()
 }

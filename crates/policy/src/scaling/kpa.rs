@@ -38,7 +38,7 @@ pub struct Kpa {
     window: Span,
     stable: Window<Load>,
     recent: Window<Load>,
-    mood: Mood,
+    mode: Mode,
     /// Since when no instance is needed.
     idle: Option<LocalTime>,
 }
@@ -51,10 +51,10 @@ struct Load {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Mood {
+enum Mode {
     /// It has not been asked yet.
     New,
-    Calm,
+    Stable,
     /// When there last were far too few instances, and the most that were needed since the panic began.
     Panic(LocalTime, u32),
 }
@@ -74,7 +74,7 @@ impl Kpa {
     pub fn new(at_once: u32) -> Self {
         let (window, stable, recent) = (STABLE, Window::new(STABLE, 60), Window::new(STABLE / 10, 6));
         let target = u64::from(at_once.max(1)) * 700_000;
-        Self { least: 0, most: u32::MAX, target, window, stable, recent, mood: Mood::New, idle: None }
+        Self { least: 0, most: u32::MAX, target, window, stable, recent, mode: Mode::New, idle: None }
     }
 
     /// Takes the long average over this time in place of 60 s, and the short one over a tenth of it.
@@ -112,28 +112,28 @@ impl Kpa {
         let within = |needed: u32| needed.clamp(some / 2, some.saturating_mul(1_000));
 
         self.feel(now, ready, recent >= some.saturating_mul(2));
-        let desired = match &mut self.mood {
-            Mood::Panic(_, most) => {
+        let desired = match &mut self.mode {
+            Mode::Panic(_, most) => {
                 *most = within(stable).max(within(recent)).max(*most);
                 *most
             }
-            Mood::New | Mood::Calm => within(stable),
+            Mode::New | Mode::Stable => within(stable),
         };
         self.last_one(now, ready, desired).clamp(self.least, self.most)
     }
 
     /// Begins, prolongs or ends a panic.
     fn feel(&mut self, now: LocalTime, ready: u32, surge: bool) {
-        self.mood = match self.mood {
+        self.mode = match self.mode {
             // After a restart it knows too little to stop instances, so it begins in a panic that keeps them.
-            Mood::New if ready > 1 => Mood::Panic(now, ready),
-            Mood::New | Mood::Calm if surge => Mood::Panic(now, 0),
-            Mood::New => Mood::Calm,
-            Mood::Panic(_, most) if surge => Mood::Panic(now, most),
-            Mood::Panic(since, _) if now.since(since) > self.window => Mood::Calm,
+            Mode::New if ready > 1 => Mode::Panic(now, ready),
+            Mode::New | Mode::Stable if surge => Mode::Panic(now, 0),
+            Mode::New => Mode::Stable,
+            Mode::Panic(_, most) if surge => Mode::Panic(now, most),
+            Mode::Panic(since, _) if now.since(since) > self.window => Mode::Stable,
             // A clock that was set back does not prolong it.
-            Mood::Panic(since, most) => Mood::Panic(since.min(now), most),
-            Mood::Calm => Mood::Calm,
+            Mode::Panic(since, most) => Mode::Panic(since.min(now), most),
+            Mode::Stable => Mode::Stable,
         };
     }
 
@@ -187,7 +187,7 @@ mod tests {
         assert_eq!(run(&mut kpa, 300..400, &mut ready, 1), [(300, 1)]);
     }
 
-    /// It panics at twice the capacity, never goes down then, and calms down 60 s after the surge.
+    /// It panics at twice the capacity, never goes down then, and leaves panic mode 60 s after the surge.
     #[test]
     fn a_surge_is_followed_up_within_seconds_and_down_after_a_minute() {
         let (mut kpa, mut ready) = (Kpa::default(), 1);

@@ -143,7 +143,7 @@ impl<T> Queue<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use faultlab_core::engine::random::Fate;
+    use faultlab_core::engine::random::Draws;
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::default() + Span::from_millis(millis)
@@ -199,7 +199,7 @@ mod tests {
             let mut queue = Queue::new(places - 1);
             let (mut busy, mut came, mut refused) = (false, 0, 0);
             for step in 0..200_000 {
-                if Fate::of(1, step).below(1_000) < arrivals {
+                if Draws::of(1, step).below(1_000) < arrivals {
                     came += 1;
                     refused += u64::from(busy && queue.push(at(step), PATIENT, ()).is_err());
                     busy = true;

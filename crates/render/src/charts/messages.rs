@@ -17,9 +17,9 @@ const NAME: Type = Type::bold(13, INK);
 const NUMBER: Type = Type::plain(12, INK);
 
 /// Something that can become of a copy: its name, the bar's colour, whether it is hatched, and how to count it.
-type Fate = (&'static str, Colour, bool, fn(&MessageCount) -> u64);
+type Outcome = (&'static str, Colour, bool, fn(&MessageCount) -> u64);
 
-const FATES: [Fate; 11] = [
+const OUTCOMES: [Outcome; 11] = [
     ("handled", Colour(122, 200, 164), false, |count| count.handled.saturating_sub(count.duplicated)),
     ("handled again", Colour(40, 120, 90), false, |count| count.duplicated.min(count.handled)),
     ("never handled", Colour(226, 229, 234), false, MessageCount::unhandled),
@@ -37,7 +37,7 @@ const FATES: [Fate; 11] = [
 pub(super) fn compose(trace: &Trace, timeline: &Timeline) -> Picture {
     let (mut picture, top) = sheet::begin(trace, timeline, "what became of messages");
     let rows = rows(timeline);
-    let seen = FATES.into_iter().filter(|(_, _, _, count)| rows.iter().any(|(_, row)| count(row) > 0));
+    let seen = OUTCOMES.into_iter().filter(|(_, _, _, count)| rows.iter().any(|(_, row)| count(row) > 0));
     let keys = seen.map(|(name, colour, hatched, _)| {
         (if hatched { Key::Hatch(colour, INK) } else { Key::Fill(colour) }, name.to_owned())
     });
@@ -91,12 +91,12 @@ fn rows(timeline: &Timeline) -> Vec<(String, MessageCount)> {
 }
 
 fn copies(row: &MessageCount) -> u64 {
-    FATES.iter().map(|(_, _, _, count)| count(row)).sum()
+    OUTCOMES.iter().map(|(_, _, _, count)| count(row)).sum()
 }
 
 fn draw_bar(picture: &mut Picture, lengths: &Lengths, row: &MessageCount, bar: Area) {
     let mut sum = 0;
-    for (_, colour, hatched, count) in FATES {
+    for (_, colour, hatched, count) in OUTCOMES {
         let amount = count(row);
         if amount == 0 {
             continue;
@@ -140,7 +140,8 @@ fn wrapped(parts: &[String], room: i32) -> Vec<String> {
 /// The row in words: what was sent, then whatever did not simply arrive.
 fn summary(row: &MessageCount) -> Vec<String> {
     let mut parts = vec![format!("{} sent", grouped(row.sent))];
-    let fates = FATES.into_iter().skip(1).map(|(name, _, _, count)| (name, count(row)));
-    parts.extend(fates.filter(|(_, amount)| *amount > 0).map(|(name, amount)| format!("{} {name}", grouped(amount))));
+    let outcomes = OUTCOMES.into_iter().skip(1).map(|(name, _, _, count)| (name, count(row)));
+    parts
+        .extend(outcomes.filter(|(_, amount)| *amount > 0).map(|(name, amount)| format!("{} {name}", grouped(amount))));
     parts
 }

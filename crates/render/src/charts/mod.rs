@@ -16,8 +16,8 @@
 //! signs appear as boxes in bitmaps; in SVG files they do not.
 
 mod bands;
-mod circle;
 mod curves;
+mod cycle;
 mod faults;
 mod gauges;
 mod lanes;
@@ -119,7 +119,7 @@ pub fn draw_violation_during(found: &Found, nemesis: &[Incident], format: Format
 fn compose_violation(found: &Found, nemesis: &[Disturbance]) -> picture::Picture {
     match found {
         Found::Lanes(story) => lanes::compose(story, nemesis),
-        Found::Circle(circle) => circle::compose(circle),
+        Found::Circle(cycle) => cycle::compose(cycle),
     }
 }
 

@@ -2,6 +2,8 @@
 
 use faultlab_core::engine::Time;
 
+pub(super) use faultlab_core::engine::printable::thousands as grouped;
+
 use super::palette::{AXIS, GRID, QUIET};
 use super::picture::{Anchor, Picture, Type};
 
@@ -88,19 +90,6 @@ pub(super) fn decimal(value: u128, unit: u128) -> String {
     let rest = value % unit * 1_000 / unit;
     let whole = grouped((value / unit) as u64);
     if rest == 0 { whole } else { format!("{whole}.{}", format!("{rest:03}").trim_end_matches('0')) }
-}
-
-/// A number with its thousands set apart.
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 /// Amounts from bottom to top, in thousandths of the unit shown.

@@ -116,7 +116,7 @@ fn ugly() -> Trace {
     }
     for fault in 0..200u32 {
         let from = u64::from(fault) * 17_700_000;
-        let text = format!("fault {fault}: a partition that somebody described at great length for all to read");
+        let text = format!("fault {fault}: a partition that the user described at great length for all to read");
         run.fault(fault, from, from + 30_000_000, &text, &[&[fault % 80, 81], &[(fault + 1) % 80, 90]]);
     }
     run.trace.left_out = 123_456;
@@ -281,15 +281,15 @@ fn no_text_of_a_violation_overlaps_another_or_leaves_the_sheet() {
         disturbance("a very long story ".repeat(20).as_str(), 10, None),
         disturbance("bump-clock", 12, Some(12)),
     ];
-    let (mut lanes, mut circles) = (0, 0);
+    let (mut lanes, mut cycles) = (0, 0);
     for found in violations() {
         match &found {
             Found::Lanes(_) => lanes += 1,
-            Found::Circle(_) => circles += 1,
+            Found::Circle(_) => cycles += 1,
         }
         assert_well_laid_out(&compose_violation(&found, &nemesis));
     }
-    assert!(lanes >= 20 && circles >= 20, "{lanes} lanes, {circles} circles");
+    assert!(lanes >= 20 && cycles >= 20, "{lanes} lanes, {cycles} cycles");
 }
 
 /// A gauge without values has no chart; one with values is drawn in steps, with gaps where its node is down.

@@ -24,7 +24,7 @@ enum Kind {
     /// `n`: the incarnation.
     #[default]
     Start = 0,
-    /// `peer`: the receiver; `name`: the kind; `n`: the passage; `m`: how long it takes, or the fault that holds it up.
+    /// `peer`: the receiver; `name`: the kind; `n`: the delivery; `m`: how long it takes, or the fault that holds it up.
     Send = 1,
     /// `peer`: the sender; `name`: the kind; `n`: how long it waited.
     Deliver = 2,
@@ -72,8 +72,8 @@ impl<'t> Row<'t> {
         let row = |kind| Row { kind, ..Row::default() };
         match &record.what {
             RecordKind::Start { incarnation } => Row { n: u64::from(*incarnation), ..row(Kind::Start) },
-            RecordKind::Send { to, kind, text, passage } => {
-                let (n, m) = fate(*passage, record);
+            RecordKind::Send { to, kind, text, passage: delivery } => {
+                let (n, m) = ending(*delivery, record);
                 Row { peer: Some(*to), name: Some(kind), text: Some(text), n, m, ..row(Kind::Send) }
             }
             RecordKind::Deliver { from, kind, text, waited } => {
@@ -126,10 +126,10 @@ impl<'t> Row<'t> {
     }
 }
 
-/// The number of a passage, and how long it takes.
-fn fate(passage: Delivery, record: &Record) -> (u64, u64) {
+/// The number of a delivery, and how long it takes.
+fn ending(delivery: Delivery, record: &Record) -> (u64, u64) {
     let takes = |at: faultlab_core::engine::Time| at.since(record.time).as_nanos();
-    match passage {
+    match delivery {
         Delivery::Arrives { at } => (0, takes(at)),
         Delivery::Duplicated { at, .. } => (1, takes(at)),
         Delivery::Lost => (2, 0),

@@ -78,8 +78,8 @@ impl<'t> Cells<'t> {
         let counts = |event, number: u64| Self { number: Some(number.into()), ..is(event) };
         match &record.what {
             RecordKind::Start { incarnation } => counts("start", (*incarnation).into()),
-            RecordKind::Send { to, kind, text, passage } => {
-                Self { peer: Some(*to), name: kind, text, outcome: fate(*passage), ..is("send") }
+            RecordKind::Send { to, kind, text, passage: delivery } => {
+                Self { peer: Some(*to), name: kind, text, outcome: ending(*delivery), ..is("send") }
             }
             RecordKind::Deliver { from, kind, text, waited } => {
                 Self { peer: Some(*from), name: kind, text, ..counts("deliver", waited.as_nanos()) }
@@ -122,8 +122,8 @@ impl<'t> Cells<'t> {
     }
 }
 
-fn fate(passage: Delivery) -> &'static str {
-    match passage {
+fn ending(delivery: Delivery) -> &'static str {
+    match delivery {
         Delivery::Arrives { .. } => "arrives",
         Delivery::Duplicated { .. } => "duplicated",
         Delivery::Lost => "lost",

@@ -34,8 +34,8 @@ impl Excerpt {
         let part = Part { window: self.window, ..Part::default() };
         let (inside, after) = (part.at(record.time), self.window.is_some_and(|window| window.to < record.time));
         match &record.what {
-            RecordKind::Send { passage, .. } => {
-                let copies = copies(*passage);
+            RecordKind::Send { passage: delivery, .. } => {
+                let copies = copies(*delivery);
                 if copies > 0 && !after {
                     self.in_flight.insert(record.id, (copies, (!inside).then(|| record.clone())));
                 }
@@ -101,8 +101,8 @@ impl Excerpt {
 }
 
 /// How many copies of a message are to arrive.
-fn copies(passage: Delivery) -> u8 {
-    match passage {
+fn copies(delivery: Delivery) -> u8 {
+    match delivery {
         Delivery::Arrives { .. } | Delivery::Altered { .. } | Delivery::Clogged { .. } => 1,
         Delivery::Duplicated { .. } => 2,
         _ => 0,

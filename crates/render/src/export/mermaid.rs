@@ -4,7 +4,7 @@
 //! if it never was. Timers, disks and counters are left out. A text may contain anything, so whatever could mean something to
 //! Mermaid or to HTML is written as an entity.
 
-use super::messages::{Fate, Message, messages};
+use super::messages::{Ending, Message, messages};
 use super::{Part, cause, name, tell, told};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::{Record, RecordKind, Trace};
@@ -19,9 +19,9 @@ pub fn mermaid(trace: &Trace, part: &Part) -> String {
     let mut ends: OrderedMap<_, Message> = OrderedMap::new();
     let mut open = Vec::new();
     for message in messages(trace, part) {
-        match message.fate {
-            Fate::Ended(_, record) if part.at(record.time) => drop(ends.insert(record.id, message)),
-            Fate::Stopped(_) => drop(ends.insert(message.send.id, message)),
+        match message.ending {
+            Ending::Ended(_, record) if part.at(record.time) => drop(ends.insert(record.id, message)),
+            Ending::Stopped(_) => drop(ends.insert(message.send.id, message)),
             _ => open.push(message),
         }
     }
@@ -53,11 +53,11 @@ enum Line {
 
 impl Sequence<'_> {
     fn arrow(&mut self, message: &Message) {
-        let (arrow, remark) = match (message.fate, message.refused()) {
+        let (arrow, remark) = match (message.ending, message.refused()) {
             (_, Some(why)) => ("-x", format!(" ({why})")),
-            (Fate::Ended(..), None) => ("->>", String::new()),
-            (Fate::Stopped(why), _) => ("-x", format!(" ({why})")),
-            (Fate::Open(_), _) => ("-)", " (still under way)".into()),
+            (Ending::Ended(..), None) => ("->>", String::new()),
+            (Ending::Stopped(why), _) => ("-x", format!(" ({why})")),
+            (Ending::Open(_), _) => ("-)", " (still under way)".into()),
         };
         let [from, to] = [message.from, message.to].map(|node| self.participant(node));
         let text = escaped(&(told(self.trace, message.text) + &remark));

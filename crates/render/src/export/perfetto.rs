@@ -6,7 +6,7 @@
 //!
 //! Times are microseconds with three decimals, so no nanosecond is lost.
 
-use super::messages::{Fate, messages};
+use super::messages::{Ending, messages};
 use super::{Part, cause, name, rows, tell, told, within};
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::trace::{Outcome, Record, RecordId, RecordKind, Trace};
@@ -178,8 +178,10 @@ impl File<'_> {
         let (trace, part) = (self.trace, self.part);
         let messages = messages(trace, part);
         // A flow has two ends or none.
-        let flows = messages.iter().zip(1..).filter_map(|(message, id)| match message.fate {
-            Fate::Ended(_, record) if part.at(record.time) && part.at(message.send.time) => Some((message, record, id)),
+        let flows = messages.iter().zip(1..).filter_map(|(message, id)| match message.ending {
+            Ending::Ended(_, record) if part.at(record.time) && part.at(message.send.time) => {
+                Some((message, record, id))
+            }
             _ => None,
         });
         let mut leaving: OrderedMap<RecordId, Vec<(u64, &str)>> = OrderedMap::new();

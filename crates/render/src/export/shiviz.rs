@@ -25,7 +25,7 @@ pub fn shiviz(trace: &Trace, part: &Part) -> String {
     let mut out = format!("{EXPRESSION}\n\n");
     clocks::each(trace, part, matters, |record, clock| {
         let node = record.node.expect("only what happens on a node has a clock");
-        let text = tell(trace, record) + passage(&record.what);
+        let text = tell(trace, record) + delivery(&record.what);
         // An event is one line, whatever its text contains.
         let text = text.replace(['\n', '\r'], " ");
         let _ = writeln!(out, "{} {}\n{} {text}", hosts[node.index()], vector(clock, &hosts), record.time);
@@ -53,9 +53,9 @@ fn vector(clock: &Clock, hosts: &[String]) -> String {
 }
 
 /// What the network did with a message, if it did not just deliver it.
-fn passage(what: &RecordKind) -> &'static str {
-    let RecordKind::Send { passage, .. } = what else { return "" };
-    match passage {
+fn delivery(what: &RecordKind) -> &'static str {
+    let RecordKind::Send { passage: delivery, .. } = what else { return "" };
+    match delivery {
         Delivery::Arrives { .. } => "",
         Delivery::Duplicated { .. } => " (arrives twice)",
         Delivery::Lost => " (lost)",

@@ -257,12 +257,12 @@ impl<'t> Diagram<'t> {
         self.out.line((self.left, bottom), (self.right(), bottom), AXIS, 1.0);
     }
 
-    /// What a fault struck lies in its shade.
+    /// The targets of a fault lie in its shade.
     fn shades(&mut self) {
         for fault in &self.timeline.faults {
             let Some(during) = within(fault.during, self.window) else { continue };
-            let struck = fault.groups.iter().flatten().chain(fault.ends);
-            for lane in struck.filter_map(|node| self.lane(*node)).collect::<Vec<_>>() {
+            let targets = fault.groups.iter().flatten().chain(fault.ends);
+            for lane in targets.filter_map(|node| self.lane(*node)).collect::<Vec<_>>() {
                 let (top, bottom) = (lane.y - lane.reach, lane.y + lane.reach);
                 let area = Area { left: self.x(during.from), top, right: self.x(during.to), bottom };
                 self.out.rect(area, "#eef0f4");

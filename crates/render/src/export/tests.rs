@@ -7,7 +7,7 @@ use faultlab_core::engine::{NodeId, Span};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Three servers and a client. n1 hears of the client's wish, tells n2 and n3, and n2's answer comes back; messages to n3 are stopped.
+/// Three servers and a client. n1 hears of the client's request, tells n2 and n3, and n2's answer comes back; messages to n3 are stopped.
 fn story() -> Trace {
     let mut fabric = Fabric::new("<script> & \"more\"; 100 %", 3, 1, Span::from_millis(20));
     fabric.role(0, 0, "follower");
@@ -19,8 +19,8 @@ fn story() -> Trace {
     fabric.message(2_100, 0, 2, "append", Delivery::Cut);
     fabric.message(4_000, 1, 0, "appended", arrives);
     fabric.message(5_000, 0, 3, "response", arrives);
-    let passage = Delivery::Arrives { at: Time::from_nanos(30_000_000) };
-    fabric.add(19_900, 0, RecordKind::Send { to: NodeId(1), kind: "late", text: "late".into(), passage });
+    let delivery = Delivery::Arrives { at: Time::from_nanos(30_000_000) };
+    fabric.add(19_900, 0, RecordKind::Send { to: NodeId(1), kind: "late", text: "late".into(), passage: delivery });
     fabric.role(9_500, 1, "candidate");
     fabric.fault(0, 1_500, 6_000, "partition n1 n2 | n3", &[&[0, 1], &[2]]);
     fabric.add(7_000, 2, RecordKind::Crash { lost_writes: 1 });
@@ -38,8 +38,8 @@ fn linked(mut trace: Trace) -> Trace {
     for (place, record) in trace.records.iter_mut().enumerate() {
         record.id = RecordId(2 * place as u64);
         match &mut record.what {
-            RecordKind::Send { text, passage, .. } => {
-                if let Delivery::Arrives { at } = passage {
+            RecordKind::Send { text, passage: delivery, .. } => {
+                if let Delivery::Arrives { at } = delivery {
                     *at = (*at).max(record.time + Span::from_micros(900));
                 }
                 open.push((text.clone(), record.id));

@@ -48,7 +48,7 @@ fn a_history_that_passes_has_its_legal_order() {
 }
 
 #[test]
-fn what_a_nemesis_did_is_in_the_page_and_judged_by_nobody() {
+fn what_a_nemesis_did_is_in_the_page_and_is_not_judged() {
     let cut = "{:process :nemesis, :type :info, :f :start-partition, :value nil}\n";
     let head = head(&shown(&(cut.to_owned() + STALE), "register", "cut.edn"));
     assert_eq!((&head["operations"], &head["nemesis"][0]["text"]), (&3.into(), &"start-partition".into()));

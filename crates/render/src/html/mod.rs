@@ -5,7 +5,6 @@
 //! means anything to HTML, so no text of a user can become part of the page; the title, the one text that stands outside of a block,
 //! is escaped. A content security policy forbids every request, and every script but ours.
 
-mod base64;
 mod block;
 mod link;
 #[cfg(test)]
@@ -13,6 +12,8 @@ pub(super) mod unpack;
 
 pub(super) use block::{Column, Sections};
 pub(super) use link::Module;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 const HTML: &str = include_str!("page.html");
 
@@ -34,7 +35,7 @@ impl Page<'_> {
     /// The file.
     pub(super) fn assemble(&self) -> String {
         let (title, script) = (escaped(self.title), link::link(self.modules));
-        let blocks: Vec<String> = self.blocks.iter().map(|block| base64::encode(block)).collect();
+        let blocks: Vec<String> = self.blocks.iter().map(|block| BASE64_STANDARD.encode(block)).collect();
         let blocks =
             blocks.iter().flat_map(|block| ["<script type=\"text/plain\" class=\"run\">", block, "</script>\n"]);
         let parts = [

@@ -170,12 +170,12 @@ fn in_vain(moment: &Moment<'_>, first: &Record, until: RecordId, nodes: &[NodeIn
         _ => None,
     };
     let receivers: Vec<NodeId> = moment.lost.iter().filter_map(|(send, _)| to(send)).collect();
-    let mut fates: Vec<String> = Vec::new();
-    for (send, fate) in &moment.lost {
+    let mut endings: Vec<String> = Vec::new();
+    for (send, ending) in &moment.lost {
         let receiver = to(send).map_or_else(String::new, |to| name(nodes, to));
-        match fates.last_mut().filter(|last| last.starts_with(*fate)) {
+        match endings.last_mut().filter(|last| last.starts_with(*ending)) {
             Some(last) => last.extend([", ", &receiver]),
-            None => fates.push(format!("{fate} {receiver}")),
+            None => endings.push(format!("{ending} {receiver}")),
         }
     }
     let text = match &first.what {
@@ -191,7 +191,7 @@ fn in_vain(moment: &Moment<'_>, first: &Record, until: RecordId, nodes: &[NodeIn
         to: receivers,
         arrives: false,
         text,
-        tail: format!(": {}", fates.join("; ")),
+        tail: format!(": {}", endings.join("; ")),
     }
 }
 

@@ -29,7 +29,7 @@ pub struct Failure {
     /// The property's name.
     #[serde(skip)]
     pub property: &'static str,
-    /// What it claims.
+    /// The property as a sentence.
     #[serde(skip)]
     pub claim: &'static str,
     /// What was seen.
@@ -127,7 +127,7 @@ impl fmt::Display for Failure {
         writeln!(out, "How {property} broke")?;
         let none = || format!("none; it was seen at {when}, looking back at the whole run");
         let event = self.event.as_ref().map_or_else(none, |event| event.trim_start().to_owned());
-        let facts = [("Claimed", *claim), ("Seen", seen), ("Event", &event), ("Notation", *notation)];
+        let facts = [("Property", *claim), ("Seen", seen), ("Event", &event), ("Notation", *notation)];
         for (label, text) in facts.into_iter().filter(|(_, text)| !text.is_empty()) {
             let lines = wrap(text, &" ".repeat(12), 4);
             write!(out, "  {:10}{}", format!("{label}:"), lines.trim_start())?;

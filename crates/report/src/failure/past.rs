@@ -6,8 +6,8 @@
 //!
 //! 1. the event, what it contradicts, and the chain of causes of both;
 //! 2. what is about something that the finding names, such as a request: where it appears first, and the last times;
-//! 3. what changes the plot: roles, crashes and other faults, the latest first;
-//! 4. deeds, the latest first: writes and answers of nodes. Of similar deeds, without a change of the plot between them, only the
+//! 3. key events: roles, crashes and other faults, the latest first;
+//! 4. node events, the latest first: writes and answers. Of similar ones, without a key event between them, only the
 //!    last is shown, with their number;
 //! 5. what clients were asked besides.
 //!
@@ -19,10 +19,10 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use faultlab_core::engine::trace::{Delivery, DropReason, Record, RecordId, RecordKind};
 
-/// How many rows a telling has at most, and how many of them go to each chain of causes and to the plot.
+/// How many rows a diagram has at most, and how many of them go to each chain of causes and to key events.
 const ROWS: usize = 36;
 const CHAIN: usize = 5;
-const PLOT: usize = 13;
+const KEY_EVENTS: usize = 13;
 /// How many moments are told because the finding names what they are about.
 const NAMED: usize = 6;
 
@@ -42,7 +42,7 @@ pub(super) struct Moment<'a> {
 /// How much a moment matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Weight {
-    Plot,
+    KeyEvent,
     NodeEvent,
     Routine,
 }
@@ -56,20 +56,20 @@ impl Moment<'_> {
             RecordKind::FaultBegin { .. } if !later => Weight::Routine,
             RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } if self.mute => Weight::Routine,
             RecordKind::Start { incarnation: 0 } => Weight::Routine,
-            RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } | RecordKind::Settle { .. } => Weight::Plot,
+            RecordKind::FaultBegin { .. } | RecordKind::FaultEnd { .. } | RecordKind::Settle { .. } => Weight::KeyEvent,
             RecordKind::Start { .. }
             | RecordKind::Crash { .. }
             | RecordKind::Panic { .. }
             | RecordKind::TornWrite
             | RecordKind::DiskFailed { .. }
-            | RecordKind::ClockStep { .. } => Weight::Plot,
+            | RecordKind::ClockStep { .. } => Weight::KeyEvent,
             RecordKind::Pause | RecordKind::Resume | RecordKind::Impaired { .. } | RecordKind::Mended { .. } => {
-                Weight::Plot
+                Weight::KeyEvent
             }
-            _ if role => Weight::Plot,
+            _ if role => Weight::KeyEvent,
             RecordKind::Invoke { .. } => Weight::NodeEvent,
             _ if singled_out => Weight::NodeEvent,
-            _ if self.effects.iter().any(|effect| is_deed(&effect.what)) => Weight::NodeEvent,
+            _ if self.effects.iter().any(|effect| is_node_event(&effect.what)) => Weight::NodeEvent,
             _ => Weight::Routine,
         }
     }
@@ -102,7 +102,7 @@ impl Moment<'_> {
         1 + usize::from(!self.lost.is_empty())
     }
 
-    /// What makes two deeds alike.
+    /// What makes two node events alike.
     fn likeness(&self) -> (Option<NodeId>, Option<NodeId>, String) {
         let (from, what) = match &self.record.what {
             RecordKind::Deliver { from, kind, .. } => (Some(*from), (*kind).to_owned()),
@@ -114,7 +114,7 @@ impl Moment<'_> {
     }
 }
 
-fn is_deed(what: &RecordKind) -> bool {
+fn is_node_event(what: &RecordKind) -> bool {
     matches!(what, RecordKind::Write { .. } | RecordKind::Return { .. })
 }
 
@@ -137,8 +137,8 @@ fn is_handled(what: &RecordKind) -> bool {
 }
 
 /// Why a message did not arrive; nothing if it did, or may still.
-fn fate(passage: Delivery) -> Option<&'static str> {
-    match passage {
+fn ending(delivery: Delivery) -> Option<&'static str> {
+    match delivery {
         Delivery::Lost => Some("lost on its way to"),
         Delivery::Cut => Some("cut off from"),
         Delivery::Capped => Some("lost among too many in flight to"),
@@ -194,20 +194,20 @@ impl<'a> Past<'a> {
             *place < event && (within.contains(place) || moment.is_done_to_it() && plays)
         };
         let past: Vec<usize> = (0..moments.len()).rev().filter(of_the_past).collect();
-        let plot = past.iter().filter(|place| moments[**place].weight() == Weight::Plot);
-        for place in plot.take(PLOT) {
+        let key_events = past.iter().filter(|place| moments[**place].weight() == Weight::KeyEvent);
+        for place in key_events.take(KEY_EVENTS) {
             choice.keep(*place, 1);
         }
         // How a request was handled says more than that it was made.
         let is_asked = |place: usize| matches!(moments[place].record.what, RecordKind::Invoke { .. });
         let (asked, done): (Vec<_>, Vec<_>) =
-            deeds(&moments, &past).into_iter().partition(|(place, _)| is_asked(*place));
+            node_events(&moments, &past).into_iter().partition(|(place, _)| is_asked(*place));
         for (place, alike) in done.into_iter().chain(asked) {
             choice.keep(place, alike);
         }
-        // Where deeds are few, there is room for more of the plot.
+        // Where node events are few, there is room for more key events.
         for place in &past {
-            if moments[*place].weight() == Weight::Plot {
+            if moments[*place].weight() == Weight::KeyEvent {
                 choice.keep(*place, 1);
             }
         }
@@ -256,20 +256,20 @@ fn moments(records: &[Record]) -> Vec<Moment<'_>> {
     for record in records {
         let cause = record.cause.and_then(|cause| place(&moments, cause));
         match (&record.what, cause) {
-            (RecordKind::Send { passage, .. }, Some(cause)) => {
-                moments[cause].lost.extend(fate(*passage).map(|fate| (record, fate)));
+            (RecordKind::Send { passage: delivery, .. }, Some(cause)) => {
+                moments[cause].lost.extend(ending(*delivery).map(|ending| (record, ending)));
             }
             (RecordKind::Write { .. } | RecordKind::Role { .. } | RecordKind::Return { .. }, Some(cause)) => {
                 moments[cause].effects.push(record);
             }
             (RecordKind::Drop { reason, .. }, _) => {
                 let send = record.cause.and_then(|send| find(records, send));
-                let fate = match reason {
+                let ending = match reason {
                     DropReason::Down => "finds no process at",
                     DropReason::InboxFull => "finds a full inbox at",
                 };
                 if let Some((send, place)) = send.and_then(|send| Some((send, place(&moments, send.cause?)?))) {
-                    moments[place].lost.push((send, fate));
+                    moments[place].lost.push((send, ending));
                 }
             }
             _ => {}
@@ -381,28 +381,28 @@ fn causal(records: &[Record], moments: &[Moment<'_>], anchors: Vec<usize>) -> Or
     within
 }
 
-/// The deeds of a past that is given from its end, each with how many it stands for.
-fn deeds(moments: &[Moment<'_>], past: &[usize]) -> Vec<(usize, usize)> {
+/// The node events of a past that is given from its end, each with how many it stands for.
+fn node_events(moments: &[Moment<'_>], past: &[usize]) -> Vec<(usize, usize)> {
     type Alike = ((Option<NodeId>, Option<NodeId>, String), [usize; 2]);
-    // How often the plot changed since, for all nodes and on each node.
+    // How many key events came since, for all nodes and on each node.
     let (mut turns, mut turned) = (0, OrderedMap::<NodeId, usize>::new());
     let mut groups: OrderedMap<Alike, usize> = OrderedMap::new();
-    let mut deeds: Vec<(usize, usize)> = Vec::new();
+    let mut node_events: Vec<(usize, usize)> = Vec::new();
     for place in past {
         let moment = &moments[*place];
         match (moment.weight(), moment.record.node) {
-            (Weight::Plot, None) => turns += 1,
-            (Weight::Plot, Some(node)) => *turned.entry(node).or_default() += 1,
+            (Weight::KeyEvent, None) => turns += 1,
+            (Weight::KeyEvent, Some(node)) => *turned.entry(node).or_default() += 1,
             (Weight::NodeEvent, node) => {
                 let turned = node.and_then(|node| turned.get(&node).copied()).unwrap_or(0);
-                let group = groups.entry((moment.likeness(), [turns, turned])).or_insert(deeds.len());
-                match deeds.get_mut(*group) {
+                let group = groups.entry((moment.likeness(), [turns, turned])).or_insert(node_events.len());
+                match node_events.get_mut(*group) {
                     Some((_, alike)) => *alike += 1,
-                    None => deeds.push((*place, 1)),
+                    None => node_events.push((*place, 1)),
                 }
             }
             (Weight::Routine, _) => {}
         }
     }
-    deeds
+    node_events
 }

@@ -80,7 +80,7 @@ enum Event {
         kind: String,
         text: String,
         #[serde(flatten)]
-        passage: Fate,
+        passage: WrittenDelivery,
     },
     Deliver {
         from: String,
@@ -162,7 +162,7 @@ enum Event {
 
 #[derive(Deserialize)]
 #[serde(tag = "passage", rename_all = "snake_case")]
-enum Fate {
+enum WrittenDelivery {
     Arrives { at: u64 },
     Duplicated { at: u64, again: u64 },
     Lost,
@@ -390,20 +390,20 @@ fn impairment_of(word: &str) -> Result<Impairment, String> {
     known.ok_or_else(|| format!("there is no impairment `{word}`"))
 }
 
-impl From<Fate> for Delivery {
-    fn from(fate: Fate) -> Self {
+impl From<WrittenDelivery> for Delivery {
+    fn from(written: WrittenDelivery) -> Self {
         let time = Time::from_nanos;
-        match fate {
-            Fate::Arrives { at } => Self::Arrives { at: time(at) },
-            Fate::Duplicated { at, again } => Self::Duplicated { at: time(at), again: time(again) },
-            Fate::Lost => Self::Lost,
-            Fate::Cut => Self::Cut,
-            Fate::Capped => Self::Capped,
-            Fate::Dropped => Self::Dropped,
-            Fate::Corrupted => Self::Corrupted,
-            Fate::Overflowed => Self::Overflowed,
-            Fate::Clogged { by } => Self::Clogged { by, place: 0 },
-            Fate::Altered { at } => Self::Altered { at: time(at), by: 0 },
+        match written {
+            WrittenDelivery::Arrives { at } => Self::Arrives { at: time(at) },
+            WrittenDelivery::Duplicated { at, again } => Self::Duplicated { at: time(at), again: time(again) },
+            WrittenDelivery::Lost => Self::Lost,
+            WrittenDelivery::Cut => Self::Cut,
+            WrittenDelivery::Capped => Self::Capped,
+            WrittenDelivery::Dropped => Self::Dropped,
+            WrittenDelivery::Corrupted => Self::Corrupted,
+            WrittenDelivery::Overflowed => Self::Overflowed,
+            WrittenDelivery::Clogged { by } => Self::Clogged { by, place: 0 },
+            WrittenDelivery::Altered { at } => Self::Altered { at: time(at), by: 0 },
         }
     }
 }

@@ -25,7 +25,7 @@ type Values = Vec<(u32, u64)>;
 pub(super) struct Watcher<P: Protocol> {
     book: Book,
     /// The numbers of the labels of timers.
-    alarms: OrderedMap<P::Timer, u32>,
+    timers: OrderedMap<P::Timer, u32>,
     seen: Vec<Seen>,
     /// The last record that is looked at.
     last: RecordId,
@@ -46,7 +46,7 @@ struct Seen {
 /// A node's lines.
 #[derive(Default)]
 struct Face {
-    sheet: StateLines,
+    state_lines: StateLines,
     /// What they follow from if the program does not say that itself: its memory, and what its disk has been through.
     source: Option<(u128, [u64; 4])>,
 }
@@ -54,7 +54,7 @@ struct Face {
 impl<P: Protocol> Watcher<P> {
     /// Watches within a window of time, no longer than up to the record `last`.
     pub(super) fn new(window: Interval, last: RecordId) -> Self {
-        Self { book: Book::new(window), alarms: OrderedMap::new(), seen: Vec::new(), last, looked: 0 }
+        Self { book: Book::new(window), timers: OrderedMap::new(), seen: Vec::new(), last, looked: 0 }
     }
 
     /// Looks at what a step changed, at everything the first time. Whether there will be more to see.
@@ -92,15 +92,15 @@ impl<P: Protocol> Watcher<P> {
     }
 
     fn look_at(&mut self, world: &World<P>, id: NodeId, record: RecordId) {
-        let Self { book, alarms, seen, looked, .. } = self;
+        let Self { book, timers, seen, looked, .. } = self;
         let (seen, before) = (&mut seen[id.index()], book.states.changes.len());
         *looked += 1;
         if seen.look(world, id) {
-            *looked += (seen.now.sheet.lines().len() + seen.known[1].len()) as u64;
+            *looked += (seen.now.state_lines.lines().len() + seen.known[1].len()) as u64;
             book.note_lines(seen);
         }
         for (timer, at) in world.timers(id) {
-            let label = *alarms.entry(timer).or_insert_with(|| book.label(Slot::Alarm, &format!("{timer:?}")));
+            let label = *timers.entry(timer).or_insert_with(|| book.label(Slot::Alarm, &format!("{timer:?}")));
             book.now.push((label, at.unwrap_or(world.now()).as_nanos()));
         }
         book.note_numbers(&mut seen.known[2], world.waiting(id) as u64, world.unsynced(id));
@@ -126,10 +126,10 @@ impl Seen {
 impl Face {
     /// Whether any line is new or gone.
     fn look<P: Protocol>(&mut self, node: &Node<P>, disk: &P::Disk, standing: [u64; 4]) -> bool {
-        self.sheet.begin();
-        node.actor().describe(disk, &mut self.sheet);
-        if self.sheet.is_told() {
-            return self.sheet.end();
+        self.state_lines.begin();
+        node.actor().describe(disk, &mut self.state_lines);
+        if self.state_lines.is_told() {
+            return self.state_lines.end();
         }
         // Half of all events leave a node as it was, and to put a state into words takes longer than anything else here.
         let source = Some((node.actor().fingerprint(), standing));
@@ -137,8 +137,8 @@ impl Face {
             return false;
         }
         self.source = source;
-        State::within(node.actor(), disk, LONGEST).lines.into_iter().for_each(|line| self.sheet.ready(line));
-        self.sheet.end()
+        State::within(node.actor(), disk, LONGEST).lines.into_iter().for_each(|line| self.state_lines.ready(line));
+        self.state_lines.end()
     }
 }
 
@@ -160,7 +160,7 @@ impl Book {
 
     fn note_lines(&mut self, seen: &mut Seen) {
         let [state, durable, _] = &mut seen.known;
-        for (place, told) in seen.now.sheet.lines().iter().enumerate() {
+        for (place, told) in seen.now.state_lines.lines().iter().enumerate() {
             let entry = match told.news {
                 News::Nothing => state[place],
                 News::Value => (state[place].0, self.text(&told.line.value)),
@@ -170,7 +170,7 @@ impl Book {
         }
         self.note(state);
         if seen.unsynced {
-            self.gather_durable(&seen.now.sheet, &seen.durable.sheet);
+            self.gather_durable(&seen.now.state_lines, &seen.durable.state_lines);
         }
         self.note(durable);
     }

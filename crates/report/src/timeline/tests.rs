@@ -113,11 +113,11 @@ fn operations_end_with_an_outcome_and_a_latency() {
 }
 
 #[test]
-fn every_copy_of_a_message_has_one_fate() {
+fn every_copy_of_a_message_has_one_outcome() {
     let mut run = run();
     let at = Time::ZERO;
-    for passage in [Delivery::Lost, Delivery::Cut, Delivery::Capped, Delivery::Arrives { at }] {
-        run.message(0, 0, 1, "Ping", passage);
+    for delivery in [Delivery::Lost, Delivery::Cut, Delivery::Capped, Delivery::Arrives { at }] {
+        run.message(0, 0, 1, "Ping", delivery);
     }
     run.message(0, 0, 1, "Ping", Delivery::Duplicated { at, again: at });
     run.add(9, 1, RecordKind::Drop { from: Some(NodeId(0)), kind: "Ping", reason: DropReason::Down });
@@ -126,8 +126,8 @@ fn every_copy_of_a_message_has_one_fate() {
     let trace = run.done();
     let timeline = Timeline::of(&trace);
     let ping = timeline.messages[0];
-    let fates = [ping.lost, ping.cut, ping.capped, ping.handled, ping.met_down, ping.met_full, ping.unhandled()];
-    assert_eq!((ping.kind, ping.sent, ping.duplicated, fates), ("Ping", 5, 1, [1, 1, 1, 2, 1, 0, 0]));
+    let endings = [ping.lost, ping.cut, ping.capped, ping.handled, ping.met_down, ping.met_full, ping.unhandled()];
+    assert_eq!((ping.kind, ping.sent, ping.duplicated, endings), ("Ping", 5, 1, [1, 1, 1, 2, 1, 0, 0]));
     assert_eq!(timeline.messages.len(), 2, "an operation is not a message");
 }
 

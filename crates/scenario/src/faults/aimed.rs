@@ -1,6 +1,6 @@
 //! Drawn faults that are aimed at one kind of message.
 //!
-//! Faults that do not look at messages hardly ever meet one that is rare, such as a goodbye or a hand-over, and hardly ever strike between
+//! Faults that do not look at messages hardly ever meet one that is rare, such as a goodbye or a hand-over, and hardly ever begin between
 //! two steps of a transaction. So these first choose a kind of message, each kind equally likely.
 
 use super::kinds::messages::DelayTable;

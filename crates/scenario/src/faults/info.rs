@@ -85,7 +85,7 @@ fn section<T: JsonSchema, K: JsonSchema>() -> (Vec<FaultSetting>, Vec<(String, S
 
 const TIMETABLE: [&str; 5] = ["at", "for", "every", "until", "upon"];
 
-/// How a file says whom a fault strikes: what [`FaultSetting::written`] calls `whom`.
+/// How a file names the targets of a fault: what [`FaultSetting::written`] calls `whom`.
 pub fn whom() -> String {
     let schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<Selector>();
     about(&schema.to_value())

@@ -1,7 +1,7 @@
 //! `[nemesis]`: random faults, drawn from the seed.
 //!
 //! A nemesis is a way to write many `[[fault]]`s: before the run begins it becomes a timetable of ordinary faults, which the
-//! trace and the summary show like any others and which `run --write-explicit` writes down. Whom a fault strikes is
+//! trace and the summary show like any others and which `run --write-explicit` writes down. The targets of a fault are
 //! still decided at its moment.
 //!
 //! Each fault is drawn from a stream of its own, so one more or one less changes nothing about the others' kinds, targets
@@ -16,7 +16,7 @@ pub use kinds::Kind;
 
 use super::spread::log_uniform;
 use super::table::FaultTable;
-use super::times::{MOST_FAULTS, longest_wait, strikes};
+use super::times::{MOST_FAULTS, begin_times, longest_wait};
 use crate::tables::select::Selector;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange};
@@ -41,7 +41,7 @@ pub struct NemesisTable {
     /// The distribution of these times: "log-uniform" or "uniform".
     #[serde(default)]
     pub spread: Spread,
-    /// The nodes that faults strike, each entry equally likely. Default: a random server, several, or one of a random
+    /// The nodes that faults target, each entry equally likely. Default: a random server, several, or one of a random
     /// role.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub targets: Vec<Selector>,
@@ -195,19 +195,19 @@ impl NemesisTable {
         most.saturating_sub(harmed)
     }
 
-    /// Whom a fault of the file harms, and when: each time that it strikes.
+    /// Whom a fault of the file harms, and when: each time that it begins.
     fn harm_of(&self, fault: &FaultTable, run: &Run<'_>) -> Vec<Harm> {
         let harmful = fault.kinds().filter(|kind| kind.harms);
-        let struck = harmful.flat_map(|kind| kind.whom.selectors(fault)).map(|(_, who)| size(&who.0, run));
+        let targets = harmful.flat_map(|kind| kind.whom.selectors(fault)).map(|(_, who)| size(&who.0, run));
         // The smaller side of a partition is the one that is cut off.
-        let Some(servers) = struck.filter(|size| *size > 0).min() else { return Vec::new() };
+        let Some(servers) = targets.filter(|size| *size > 0).min() else { return Vec::new() };
         let lasts = fault.lasts.unwrap_or(run.duration);
-        let moments = strikes(fault, run.duration);
+        let moments = begin_times(fault, run.duration);
         let wait = longest_wait(fault, run.duration);
         moments.map(|from| Harm { from, until: from + wait + lasts, servers }).collect()
     }
 
-    /// Whom a fault strikes, and how many servers these are at most.
+    /// The targets of a fault, and how many servers these are at most.
     fn target(&self, kind: Kind, room: u32, run: &Run<'_>, rng: &mut Stream) -> (Targets, u32) {
         let who = match self.targets.len() {
             _ if matches!(kind, Kind::Blackout | Kind::Ring) => Targets::All,

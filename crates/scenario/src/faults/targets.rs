@@ -1,4 +1,4 @@
-//! Whom drawn faults strike, and how hard.
+//! The targets of drawn faults, and how severe the faults are.
 
 use crate::tables::select::{Selector, every_node};
 use faultlab_core::engine::Share;
@@ -6,9 +6,9 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::sim::fault::Targets;
 
-/// Whom faults can strike.
+/// The possible targets of faults.
 pub(crate) struct Candidates {
-    /// Roles that are worth striking.
+    /// Roles that are worth targeting.
     aims: &'static [&'static str],
     /// The names of the servers.
     pub(crate) servers: Vec<String>,
@@ -22,7 +22,7 @@ impl Candidates {
         Self { aims, servers, clients }
     }
 
-    /// Those in the role that is most worth striking, or some servers if none is.
+    /// Those in the role that is most worth targeting, or some servers if none is.
     pub(crate) fn aim(&self, rng: &mut Stream) -> Selector {
         self.aims.first().map_or_else(|| self.some(rng), |role| Selector(Targets::Role((*role).to_owned())))
     }

@@ -1,14 +1,14 @@
-//! When the faults of a file strike, and how often they may.
+//! When the faults of a file begin, and how often they may.
 
 use super::table::FaultTable;
 use faultlab_core::engine::Span;
 
-/// How many times the faults of one scenario may strike.
+/// How many times the faults of one scenario may begin.
 #[doc(hidden)]
 pub const MOST_FAULTS: usize = 10_000;
 
-/// When a fault strikes: once, or again and again, up to one more time than is allowed.
-pub(crate) fn strikes(fault: &FaultTable, duration: Span) -> impl Iterator<Item = Span> + use<> {
+/// When a fault begins: once, or again and again, up to one more time than is allowed.
+pub(crate) fn begin_times(fault: &FaultTable, duration: Span) -> impl Iterator<Item = Span> + use<> {
     let (every, until) = (fault.every, fault.until.unwrap_or(duration).min(duration));
     let next =
         move |at: &Span| every.filter(|every| !every.is_zero()).map(|every| *at + every).filter(|at| *at < until);

@@ -67,12 +67,12 @@ impl UponTable {
     }
 
     pub(crate) fn moment(&self) -> Moment {
-        let deed = match self.message() {
+        let event = match self.message() {
             Some(("received", _)) => NodeEvent::Receives,
             Some(_) => NodeEvent::Sends,
             None => NodeEvent::Writes,
         };
-        let mut moment = Moment::new(deed);
+        let mut moment = Moment::new(event);
         moment.kind = self.message().map(|(_, kind)| kind.to_owned());
         moment.on = self.on.0.clone();
         (moment.nth, moment.after, moment.within) = (self.nth, self.after, self.within);

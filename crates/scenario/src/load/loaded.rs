@@ -18,7 +18,7 @@ use crate::running::configured::{self, AnyConfigured};
 use crate::running::run::{self, RunOptions, RunReport};
 use crate::schema;
 use faultlab_check::exhaustive::{Options, Progress};
-use faultlab_check::{Property, claims_of};
+use faultlab_check::{Property, properties_of};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -109,8 +109,8 @@ impl AnyScenario for Loaded {
         self.settings.nodes().into_iter().map(|info| (info.name, info.client)).collect()
     }
 
-    fn explicit(&self, struck: &[Vec<Vec<String>>]) -> Document {
-        self.write(&explicit::explicit(&self.file, &*self.settings, struck))
+    fn explicit(&self, targets: &[Vec<Vec<String>>]) -> Document {
+        self.write(&explicit::explicit(&self.file, &*self.settings, targets))
     }
 
     fn document(&self) -> Document {
@@ -161,7 +161,11 @@ impl<T: Pattern> AnyPattern for T {
 
     fn claims(&self) -> Vec<Property> {
         let monitors = T::monitors(&T::Config::default(), &T::Load::default());
-        claims_of(&monitors)
+        properties_of(&monitors)
+    }
+
+    fn former_properties(&self) -> &'static [(&'static str, &'static str)] {
+        T::FORMER_PROPERTIES
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -150,7 +150,11 @@ fn read_one(
     let table = |name: &str| tree.get(name).and_then(|table| table.get_ref().as_table());
     settings.about().usual.fill(&mut file, |name, key| table(name).is_some_and(|table| table.contains_key(key)));
     let problems = validate::problems(&file, &*settings, &|path| locate(tree, path));
-    if problems.is_empty() { Ok((file, settings)) } else { Err(problems) }
+    if !problems.is_empty() {
+        return Err(problems);
+    }
+    file.expect.use_present_names(&*settings);
+    Ok((file, settings))
 }
 
 /// The scenario that a file describes, or everything that keeps it from being read.

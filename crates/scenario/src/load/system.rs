@@ -9,7 +9,7 @@ use crate::pattern::{Bug, Counter};
 use crate::reading::diagnostic::ScenarioError;
 use crate::running::configured;
 use crate::schema;
-use faultlab_check::{Property, claims_of};
+use faultlab_check::{Property, properties_of};
 use faultlab_core::actor::Protocol;
 
 impl<S: System> AnyPattern for SystemPattern<S> {
@@ -34,7 +34,7 @@ impl<S: System> AnyPattern for SystemPattern<S> {
     }
 
     fn claims(&self) -> Vec<Property> {
-        claims_of(&self.0.monitors())
+        properties_of(&self.0.monitors())
     }
 
     fn bugs(&self) -> &'static [Bug] {

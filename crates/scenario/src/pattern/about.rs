@@ -3,6 +3,7 @@
 use super::{Counter, Pattern};
 use crate::file::usual::Usual;
 use crate::tables::measure::{MEASURES, Measure};
+use faultlab_check::former;
 use faultlab_core::actor::Protocol as _;
 
 /// What is known of a pattern whatever its settings.
@@ -17,6 +18,7 @@ pub(crate) struct About {
     /// The roles whose servers drawn plans may leave down.
     pub(crate) stay_down: &'static [&'static str],
     pub(crate) counters: &'static [Counter],
+    pub(crate) former_properties: former::Table,
     own_measures: &'static [Measure],
     /// The names of its gauges.
     pub(crate) gauges: Vec<&'static str>,
@@ -46,6 +48,7 @@ impl About {
             clocks_step: P::CLOCKS_STEP,
             stay_down: P::STAY_DOWN,
             counters: P::counters(),
+            former_properties: P::FORMER_PROPERTIES,
             own_measures: P::measures(),
             gauges: P::gauges().iter().map(|gauge| gauge.name).collect(),
             kinds: P::Protocol::kinds(),

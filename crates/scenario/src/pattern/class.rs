@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 /// How much of a plan is drawn from its seed.
 ///
-/// No single class finds everything: heavy faults hide the bugs that need a service in working order, and calm runs never
+/// No single class finds everything: heavy faults hide the bugs that need a service in working order, and fault-free runs never
 /// meet those that need a crash at the wrong moment. A sweep therefore mixes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

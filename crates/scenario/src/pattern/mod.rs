@@ -79,7 +79,8 @@ pub trait Pattern: Sync + Send + 'static {
     /// [work](Protocol::is_work), or by [`Context::work`](faultlab_core::actor::Context::work).
     const WORKS: bool = false;
 
-    /// Names that properties had in an earlier version, each with the property that covers it now. Files and options may still use them.
+    /// Names that properties had in an earlier version, each with the property that covers it now. Files, options and tests may still use
+    /// them. If only the ending `-in-the-calm` became `-when-healthy`, the command's JSON keeps the former name too.
     const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[];
 
     /// How long a message travels if the file does not say it. Default: 1 to 10 ms, as between cities.

@@ -1,11 +1,11 @@
 //! Values read back from what `Debug` printed of them.
 //!
 //! A run's trace shows what clients were asked as derived `Debug` prints it: `Put(1, 300)`. To shrink a failure to single
-//! operations, and to run the file that is left, the same words must lead back to the operation. serde knows the type, so all
-//! that is needed is a reader of that notation: names, numbers and texts, `( )` around what has places, `{ }` around what has
-//! names.
+//! operations, and to run the file that is left, the same words must lead back to the operation. serde knows the type, and
+//! `debug_text` takes the text apart as far as the type asks for.
 
-use serde::de::value::StrDeserializer;
+use faultlab_core::actor::debug_text::{Group, split};
+use serde::de::value::{MapDeserializer, SeqDeserializer, StrDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IntoDeserializer, Visitor};
 use serde::forward_to_deserialize_any;
 
@@ -24,12 +24,7 @@ use serde::forward_to_deserialize_any;
 /// # Errors
 /// If the text is no such value.
 pub fn read_debug<T: DeserializeOwned>(text: &str) -> Result<T, String> {
-    let mut reader = Reader { rest: text };
-    let value = T::deserialize(&mut reader).map_err(|unreadable| unreadable.0)?;
-    match reader.rest.trim() {
-        "" => Ok(value),
-        more => Err(format!("nothing may follow, but `{more}` does")),
-    }
+    T::deserialize(Text::new(text)).map_err(|unreadable| unreadable.0)
 }
 
 /// Why a text is no such value.
@@ -46,71 +41,82 @@ impl de::Error for Unreadable {
 /// A value, or why there is none.
 type Read<T> = Result<T, Unreadable>;
 
-/// What is still to be read.
-struct Reader<'t> {
-    rest: &'t str,
-}
+/// The text of one value.
+#[derive(Clone, Copy)]
+struct Text<'t>(&'t str);
 
-impl<'t> Reader<'t> {
-    /// Goes on behind `sign`, if it comes next.
-    fn skip(&mut self, sign: &str) -> bool {
-        let rest = self.rest.trim_start().strip_prefix(sign);
-        self.rest = rest.unwrap_or(self.rest);
-        rest.is_some()
+impl<'t> Text<'t> {
+    fn new(text: &'t str) -> Self {
+        Self(text.trim())
     }
 
-    fn expect(&mut self, sign: &str) -> Read<()> {
-        if self.skip(sign) {
-            return Ok(());
+    /// The name with which the text begins, and the rest.
+    fn named(self) -> (&'t str, Self) {
+        let end = self.0.find(|sign: char| sign.is_whitespace() || "(){}[],:".contains(sign)).unwrap_or(self.0.len());
+        (&self.0[..end], Self::new(&self.0[end..]))
+    }
+
+    /// The text behind the name of its type. The name may be missing: some types print only what is in them.
+    fn behind(self, name: &str) -> Self {
+        let (written, rest) = self.named();
+        if written == name { rest } else { self }
+    }
+
+    fn expected(self, what: &str) -> Unreadable {
+        let found = if self.0.is_empty() { "the end" } else { self.0 };
+        Unreadable(format!("expected `{what}` and found `{found}`"))
+    }
+
+    fn end(self) -> Read<()> {
+        if self.0.is_empty() { Ok(()) } else { Err(Unreadable(format!("nothing may follow, but `{}` does", self.0))) }
+    }
+
+    /// What stands in brackets. `opening` has those that are allowed, the usual one first.
+    fn inner(self, opening: &str) -> Read<Self> {
+        if !self.0.starts_with(|sign| opening.contains(sign)) {
+            return Err(self.expected(&opening[..1]));
         }
-        let found = if self.rest.trim().is_empty() { "the end" } else { self.rest.trim() };
-        Err(Unreadable(format!("expected `{sign}` and found `{found}`")))
+        let unclosed = || Unreadable(format!("a bracket or a quote is not closed in `{}`", self.0));
+        let (group, rest) = Group::leading(self.0).ok_or_else(unclosed)?;
+        Self::new(rest).end().map(|()| Self(group.inner))
     }
 
-    /// The next word: a name, a number, or what a type with a notation of its own prints, such as `1.5ms`.
-    fn word(&mut self) -> &'t str {
-        let rest = self.rest.trim_start();
-        let end = rest.find(|sign: char| sign.is_whitespace() || "(){}[],:\"'".contains(sign)).unwrap_or(rest.len());
-        self.rest = &rest[end..];
-        &rest[..end]
+    /// What stands in brackets, with commas in between.
+    fn items(self, opening: &str) -> Read<impl Iterator<Item = Self>> {
+        Ok(split(self.inner(opening)?.0, ",").into_iter().map(Self::new))
     }
 
-    /// The name of a type. It may be missing: some types print only what is in them.
-    fn name(&mut self, name: &str) {
-        let before = self.rest;
-        if self.word() != name {
-            self.rest = before;
-        }
+    /// The keys and values between braces. Only the `known` keys can stand there, or any if there are none.
+    fn entries<'de, V: Visitor<'de>>(self, known: &'static [&'static str], visitor: V) -> Read<V::Value> {
+        let entry = |item: Self| {
+            let key = split(item.0, ":").first().copied().unwrap_or_default();
+            if !known.is_empty() && !known.contains(&key.trim()) {
+                return Err(de::Error::unknown_field(key.trim(), known));
+            }
+            let rest = Self(&item.0[key.len()..]);
+            let value = rest.0.strip_prefix(':').ok_or_else(|| rest.expected(":"))?;
+            Ok((Self::new(key), Self::new(value)))
+        };
+        let entries = self.items("{")?.map(entry).collect::<Read<Vec<_>>>()?;
+        de::Deserializer::deserialize_any(MapDeserializer::new(entries.into_iter()), visitor)
     }
 
     /// A text or a letter between quotes.
-    fn quoted(&mut self, quote: char) -> Read<String> {
+    fn quoted(self, quote: char) -> Read<String> {
         let mut text = String::new();
-        let mut signs = self.rest.char_indices();
-        while let Some((at, sign)) = signs.next() {
+        let mut signs = self.0[1..].char_indices();
+        while let Some((_, sign)) = signs.next() {
             match sign {
                 '\\' => text.push(escaped(&mut signs).ok_or_else(|| Unreadable("no such escape".into()))?),
-                sign if sign == quote => {
-                    self.rest = &self.rest[at + 1..];
-                    return Ok(text);
-                }
+                sign if sign == quote => return Self::new(signs.as_str()).end().map(|()| text),
                 sign => text.push(sign),
             }
         }
         Err(Unreadable(format!("a text that begins with {quote} ends with one")))
     }
 
-    /// What stands between two signs, with commas in between.
-    fn items<'r>(&'r mut self, open: &str, close: &'static str) -> Read<Items<'r, 't>> {
-        self.expect(open)?;
-        Ok(Items { reader: self, close, known: &[] })
-    }
-
-    /// What stands between braces, where only these names can stand.
-    fn fields<'de, V: Visitor<'de>>(&mut self, known: &'static [&'static str], visitor: V) -> Read<V::Value> {
-        let mut items = Items { known, ..self.items("{", "}")? };
-        let value = visitor.visit_map(&mut items)?;
-        items.end(value)
+    fn number<N: std::str::FromStr>(self) -> Read<N> {
+        self.0.parse().map_err(|_| Unreadable(format!("`{}` is no whole number", self.0)))
     }
 }
 
@@ -130,24 +136,20 @@ fn escaped(signs: &mut std::str::CharIndices<'_>) -> Option<char> {
     })
 }
 
-impl<'de> de::Deserializer<'de> for &mut Reader<'_> {
+impl<'de> de::Deserializer<'de> for Text<'_> {
     type Error = Unreadable;
 
-    /// Numbers, truth and texts show what they are.
+    /// Numbers, truth and texts show what they are. Anything else is in the notation of its own type, such as `1.5ms`.
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        if self.skip("\"") {
-            return visitor.visit_string(self.quoted('"')?);
+        if let Some(quote @ ('"' | '\'')) = self.0.chars().next() {
+            return visitor.visit_string(self.quoted(quote)?);
         }
-        if self.skip("'") {
-            return visitor.visit_string(self.quoted('\'')?);
-        }
-        let word = self.word();
-        match (word.parse::<u64>(), word.parse::<i64>(), word) {
+        match (self.0.parse::<u64>(), self.0.parse::<i64>(), self.0) {
             (Ok(number), ..) => visitor.visit_u64(number),
             (_, Ok(number), _) => visitor.visit_i64(number),
             (.., "true") => visitor.visit_bool(true),
             (.., "false") => visitor.visit_bool(false),
-            (.., "") => Err(Unreadable(format!("a value is missing before `{}`", self.rest))),
+            (.., "") => Err(Unreadable("a value is missing".into())),
             (.., word) => visitor.visit_str(word),
         }
     }
@@ -157,68 +159,50 @@ impl<'de> de::Deserializer<'de> for &mut Reader<'_> {
     }
 
     fn deserialize_i128<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        let word = self.word();
-        visitor.visit_i128(word.parse().map_err(|_| Unreadable(format!("`{word}` is no whole number")))?)
+        visitor.visit_i128(self.number()?)
     }
 
     fn deserialize_u128<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        let word = self.word();
-        visitor.visit_u128(word.parse().map_err(|_| Unreadable(format!("`{word}` is no whole number")))?)
+        visitor.visit_u128(self.number()?)
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        if self.skip("None") {
-            return visitor.visit_none();
+        match self.named() {
+            ("None", rest) => rest.end().and_then(|()| visitor.visit_none()),
+            ("Some", rest) => visitor.visit_some(rest.inner("(")?),
+            _ => Err(self.expected("Some(")),
         }
-        self.expect("Some(")?;
-        let value = visitor.visit_some(&mut *self)?;
-        self.expect(")").map(|()| value)
     }
 
     fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        self.expect("()")?;
-        visitor.visit_unit()
+        self.deserialize_unit_struct("()", visitor)
     }
 
     fn deserialize_unit_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Read<V::Value> {
-        self.expect(name)?;
-        visitor.visit_unit()
+        if self.0 == name { visitor.visit_unit() } else { Err(self.expected(name)) }
     }
 
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Read<V::Value> {
-        self.name(name);
-        let wrapped = self.skip("(");
-        let value = visitor.visit_newtype_struct(&mut *self)?;
-        if wrapped {
-            self.expect(")")?;
-        }
-        Ok(value)
+        let rest = self.behind(name);
+        visitor.visit_newtype_struct(if rest.0.starts_with('(') { rest.inner("(")? } else { rest })
     }
 
+    /// Lists print brackets, sets braces.
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        // Sets print braces, lists brackets.
-        let set = self.rest.trim_start().starts_with('{');
-        let mut items = if set { self.items("{", "}") } else { self.items("[", "]") }?;
-        let value = visitor.visit_seq(&mut items)?;
-        items.end(value)
+        SeqDeserializer::new(self.items("[{")?).deserialize_any(visitor)
     }
 
+    /// Tuples print parentheses, arrays brackets.
     fn deserialize_tuple<V: Visitor<'de>>(self, _: usize, visitor: V) -> Read<V::Value> {
-        let array = self.rest.trim_start().starts_with('[');
-        let mut items = if array { self.items("[", "]") } else { self.items("(", ")") }?;
-        let value = visitor.visit_seq(&mut items)?;
-        items.end(value)
+        SeqDeserializer::new(self.items("([")?).deserialize_any(visitor)
     }
 
     fn deserialize_tuple_struct<V: Visitor<'de>>(self, name: &'static str, len: usize, visitor: V) -> Read<V::Value> {
-        self.name(name);
-        self.deserialize_tuple(len, visitor)
+        self.behind(name).deserialize_tuple(len, visitor)
     }
 
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Read<V::Value> {
-        let mut items = self.items("{", "}")?;
-        let value = visitor.visit_map(&mut items)?;
-        items.end(value)
+        self.entries(&[], visitor)
     }
 
     fn deserialize_struct<V: Visitor<'de>>(
@@ -227,8 +211,7 @@ impl<'de> de::Deserializer<'de> for &mut Reader<'_> {
         known: &'static [&'static str],
         visitor: V,
     ) -> Read<V::Value> {
-        self.name(name);
-        self.fields(known, visitor)
+        self.behind(name).entries(known, visitor)
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -241,82 +224,33 @@ impl<'de> de::Deserializer<'de> for &mut Reader<'_> {
     }
 }
 
-/// What stands between two signs.
-struct Items<'r, 't> {
-    reader: &'r mut Reader<'t>,
-    close: &'static str,
-    /// The names that can stand here; any if empty.
-    known: &'static [&'static str],
-}
+impl IntoDeserializer<'_, Unreadable> for Text<'_> {
+    type Deserializer = Self;
 
-impl Items<'_, '_> {
-    fn is_over(&self) -> bool {
-        self.reader.rest.trim_start().starts_with(self.close)
-    }
-
-    /// Reads an item, and the comma behind it.
-    fn item<'de, S: DeserializeSeed<'de>>(&mut self, seed: S) -> Read<S::Value> {
-        let value = seed.deserialize(&mut *self.reader)?;
-        if !self.reader.skip(",") && !self.is_over() {
-            self.reader.expect(self.close)?;
-        }
-        Ok(value)
-    }
-
-    fn end<T>(self, value: T) -> Read<T> {
-        self.reader.expect(self.close).map(|()| value)
+    fn into_deserializer(self) -> Self {
+        self
     }
 }
 
-impl<'de> de::SeqAccess<'de> for &mut Items<'_, '_> {
-    type Error = Unreadable;
-
-    fn next_element_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Read<Option<S::Value>> {
-        if self.is_over() { Ok(None) } else { self.item(seed).map(Some) }
-    }
-}
-
-impl<'de> de::MapAccess<'de> for &mut Items<'_, '_> {
-    type Error = Unreadable;
-
-    fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Read<Option<S::Value>> {
-        if self.is_over() {
-            return Ok(None);
-        }
-        let name = Reader { rest: self.reader.rest }.word();
-        if !self.known.is_empty() && !self.known.contains(&name) {
-            return Err(de::Error::unknown_field(name, self.known));
-        }
-        let key = seed.deserialize(&mut *self.reader)?;
-        self.reader.expect(":").map(|()| Some(key))
-    }
-
-    fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Read<S::Value> {
-        self.item(seed)
-    }
-}
-
-impl<'de> de::EnumAccess<'de> for &mut Reader<'_> {
+impl<'de> de::EnumAccess<'de> for Text<'_> {
     type Error = Unreadable;
     type Variant = Self;
 
     fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Read<(S::Value, Self)> {
-        let name: StrDeserializer<'_, Unreadable> = self.word().into_deserializer();
-        Ok((seed.deserialize(name)?, self))
+        let (name, rest) = self.named();
+        Ok((seed.deserialize(StrDeserializer::<Unreadable>::new(name))?, rest))
     }
 }
 
-impl<'de> de::VariantAccess<'de> for &mut Reader<'_> {
+impl<'de> de::VariantAccess<'de> for Text<'_> {
     type Error = Unreadable;
 
     fn unit_variant(self) -> Read<()> {
-        Ok(())
+        self.end()
     }
 
     fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Read<S::Value> {
-        self.expect("(")?;
-        let value = seed.deserialize(&mut *self)?;
-        self.expect(")").map(|()| value)
+        seed.deserialize(self.inner("(")?)
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, len: usize, visitor: V) -> Read<V::Value> {
@@ -324,7 +258,7 @@ impl<'de> de::VariantAccess<'de> for &mut Reader<'_> {
     }
 
     fn struct_variant<V: Visitor<'de>>(self, known: &'static [&'static str], visitor: V) -> Read<V::Value> {
-        self.fields(known, visitor)
+        self.entries(known, visitor)
     }
 }
 
@@ -374,7 +308,7 @@ mod tests {
         let why = Some("a \"quoted\" (and bracketed), \\ line\n\u{7}\0ü'".to_owned());
         comes_back(Op::Many { keys: vec![Key(1), Key(2)], why, wait: Span::from_micros(1_500) });
         comes_back(Op::Many { keys: Vec::new(), why: None, wait: Span::ZERO });
-        let map = BTreeMap::from([(1, (true, '\'')), (2, (false, ','))]);
+        let map = BTreeMap::from([(1, (true, '\'')), (2, (false, ',')), (3, (true, '"')), (4, (true, ')'))]);
         comes_back(Op::All(map, BTreeSet::from([i128::MIN, 3]), [1, 2], ()));
         comes_back(Named { op: Op::Look, nothing: Nothing, pair: Pair(Some(Some(Key(1))), 5) });
         comes_back(Pair(None, 2));
@@ -387,7 +321,8 @@ mod tests {
         assert_eq!(refused("Get"), "expected `(` and found `the end`");
         assert_eq!(refused("Get(x)"), "invalid type: string \"x\", expected u8");
         assert_eq!(refused("Get(300)"), "invalid value: integer `300`, expected u8");
-        assert_eq!(refused("Put(1 2)"), "expected `)` and found `2)`");
+        assert_eq!(refused("Put(1 2)"), "invalid type: string \"1 2\", expected u64");
+        assert_eq!(refused("Get(7]"), "a bracket or a quote is not closed in `(7]`");
         assert_eq!(refused("Many { keys: [Key(1)] }"), "missing field `wait`");
         assert_eq!(refused("Many { key: 1 }"), "unknown field `key`, expected one of `keys`, `why`, `wait`");
         for text in ["", "(", "Get(", "Get()", "Many {", "Many { keys: [", "Many { keys: [], why: Some(\"", "All({1"] {

@@ -141,7 +141,7 @@ pub enum Statistic {
     Mean,
     /// The value that so many thousandths of the measurements do not exceed.
     Quantile(u32),
-    /// The longest of so many trials. That is a draw of chance itself, and what was published is one such draw: its median,
+    /// The longest of so many trials. That is a random draw itself, and what was published is one such draw: its median,
     /// and the interval in which 90 of 100 such draws lie. It takes twenty times so many trials to say.
     LongestOf(u32),
     /// The share of trials that took longer than this, those without an end included.

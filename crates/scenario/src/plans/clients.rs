@@ -1,4 +1,4 @@
-//! Faults of a drawn plan that strike clients.
+//! Faults of a drawn plan that target clients.
 //!
 //! A client that restarts has forgotten its request numbers and leaves its transactions open. A client that was paused acts on a lease
 //! that has ended. No fault of a server has these effects.
@@ -16,7 +16,7 @@ const AWAY: SpanRange = SpanRange { min: MOMENT, max: Span::from_secs(1) };
 
 /// Draws crashes and pauses of these clients, which are over at `end`.
 ///
-/// A file must not strike a node that is down. So the faults of one client do not overlap, and none are drawn if the `written` faults
+/// A file must not target a node that is down. So the faults of one client do not overlap, and none are drawn if the `written` faults
 /// name any nodes to crash or pause.
 pub(super) fn draw(clients: &[String], written: &[FaultTable], end: Span, rng: &mut Stream) -> Vec<FaultTable> {
     let mut stopped = written.iter().flat_map(|fault| [&fault.crash, &fault.pause]).flatten();

@@ -60,7 +60,7 @@ const STEP: SpanRange = SpanRange { min: Span::from_millis(10), max: Span::from_
 const WRONG: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::from_secs(2) };
 
 /// Steps of the clocks of some servers or of all clients, one after the other, until `end`. Two plans of three have none, because no time
-/// is calm while a clock is wrong.
+/// is fault-free while a clock is wrong.
 pub(super) fn steps(targets: &Candidates, end: Span, rng: &mut Stream) -> Vec<FaultTable> {
     let mut faults = Vec::new();
     if rng.below(3) > 0 {

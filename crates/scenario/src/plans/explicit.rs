@@ -5,25 +5,25 @@
 
 use crate::faults::kinds::Whom;
 use crate::faults::table::FaultTable;
-use crate::faults::times::{MOST_FAULTS, strikes};
+use crate::faults::times::{MOST_FAULTS, begin_times};
 use crate::file::own::Common;
 use crate::running::blueprint::Blueprint;
 use crate::running::configured::AnyConfigured;
-use crate::running::struck::EVERY_FAULT;
+use crate::running::effects::EVERY_FAULT;
 use crate::tables::select::Selector;
 use faultlab_core::sim::fault::Targets;
 
-/// The scenario with the faults of its run, `struck` telling whom each of them met.
-pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, struck: &[Vec<Vec<String>>]) -> Common {
+/// The scenario with the faults of its run, `targets` saying which nodes each of them affected.
+pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, targets: &[Vec<Vec<String>>]) -> Common {
     let run = Blueprint::of(file, &settings.about(), settings.nodes(), file.seed);
     let mut single: Vec<FaultTable> = run.timetable.iter().flat_map(|table| singles(table, file)).collect();
-    for (fault, groups) in single.iter_mut().zip(struck) {
+    for (fault, groups) in single.iter_mut().zip(targets) {
         name(fault, groups);
     }
     let mut whole = file.clone();
     (whole.fault, whole.nemesis) = (single, None);
     // A nemesis may miss; a file that says the same fault must admit that it does.
-    if struck.iter().any(|groups| groups.iter().all(Vec::is_empty)) {
+    if targets.iter().any(|groups| groups.iter().all(Vec::is_empty)) {
         allow_misses(&mut whole);
     }
     whole
@@ -37,13 +37,13 @@ pub(super) fn allow_misses(file: &mut Common) {
     }
 }
 
-/// A fault for each time that it strikes.
+/// A fault for each time that it begins.
 fn singles(table: &FaultTable, file: &Common) -> Vec<FaultTable> {
-    let moments = strikes(table, file.duration).take(MOST_FAULTS);
+    let moments = begin_times(table, file.duration).take(MOST_FAULTS);
     moments.map(|at| FaultTable { at, every: None, until: None, ..table.clone() }).collect()
 }
 
-/// Writes the names of those whom the fault struck.
+/// Writes the names of the fault's targets.
 fn name(fault: &mut FaultTable, groups: &[Vec<String>]) {
     if groups.is_empty() || groups.iter().any(Vec::is_empty) {
         return;

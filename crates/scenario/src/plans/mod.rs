@@ -18,7 +18,7 @@ mod zombies;
 
 use super::faults::spread::log_uniform;
 use super::faults::targets::Candidates;
-use super::faults::times::{MOST_FAULTS, strikes};
+use super::faults::times::{MOST_FAULTS, begin_times};
 use super::file::own::Common;
 use super::pattern::Tolerance;
 use super::pattern::class::Class;
@@ -107,10 +107,10 @@ pub(super) fn draw(
     // A run takes no more faults than these, and one of ten minutes would get many times as many.
     let mut begun = 0;
     plan.fault.retain(|fault| {
-        begun += strikes(fault, file.duration).count();
+        begun += begin_times(fault, file.duration).count();
         begun <= MOST_FAULTS
     });
-    expect_less(&mut plan.expect, &settings.claims());
+    expect_less(&mut plan.expect, &settings.properties());
     // A drawn fault may have no effect.
     if class >= Class::Faults && !plan.fault.is_empty() {
         allow_misses(&mut plan);
@@ -118,8 +118,8 @@ pub(super) fn draw(
     (plan, settings)
 }
 
-/// The bounds that a file expects are meant for the file as it stands, and so is every claim that a system recovers in time. Under
-/// harsher conditions only the pattern's other `claims` count, both in a sweep and when one of its plans is run by itself.
+/// The bounds that a file expects are meant for the file as it stands, and so is every property of recovery in time. Under
+/// harsher conditions only the pattern's other properties count, both in a sweep and when one of its plans is run by itself.
 fn expect_less(expect: &mut Expect, claims: &[Property]) {
     expect.bounds.clear();
     expect.settles_within = None;
@@ -143,7 +143,7 @@ fn troubles(
 ) {
     let mut drawn = faults::draw(class, targets, end, &mut rng(Quantity::Faults));
     // Syncs that take no time can be neither stalled nor slow, and a file that says so is refused.
-    if plan.disk.sync.law().is_zero() {
+    if plan.disk.sync.distribution().is_zero() {
         drawn.retain(|fault| fault.stall.is_none() && fault.slow.is_none());
     }
     plan.fault.append(&mut drawn);
@@ -186,7 +186,7 @@ fn disks(
         }
     }
     // Where syncs take no time nothing is ever lost, and a file that says more is refused.
-    if !says("disk", "on_crash") && !plan.disk.sync.law().is_zero() {
+    if !says("disk", "on_crash") && !plan.disk.sync.distribution().is_zero() {
         plan.disk.on_crash = match on_crash {
             OnCrashSetting::Subset if !tolerance.any_write_lost => OnCrashSetting::Prefix,
             on_crash => on_crash,
@@ -222,7 +222,7 @@ fn quiet_from(file: &Common) -> Span {
     Span::from_nanos(file.duration.as_nanos().saturating_sub(tail))
 }
 
-/// How messages travel: calmly with a few losses, or with each kind of trouble by the toss of a coin.
+/// How messages travel: mostly well with a few losses, or with each kind of trouble by the toss of a coin.
 fn network(network: &mut NetworkTable, class: Class, rng: &mut Stream, says: &dyn Fn(&str) -> bool) {
     let rough = matches!(class, Class::Swarm | Class::Storm);
     let mut share = |most: u32| match rough {

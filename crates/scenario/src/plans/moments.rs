@@ -62,7 +62,7 @@ fn aimed(messages: &[&'static str], patience: Span, end: Span, rng: &mut Stream)
     fault.until.is_some_and(|until| until > at).then_some(fault)
 }
 
-/// A server that restarts while others are cut off, from `at` on for as long as that `lasts`: one of those that are most worth striking,
+/// A server that restarts while others are cut off, from `at` on for as long as that `lasts`: one of those that are most worth targeting,
 /// or any.
 pub(super) fn restart(targets: &Candidates, at: Span, lasts: Span, rng: &mut Stream) -> FaultTable {
     let begin = at + Span::from_nanos(rng.below(lasts.as_nanos()));
@@ -73,7 +73,7 @@ pub(super) fn restart(targets: &Candidates, at: Span, lasts: Span, rng: &mut Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::faults::times::strikes;
+    use crate::faults::times::begin_times;
     use faultlab_core::engine::random::Domain;
 
     #[test]
@@ -88,7 +88,7 @@ mod tests {
             let (kind, wait) = delayed.or(copied).or(awaited).expect("it is aimed");
             met[0] += u32::from(kind.as_deref() == Some("vote"));
             met[1] += u32::from(kind.as_deref() == Some("goodbye"));
-            let last = strikes(&fault, Span::from_secs(10)).last().unwrap();
+            let last = begin_times(&fault, Span::from_secs(10)).last().unwrap();
             latest = latest.max(last + wait + fault.lasts.unwrap());
         }
         assert!(met.iter().all(|count| *count > 80), "{met:?}");

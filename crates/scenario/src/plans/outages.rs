@@ -1,7 +1,7 @@
 //! Plans that end with an outage: servers crash and stay down.
 //!
 //! All other drawn faults end. A system that never replaces a failed server passes them, because it can wait for the restart. In
-//! these plans the other faults end early, so that a long calm shows what the remaining servers do.
+//! these plans the other faults end early, so that a long fault-free period shows what the remaining servers do.
 
 use crate::faults::table::FaultTable;
 use crate::tables::select::Selector;

@@ -2,7 +2,7 @@
 //!
 //! A variant says only what differs: `"with a breaker" = { config.breaker = 5 }`. Its tables are laid over those of the file, setting by
 //! setting; a list replaces a list, and an empty text removes a setting. The result is read like any other scenario, and a mistake in
-//! it is found at its line. All variants have the seed of the file, so chance is the same for all of them.
+//! it is found at its line. All variants have the seed of the file, so the random draws are the same for all of them.
 
 use super::diagnostic::{MOST_PROBLEMS, Problem};
 use schemars::{Schema, json_schema};

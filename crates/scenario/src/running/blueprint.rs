@@ -5,7 +5,7 @@
 
 use crate::faults::nemesis;
 use crate::faults::table::FaultTable;
-use crate::faults::times::{latest_restart, longest_wait, strikes};
+use crate::faults::times::{begin_times, latest_restart, longest_wait};
 use crate::file::OperationTable;
 use crate::file::own::Common;
 use crate::pattern::about::About;
@@ -74,7 +74,7 @@ impl Blueprint {
             seed,
             duration: file.duration,
             machines: machines(file, &nodes),
-            sync: file.disk.sync.law().clone(),
+            sync: file.disk.sync.distribution().clone(),
             network: link_settings(&file.network),
             links: links(&file.network, &nodes),
             order: file.network.order.as_ref().map(OrderTable::order),
@@ -109,7 +109,7 @@ pub(crate) fn place_in_regions(nodes: &mut [NodeInfo], regions: &BTreeMap<String
 
 fn link_settings(network: &NetworkTable) -> LinkSettings {
     LinkSettings {
-        latency: network.latency.law().clone(),
+        latency: network.latency.distribution().clone(),
         loss: network.loss,
         duplicate: network.duplicate,
         reorder: network.reorder,
@@ -139,7 +139,7 @@ fn links(network: &NetworkTable, infos: &[NodeInfo]) -> Vec<(NodeId, NodeId, Lin
 fn override_link(settings: &mut LinkSettings, table: &LinkTable) {
     let LinkTable { latency, loss, duplicate, reorder, reorder_delay, fifo, bandwidth, queue, .. } = table;
     if let Some(latency) = latency {
-        settings.latency = latency.law().clone();
+        settings.latency = latency.distribution().clone();
     }
     settings.loss = loss.unwrap_or(settings.loss);
     settings.duplicate = duplicate.unwrap_or(settings.duplicate);
@@ -158,7 +158,7 @@ fn faults(tables: &[FaultTable], duration: Span) -> (Vec<Fault>, Of<Moment>, Of<
     for table in tables {
         let Some(action) = table.kinds().find_map(|kind| (kind.action)(table)) else { continue };
         let late = table.late_copy.as_ref().map(|copy| copy.by);
-        for at in strikes(table, duration) {
+        for at in begin_times(table, duration) {
             moments.extend(table.upon.as_ref().map(|upon| (faults.len(), upon.moment())));
             late_copies.extend(late.map(|by| (faults.len(), by)));
             faults.push(Fault { at: Time::ZERO + at, lasts: table.lasts, action: action.clone() });
@@ -185,7 +185,7 @@ fn timetable(file: &Common, about: &About, nodes: &[NodeInfo], seed: u64) -> Vec
 /// When the last fault ends; one that never ends counts from its beginning.
 pub(crate) fn settled(file: &Common) -> Span {
     let ends = file.fault.iter().map(|fault| {
-        let last = strikes(fault, file.duration).last().unwrap_or(fault.at);
+        let last = begin_times(fault, file.duration).last().unwrap_or(fault.at);
         last + longest_wait(fault, file.duration) + fault.lasts.unwrap_or(Span::ZERO) + latest_restart(fault)
     });
     let nemesis = file.nemesis.as_ref().map(|nemesis| nemesis.end(file.duration));

@@ -17,13 +17,13 @@ use crate::reading::reader;
 use faultlab_check::exhaustive::replay::Replay;
 use faultlab_check::exhaustive::subject::{Subject, Typed};
 use faultlab_check::violation::{Scene, events_of};
-use faultlab_check::{Judge, Judged, Monitor, Progress, Property, Settling, claims_of};
+use faultlab_check::{Judge, Judged, Monitor, Progress, Property, Settling, properties_of};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, RecordKind, Recorder, Sink, Track};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::workload::{Asking, Load};
-use faultlab_core::sim::{End, Setup, Stats, Strike, World};
+use faultlab_core::sim::{End, FaultEffect, Setup, Stats, World};
 use faultlab_history::history::History;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
@@ -48,7 +48,7 @@ pub(crate) struct Ran {
     pub(crate) judged: Vec<Judged>,
     pub(crate) stats: Stats,
     pub(super) digest: Digest,
-    pub(crate) strikes: Vec<Strike>,
+    pub(crate) fault_effects: Vec<FaultEffect>,
     pub(super) last_record: RecordId,
     /// What only a run with records has.
     pub(crate) kept: Option<Kept>,
@@ -57,8 +57,8 @@ pub(crate) struct Ran {
 /// What a run leaves if its records are kept.
 pub(crate) struct Kept {
     pub(super) recorder: Recorder,
-    /// The nodes that each fault struck, in groups.
-    pub(crate) struck: Vec<Vec<Vec<NodeId>>>,
+    /// The targets of each fault, in groups.
+    pub(crate) targets: Vec<Vec<Vec<NodeId>>>,
     pub(crate) gauges: Vec<Track>,
     pub(crate) history: Option<History>,
 }
@@ -73,7 +73,7 @@ pub(crate) trait AnyConfigured: Send + Sync {
     /// The servers and clients, before they are placed in regions.
     fn nodes(&self) -> Vec<NodeInfo>;
     /// The pattern's own properties.
-    fn claims(&self) -> Vec<Property>;
+    fn properties(&self) -> Vec<Property>;
     fn tolerance(&self) -> Tolerance;
     /// Whether a client can be asked for the operation that a text describes.
     fn check_op(&self, text: &str) -> Result<(), Refusal>;
@@ -227,10 +227,10 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         P::cluster(&self.config, &self.load).infos().cloned().collect()
     }
 
-    fn claims(&self) -> Vec<Property> {
+    fn properties(&self) -> Vec<Property> {
         let mut monitors = P::monitors(&self.config, &self.load);
         monitors.extend(self.added.monitors());
-        claims_of(&monitors)
+        properties_of(&monitors)
     }
 
     fn tolerance(&self) -> Tolerance {
@@ -286,7 +286,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
         let kept = recorder.map(|recorder| Kept {
             recorder,
-            struck: (0..run.faults.len()).map(|fault| world.struck(fault).to_vec()).collect(),
+            targets: (0..run.faults.len()).map(|fault| world.fault_targets(fault).to_vec()).collect(),
             gauges: watch.map(Watch::tracks).unwrap_or_default(),
             history,
         });
@@ -295,7 +295,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
             ended: world.now(),
             judged,
             digest: world.digest(),
-            strikes: world.strikes().collect(),
+            fault_effects: world.fault_effects().collect(),
             last_record: world.last_record(),
             kept,
             stats: world.into_stats().with_remarks(remarks),

@@ -1,13 +1,13 @@
 //! Running a scenario: what the run is, the run itself, and the report on it.
 //!
 //! `blueprint` is made once for a run. `configured` builds the world of a pattern from it; it is the only part that is compiled for
-//! each pattern. `run` judges what the run left, `struck` and `troubles` say which faults had an effect, and `summary` is the report
+//! each pattern. `run` judges what the run left, `effects` and `troubles` say which faults had an effect, and `summary` is the report
 //! for programs.
 
 pub(super) mod blueprint;
 pub(super) mod checking;
 pub(super) mod configured;
+pub(super) mod effects;
 pub(super) mod run;
-pub(super) mod struck;
 pub(super) mod summary;
 pub mod troubles;

@@ -2,7 +2,7 @@
 
 use super::blueprint::Blueprint;
 use super::configured::{AnyConfigured, Ran};
-use super::struck::{self, DrawnFault, FaultReport};
+use super::effects::{self, DrawnFault, FaultReport};
 use super::troubles;
 use crate::file::own::Common;
 use crate::pattern::about::About;
@@ -100,7 +100,7 @@ pub struct RunReport {
     pub counters: BTreeMap<&'static str, u64>,
     /// The digest of the run.
     pub digest: Digest,
-    /// For each fault of the timetable the names of those struck, in groups, if a trace was kept.
+    /// For each fault of the timetable the names of its targets, in groups, if a trace was kept.
     pub struck: Vec<Vec<Vec<String>>>,
     /// How many faults of each kind had an effect: see [`troubles`](super::troubles).
     pub troubles: BTreeMap<&'static str, u64>,
@@ -143,8 +143,8 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
-    let faults = struck::reports(file, ran.strikes.iter().copied());
-    let judged = ran.judged.into_iter().chain(struck::judged(&faults));
+    let faults = effects::reports(file, ran.fault_effects.iter().copied());
+    let judged = ran.judged.into_iter().chain(effects::judged(&faults));
     let properties: Vec<_> = judged.map(|judged| weigh(judged, file)).collect();
     let expectations = bounds(file, about, &ran.stats, ran.end);
     let zeros = about.counters.iter().map(|counter| (counter.name, 0));
@@ -164,7 +164,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         counters: zeros.chain(ran.stats.notes()).collect(),
         digest: ran.digest,
         struck: Vec::new(),
-        troubles: troubles::of(&file.network, &run.faults, &ran.strikes, &ran.stats),
+        troubles: troubles::of(&file.network, &run.faults, &ran.fault_effects, &ran.stats),
         gauges: Vec::new(),
         trace: None,
         failures: Vec::new(),
@@ -173,8 +173,8 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     };
     if let Some(kept) = ran.kept {
         let names = |group: &Vec<NodeId>| group.iter().map(|node| run.nodes[node.index()].name.clone()).collect();
-        report.struck = kept.struck.iter().map(|groups| groups.iter().map(names).collect()).collect();
-        report.nemesis = struck::drawn(file, &run.timetable, &report.struck);
+        report.struck = kept.targets.iter().map(|groups| groups.iter().map(names).collect()).collect();
+        report.nemesis = effects::drawn(file, &run.timetable, &report.struck);
         let group = |track: &Track| groups::summed(&run.nodes, &kept.gauges, track);
         let name = |track: &Track| group(track).unwrap_or(&run.nodes[track.node.index()].name).to_owned();
         let gauge = |track: &Track| GaugeReport::of(track, name(track));

@@ -2,8 +2,8 @@
 //!
 //! Nothing in it depends on the machine or the clock on its wall, so the same run leaves the same bytes.
 
+use super::effects::{DrawnFault, FaultReport};
 use super::run::{Expectation, PropertyReport, RunReport, Status};
-use super::struck::{DrawnFault, FaultReport};
 use crate::pattern::gauge::GaugeReport;
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Span;
@@ -114,12 +114,12 @@ pub struct OperationSummary {
     failed: u64,
     unknown: u64,
     open: u64,
-    /// Operations that ended well, in 1,000 seconds of simulated time.
+    /// Operations that succeeded, in 1,000 seconds of simulated time.
     per_kilosecond: u64,
     latency_p50_ns: Option<u64>,
     latency_p99_ns: Option<u64>,
     latency_max_ns: Option<u64>,
-    /// The share of half-second windows in which an operation ended well, in parts per million.
+    /// The share of half-second windows in which an operation succeeded, in parts per million.
     availability_ppm: Option<u32>,
     /// What properties have measured besides: counts by what they are about.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -176,7 +176,7 @@ pub struct DrawnSummary {
     at_ns: u64,
     /// `null` is to the end of the run.
     for_ns: Option<u64>,
-    /// The names of those whom it struck, in groups if it was a partition.
+    /// The names of its targets, in groups if it was a partition.
     struck: Vec<Vec<String>>,
 }
 

@@ -5,7 +5,7 @@ use crate::faults::table::FaultTable;
 use crate::tables::network::NetworkTable;
 use faultlab_core::engine::Share;
 use faultlab_core::sim::fault::Fault;
-use faultlab_core::sim::{Stats, Strike};
+use faultlab_core::sim::{FaultEffect, Stats};
 use std::collections::BTreeMap;
 
 /// What the network does to messages throughout a run.
@@ -26,12 +26,12 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 pub(crate) fn of(
     network: &NetworkTable,
     faults: &[Fault],
-    strikes: &[Strike],
+    fault_effects: &[FaultEffect],
     stats: &Stats,
 ) -> BTreeMap<&'static str, u64> {
     let mut counts = BTreeMap::new();
-    for (fault, strike) in faults.iter().zip(strikes) {
-        if strike.met > 0 {
+    for (fault, effect) in faults.iter().zip(fault_effects) {
+        if effect.met > 0 {
             *counts.entry(fault.action.word()).or_default() += 1;
         }
     }

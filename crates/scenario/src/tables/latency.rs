@@ -10,15 +10,15 @@ use serde::{Deserialize, Serialize, Serializer};
 use std::borrow::Cow;
 use std::fmt;
 
-/// A law for lengths of time as written: a length, a range, an exponential law by its mean, or a long tail by its median and its 99th
+/// A distribution for lengths of time as written: a length, a range, an exponential distribution by its mean, or a long tail by its median and its 99th
 /// percentile.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Latency {
-    law: Distribution,
+    distribution: Distribution,
     written: Written,
 }
 
-/// How a law was written.
+/// How a distribution was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Written {
     Range(SpanRange),
@@ -37,7 +37,7 @@ struct LongTail {
     p99: Span,
 }
 
-/// A law as a table: by its mean, or by its median and its p99.
+/// A distribution as a table: by its mean, or by its median and its p99.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Numbers {
@@ -47,21 +47,21 @@ struct Numbers {
 }
 
 impl Latency {
-    /// The exponential law with this mean: most lengths are short, and some are several times the mean. Service times and the gaps
+    /// The exponential distribution with this mean: most lengths are short, and some are several times the mean. Service times and the gaps
     /// between independent requests are often assumed to follow it.
     pub fn exponential(mean: Span) -> Self {
-        Self { law: Distribution::memoryless(mean), written: Written::Exponential(Exponential { mean }) }
+        Self { distribution: Distribution::memoryless(mean), written: Written::Exponential(Exponential { mean }) }
     }
 
-    /// The law.
-    pub fn law(&self) -> &Distribution {
-        &self.law
+    /// The distribution from which lengths are drawn.
+    pub fn distribution(&self) -> &Distribution {
+        &self.distribution
     }
 }
 
 impl From<SpanRange> for Latency {
     fn from(range: SpanRange) -> Self {
-        Self { law: range.into(), written: Written::Range(range) }
+        Self { distribution: range.into(), written: Written::Range(range) }
     }
 }
 
@@ -101,7 +101,7 @@ impl<'de> Visitor<'de> for LatencyVisitor {
         match mean {
             Some(_) if median.is_some() || p99.is_some() => {
                 return Err(de::Error::custom(
-                    "`mean` stands alone: the law is exponential, which fixes the median and the p99",
+                    "`mean` stands alone: the distribution is exponential, which fixes the median and the p99",
                 ));
             }
             Some(Span::ZERO) => return Err(de::Error::custom("a mean of 0s makes every length 0s: write \"0s\"")),
@@ -115,7 +115,7 @@ impl<'de> Visitor<'de> for LatencyVisitor {
             let text = format!("a long tail needs 0 < median <= p99, but the median is {median} and the p99 {p99}");
             return Err(de::Error::custom(text));
         }
-        Ok(Latency { law: tail::log_normal(median, p99), written: Written::LongTail(tail) })
+        Ok(Latency { distribution: tail::log_normal(median, p99), written: Written::LongTail(tail) })
     }
 }
 
@@ -134,7 +134,7 @@ impl JsonSchema for Latency {
         let range = generator.subschema_for::<SpanRange>();
         let span = generator.subschema_for::<Span>();
         json_schema!({
-            "description": "How long something takes: a length, a range, an exponential law by its mean, or a long tail by its median and 99th percentile",
+            "description": "How long something takes: a length, a range, an exponential distribution by its mean, or a long tail by its median and 99th percentile",
             "anyOf": [
                 range,
                 {
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_law_is_written_as_it_was_read() {
+    fn a_distribution_is_written_as_it_was_read() {
         for time in ["\"5ms\"", "\"1ms..8ms\"", "{ mean = \"8ms\" }", "{ median = \"2ms\", p99 = \"40ms\" }"] {
             let file = read(time).unwrap();
             assert_eq!(toml::from_str::<File>(&toml::to_string(&file).unwrap()).unwrap(), file, "{time}");
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_that_is_no_law_is_refused_with_a_way_out() {
+    fn a_table_that_is_no_distribution_is_refused_with_a_way_out() {
         let said = |time: &str| read(time).unwrap_err();
         assert_eq!(said("{ mean = \"0s\" }"), "a mean of 0s makes every length 0s: write \"0s\"");
         assert!(said("{ mean = \"5ms\", p99 = \"9ms\" }").starts_with("`mean` stands alone"));

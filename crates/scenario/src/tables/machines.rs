@@ -97,7 +97,7 @@ pub(crate) fn problems(nodes: &NodesTable, disk: &DiskTable) -> Vec<(&'static [&
         problems.push((&["nodes", "work"], message, "write such as work = \"200us\""));
     }
     let DiskTable { sync, on_crash, barrier, lying_sync } = disk;
-    if sync.law().is_zero() {
+    if sync.distribution().is_zero() {
         let help = "give syncs a length, such as sync = \"1ms\"";
         if *on_crash != OnCrashSetting::Lose && lying_sync.is_none() {
             let message = "every write is durable at once, so a crash finds nothing to keep or to lose";

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkTable {
-    /// How long a message travels: "5ms", "1ms..8ms", { mean = "3ms" } for an exponential law, or
+    /// How long a message travels: "5ms", "1ms..8ms", { mean = "3ms" } for an exponential distribution, or
     /// { median = "2ms", p99 = "40ms" } for a long tail.
     pub latency: Latency,
     /// The ratio of messages that are lost.

@@ -6,7 +6,7 @@ use faultlab_core::sim::schedule::{Cue, Label, Schedule, Scheduled};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Every event of the run, in place of chance. A message that no step receives is lost. `faultlab check` writes this table.
+/// Every event of the run, in place of random choices. A message that no step receives is lost. `faultlab check` writes this table.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ScheduleTable {

@@ -1,4 +1,4 @@
-//! Whom faults strike and which links are meant, as written in a file.
+//! Which nodes faults target and which links are meant, as written in a file.
 
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::sim::fault::Targets;

@@ -1,4 +1,4 @@
-//! The long tail: a log-normal law given by its median and its 99th percentile, as a table of integers.
+//! The long tail: a log-normal distribution given by its median and its 99th percentile, as a table of integers.
 //!
 //! A network's latency is mostly near its median and sometimes many times that. If the logarithm is normal, the
 //! quantile of a share `p` is `median * exp(sigma * z(p))` with `sigma = ln(p99 / median) / z(0.99)`. The table is made
@@ -13,7 +13,7 @@ const STEPS: u32 = 1024;
 /// The normal quantile of 0.99.
 const Z_99: f64 = 2.326_347_874_040_841;
 
-/// The law with this median and this 99th percentile.
+/// The distribution with this median and this 99th percentile.
 pub(super) fn log_normal(median: Span, p99: Span) -> Distribution {
     let (median, p99) = (median.as_nanos() as f64, p99.as_nanos() as f64);
     let sigma = libm::log(p99 / median) / Z_99;
@@ -45,14 +45,14 @@ fn normal_quantile(share: f64) -> f64 {
 mod tests {
     use super::*;
     use faultlab_core::engine::metrics::Histogram;
-    use faultlab_core::engine::random::{Domain, Fate};
+    use faultlab_core::engine::random::{Domain, Draws};
 
     #[test]
     fn draws_have_the_median_and_the_p99_that_were_asked_for() {
-        let law = log_normal(Span::from_millis(2), Span::from_millis(40));
+        let distribution = log_normal(Span::from_millis(2), Span::from_millis(40));
         let mut drawn = Histogram::default();
-        let key = Fate::key(1, Domain::Link, 0);
-        (0..100_000).for_each(|n| drawn.record(law.draw(Fate::of(key, n).bits(0))));
+        let key = Draws::key(1, Domain::Link, 0);
+        (0..100_000).for_each(|n| drawn.record(distribution.draw(Draws::of(key, n).bits(0))));
         let near = |per_mille, millis: u64| {
             let got = drawn.quantile(per_mille).unwrap().as_nanos();
             assert!(got.abs_diff(millis * 1_000_000) < millis * 60_000, "{per_mille}: {got} ns, expected {millis} ms");

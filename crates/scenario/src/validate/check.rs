@@ -1,6 +1,6 @@
 //! Bounds of a check that contradict each other, and schedules that no run can follow.
 
-use super::{Collector, names_nobody, node_names};
+use super::{Collector, no_such_node, node_names};
 use crate::file::own::Common;
 use crate::pattern::about::About;
 use crate::reading::diagnostic::help_for;
@@ -55,7 +55,7 @@ fn selectors(check: &CheckTable, infos: &[NodeInfo], found: &mut Collector<'_>) 
         };
         let are_servers = nodes.iter().all(|node| !infos[*node].client);
         if nodes.is_empty() {
-            names_nobody(&place, selector, infos, found);
+            no_such_node(&place, selector, infos, found);
         } else if key == "alike" && !(are_servers && (2..=MOST_ALIKE).contains(&nodes.len())) {
             let message = format!("`alike` must name 2 to {MOST_ALIKE} servers, and no client");
             found.add(&place, message, "write such as alike = [\"n2\", \"n3\"]");

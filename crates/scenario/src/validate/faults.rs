@@ -1,9 +1,9 @@
 //! Faults outside the run, without effect, or without nodes.
 
-use super::{Collector, names_nobody};
+use super::{Collector, no_such_node};
 use crate::faults::kinds::{FaultKind, Tables, Whom, messages};
 use crate::faults::table::FaultTable;
-use crate::faults::times::{MOST_FAULTS, strikes};
+use crate::faults::times::{MOST_FAULTS, begin_times};
 use crate::file::own::Common;
 use crate::pattern::about::About;
 use crate::reading::diagnostic::help_for;
@@ -67,7 +67,7 @@ fn keys(kinds: impl Iterator<Item = &'static FaultKind>) -> Vec<&'static str> {
 
 /// Whether the faults begin more often than a run allows. Then nothing else about them is worth a look.
 pub(super) fn too_many(file: &Common, found: &mut Collector<'_>) -> bool {
-    let begin = file.fault.iter().flat_map(|fault| strikes(fault, file.duration));
+    let begin = file.fault.iter().flat_map(|fault| begin_times(fault, file.duration));
     let too_many = begin.take(MOST_FAULTS + 1).count() > MOST_FAULTS;
     if too_many {
         let message = format!("the faults of this file begin more than {} times", MOST_FAULTS);
@@ -230,7 +230,7 @@ fn some_of(place: &[&str], some: &SomeOf, about: &About, infos: &[NodeInfo], fou
     if let Some(region) = &some.region {
         let region = Selector(Targets::Region(region.clone()));
         if !region.0.can_match(infos.iter().filter(|info| !info.client)) {
-            names_nobody(place, &region, infos, found);
+            no_such_node(place, &region, infos, found);
         }
     }
     if some.count == Some(0) {
@@ -278,11 +278,11 @@ pub(super) fn victim(
                         );
                         found.add(&place, format!("`{name}` is a role, not a node"), help);
                     }
-                    false => names_nobody(&place, &one, infos, found),
+                    false => no_such_node(&place, &one, infos, found),
                 }
             }
         }
-        who if !who.can_match(infos.iter()) => names_nobody(place, selector, infos, found),
+        who if !who.can_match(infos.iter()) => no_such_node(place, selector, infos, found),
         _ => {}
     }
 }

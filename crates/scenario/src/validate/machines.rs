@@ -1,6 +1,6 @@
 //! Settings of nodes, disks and clocks that cannot be meant.
 
-use super::{Collector, names_nobody};
+use super::{Collector, no_such_node};
 use crate::file::own::Common;
 use crate::tables::machines;
 use crate::tables::select::Selector;
@@ -33,7 +33,7 @@ pub(super) fn owners(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_
 fn owner(place: &[&str], selector: &Selector, what: &str, infos: &[NodeInfo], found: &mut Collector<'_>) {
     match selector.fixed_nodes(infos) {
         Some(nodes) if !nodes.is_empty() => {}
-        Some(_) => names_nobody(place, selector, infos, found),
+        Some(_) => no_such_node(place, selector, infos, found),
         None => {
             let help = "use names, globs, a region, or \"all\"";
             found.add(

@@ -11,11 +11,12 @@ use super::pattern::about::About;
 use super::reading::diagnostic::{Problem, help_for};
 use super::running::blueprint;
 use super::running::configured::AnyConfigured;
-use super::running::struck::EVERY_FAULT;
+use super::running::effects::EVERY_FAULT;
 use super::tables::expect::Limit;
 use super::tables::measure::Unit;
 use super::tables::select::Selector;
 use faultlab_check::exhaustive::replay::{FOLLOWED, LIVE};
+use faultlab_check::former;
 use faultlab_check::{NO_PANIC, PROGRESS, SETTLING};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::sim::fault::Targets;
@@ -43,7 +44,7 @@ pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Loca
     for problem in settings.problems() {
         found.add(&problem.path, problem.message, problem.help);
     }
-    for mistake in settings.mistakes(file.network.latency.law().draw(0)) {
+    for mistake in settings.mistakes(file.network.latency.distribution().draw(0)) {
         let path: Vec<&str> = mistake.path.iter().map(String::as_str).collect();
         found.add(&path, mistake.message, mistake.help);
     }
@@ -72,7 +73,7 @@ pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Loca
     }
     faults::timetables(file, &about, &mut found);
     // Whatever needs the cluster comes only after the settings from which it is built are known to be sane.
-    let claims: Option<Vec<&str>> = match settings_are_sane {
+    let properties: Option<Vec<&str>> = match settings_are_sane {
         true => {
             let mut infos = settings.nodes();
             blueprint::place_in_regions(&mut infos, &file.regions);
@@ -88,12 +89,12 @@ pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Loca
                 file.schedule.iter().flat_map(|table| [Some(FOLLOWED.name), table.repeats_after.map(|_| LIVE.name)]);
             let settling = file.expect.settle.as_ref().map(|_| SETTLING.name);
             let progress = file.expect.settles_within.map(|_| PROGRESS.name);
-            let own = settings.claims().into_iter().map(|claim| claim.name).chain(scheduled.flatten());
+            let own = settings.properties().into_iter().map(|property| property.name).chain(scheduled.flatten());
             Some(own.chain(settling).chain(progress).chain([NO_PANIC.name, EVERY_FAULT.name]).collect())
         }
         false => None,
     };
-    expectations(file, claims, &about, &mut found);
+    expectations(file, properties, &about, &mut found);
     found.problems
 }
 
@@ -128,7 +129,7 @@ fn links(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
             let place = ["network", "link", &index.to_string(), end];
             match selector.fixed_nodes(infos) {
                 Some(nodes) if !nodes.is_empty() => {}
-                Some(_) => names_nobody(&place, selector, infos, found),
+                Some(_) => no_such_node(&place, selector, infos, found),
                 None => {
                     let help = "links are named before the run begins: use names, globs, a region, or \"all\"";
                     found.add(&place, format!("a link cannot end at {}", selector.0), help);
@@ -138,7 +139,7 @@ fn links(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
     }
 }
 
-fn names_nobody(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: &mut Collector<'_>) {
+fn no_such_node(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let written = selector.0.to_string();
     let help = match &selector.0 {
         Targets::Region(region) => {
@@ -160,11 +161,12 @@ fn names_nobody(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: 
     found.add(place, message, help);
 }
 
-fn expectations(file: &Common, claims: Option<Vec<&str>>, about: &About, found: &mut Collector<'_>) {
+fn expectations(file: &Common, properties: Option<Vec<&str>>, about: &About, found: &mut Collector<'_>) {
     for (key, names) in [("violates", &file.expect.violates), ("ignores", &file.expect.ignores)] {
         for (index, name) in names.iter().enumerate() {
-            if let Some(claims) = claims.as_ref().filter(|claims| !claims.contains(&name.as_str())) {
-                let help = help_for("properties", name, claims.iter().copied());
+            let is_meant = |property: &&str| former::means(about.former_properties, name, property);
+            if let Some(properties) = properties.as_ref().filter(|properties| !properties.iter().any(is_meant)) {
+                let help = help_for("properties", name, properties.iter().copied());
                 found.add(&["expect", key, &index.to_string()], format!("there is no property `{name}`"), help);
             }
         }

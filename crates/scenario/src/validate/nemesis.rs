@@ -1,4 +1,4 @@
-//! A nemesis that contradicts itself, or can never strike.
+//! A nemesis that contradicts itself, or can never inject a fault.
 
 use super::Collector;
 use super::faults::victim;
@@ -30,7 +30,7 @@ pub(super) fn problems(file: &Common, about: &About, infos: &[NodeInfo], found: 
     }
     let servers = infos.iter().filter(|info| !info.client).count() as u32;
     let drawn = |seed| {
-        // The file's own faults may leave no room under this seed; what counts is whether it could ever strike.
+        // The file's own faults may leave no room under this seed; what counts is whether it could ever inject one.
         nemesis
             .draw(&Run {
                 seed,
@@ -102,7 +102,7 @@ fn without_effect(nemesis: &NemesisTable, file: &Common, infos: &[NodeInfo], fou
         found.add(&["nemesis", "kinds"], "a partition needs two servers, and there is one", help);
     }
     let disks = [Kind::SlowDisk, Kind::Stall];
-    if file.disk.sync.law().is_zero() && all().any(|kind| disks.contains(kind)) {
+    if file.disk.sync.distribution().is_zero() && all().any(|kind| disks.contains(kind)) {
         let help = "give syncs a length, such as [disk] sync = \"1ms\", or leave these kinds out";
         found.add(&["nemesis", "kinds"], "syncs take no time, so a slow or stalled disk changes nothing", help);
     }

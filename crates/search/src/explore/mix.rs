@@ -4,7 +4,7 @@
 //! is a mix. The class of a seed follows from the seed and the mix alone: neither the size of a sweep nor the part of it
 //! that is run changes it.
 
-use faultlab_core::engine::random::{Domain, Fate};
+use faultlab_core::engine::random::{Domain, Draws};
 use faultlab_scenario::Class;
 use std::fmt;
 use std::str::FromStr;
@@ -36,7 +36,7 @@ impl Mix {
     /// The class of a seed.
     pub fn class(&self, seed: u64) -> Class {
         let total = self.shares.iter().map(|share| u64::from(*share)).sum();
-        let mut place = Fate::of(Fate::key(seed, Domain::Plan, ENTITY), 0).below(total);
+        let mut place = Draws::of(Draws::key(seed, Domain::Plan, ENTITY), 0).below(total);
         for (class, share) in self.classes() {
             match place.checked_sub(share.into()) {
                 None => return class,

@@ -3,16 +3,16 @@
 //! A sweep asks other questions than a run. A drawn plan is harsher than the file, so what the file expects of itself
 //! (bounds, and how soon the service settles) says nothing about it: only the pattern's properties count. `progress-after-faults`
 //! counts where the file stands as it is written. `ignores` is honoured; what the file `violates` counts like
-//! everything else, because a sweep counts, and does not demonstrate. A *sometimes* claim that did not happen under one
+//! everything else, because a sweep counts, and does not demonstrate. A *sometimes* property that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
+use faultlab_check::{Judged, Kind, PropertyStatus, Verdict, former};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
-use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions, RunReport, Status};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{self, AssertUnwindSafe};
 
 /// What became of one seed. Lengths of time are nanoseconds.
@@ -33,7 +33,7 @@ pub struct Outcome {
     /// Those that could not be decided.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown: Vec<String>,
-    /// The *sometimes* claims, and whether each happened.
+    /// The *sometimes* properties, and whether each happened.
     pub sometimes: BTreeMap<String, bool>,
     /// Events handled.
     pub events: u64,
@@ -49,7 +49,7 @@ pub struct Outcome {
     pub availability_ppm: Option<u32>,
     /// The pattern's counters.
     pub counters: BTreeMap<String, u64>,
-    /// How many times each kind of trouble struck.
+    /// How many times each kind of fault had an effect.
     pub troubles: BTreeMap<String, u64>,
     /// The digest of the run; empty if it came to no end.
     pub digest: String,
@@ -147,6 +147,25 @@ impl Outcome {
             digest: String::new(),
             our_fault: Some(said),
         }
+    }
+
+    /// The same outcome with the present names of properties, where a journal has former ones.
+    #[must_use]
+    pub fn with_present_names(mut self, pattern: &dyn AnyPattern) -> Self {
+        let present = |name: &str| former::present(pattern.former_properties(), name).to_owned();
+        // Several former names can mean one property, which must count once.
+        let mut seen = BTreeSet::new();
+        if let Some(first) = &mut self.first {
+            first.property = present(&first.property);
+            seen.insert(first.property.clone());
+        }
+        for list in [&mut self.others, &mut self.unknown] {
+            *list = list.iter().map(|name| present(name)).filter(|name| seen.insert(name.clone())).collect();
+        }
+        for (name, happened) in std::mem::take(&mut self.sometimes) {
+            *self.sometimes.entry(present(&name)).or_default() |= happened;
+        }
+        self
     }
 
     /// The properties that broke, the first one first.

@@ -16,7 +16,7 @@ use std::time::Duration;
 /// How many seeds for each thread may be done before the oldest that is not.
 const AHEAD: u64 = 64;
 
-/// How often finished runs and a wish to stop are looked for, unless many runs have ended.
+/// How often finished runs and a request to stop are looked for, unless many runs have ended.
 const GLANCE: Duration = Duration::from_millis(50);
 
 /// What is swept.

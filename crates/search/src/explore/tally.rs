@@ -90,7 +90,7 @@ pub struct Example {
     pub seen: String,
 }
 
-/// How often one kind of trouble struck.
+/// How often one kind of fault had an effect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Trouble {
     /// In how many runs.
@@ -116,10 +116,10 @@ impl Tally {
         for (name, happened) in &outcome.sometimes {
             *entry(&mut self.sometimes, name) += u64::from(*happened);
         }
-        for (name, strikes) in &outcome.troubles {
+        for (name, count) in &outcome.troubles {
             let trouble = entry(&mut self.troubles, name);
             trouble.seeds += 1;
-            trouble.strikes += strikes;
+            trouble.strikes += count;
         }
         self.events += u128::from(outcome.events);
         self.measure(outcome);
@@ -193,17 +193,17 @@ impl Tally {
         &self.properties
     }
 
-    /// The *sometimes* claims that happened under no seed.
+    /// The *sometimes* properties that happened under no seed.
     pub fn never_happened(&self) -> impl Iterator<Item = &str> {
         self.sometimes.iter().filter(|(_, seeds)| **seeds == 0).map(|(name, _)| name.as_str())
     }
 
-    /// The kinds of trouble that struck under no seed, although plans may have them.
-    pub fn never_struck(&self) -> impl Iterator<Item = &'static str> {
+    /// The kinds of faults that had an effect under no seed, although plans may have them.
+    pub fn never_injected(&self) -> impl Iterator<Item = &'static str> {
         self.missing(true)
     }
 
-    /// The kinds of trouble that struck under no seed because no plan has them, unless the scenario itself does.
+    /// The kinds of faults that had an effect under no seed because no plan has them, unless the scenario itself does.
     pub fn never_drawn(&self) -> impl Iterator<Item = &'static str> {
         self.missing(false)
     }
@@ -282,9 +282,9 @@ pub struct Summary {
     pub classes: BTreeMap<Class, Verdicts>,
     /// The properties that broke, or that could not be decided.
     pub properties: BTreeMap<String, PropertySummary>,
-    /// By *sometimes* claim, under how many seeds it happened.
+    /// By *sometimes* property, under how many seeds it happened.
     pub sometimes: BTreeMap<String, u64>,
-    /// By kind of trouble, how often it struck, those that never did with zeros.
+    /// By kind of fault, how often it had an effect, those that never did with zeros.
     pub troubles: BTreeMap<String, Trouble>,
     /// Distributions over seeds.
     pub distributions: BTreeMap<String, DistributionSummary>,

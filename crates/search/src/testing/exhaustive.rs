@@ -100,7 +100,7 @@ impl Exhaustive {
         this.options.only = vec![property.to_owned()];
         let report = this.run().unwrap_or_else(|trouble| panic!("{trouble}"));
         match report.counterexample {
-            Some(found) if found.property == property => found,
+            Some(found) if self.test.means(property, found.property) => found,
             Some(found) => panic!("`{property}` should break. Instead `{}` does: {}", found.property, found.seen),
             None => panic!("`{property}` should break, but {}", covered(&report)),
         }

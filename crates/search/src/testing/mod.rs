@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A [`Test`] draws a plan from each seed, as `faultlab sweep` does, and runs it. When a property breaks, the plan is
-//! [shrunk](crate::explore::shrink) until nothing can be taken away, written as a scenario file, and told: what was claimed,
+//! [shrunk](crate::explore::shrink) until nothing can be taken away, written as a scenario file, and told: the property,
 //! what was seen, what led to it. The file stays. Every later run of the test plays the files of its own first, so what was
 //! broken once is looked at first from then on, as with proptest's regressions; when it is mended, the file is a test that
 //! costs a millisecond.
@@ -33,7 +33,7 @@
 //! **To depend on it** takes no feature: `faultlab = { path = "../faultlab", default-features = false }` among the
 //! `[dev-dependencies]`, with the path of your clone, and `features = ["patterns"]` for tests of the patterns that come with Faultlab.
 //!
-//! **At a chosen moment** a test strikes that [drives](Test::drive) the world itself: it runs until it sees what it waits for, and then crashes
+//! **To inject a fault at a chosen moment**, a test [drives](Test::drive) the world itself: it runs until it sees what it waits for, and then crashes
 //! a node, holds a message or asks a client.
 //!
 //! **To look at a failure** in the run explorer, run the test with the feature `page`: it writes the page and prints where. Without the feature it
@@ -42,7 +42,7 @@
 //! **At night** more seeds can be had without touching the code: `FAULTLAB_SEEDS=100000 cargo test`, and others with
 //! `FAULTLAB_FROM=1000000`. Seeds are the same on every machine, and what is found does not depend on the number of threads.
 //!
-//! **What counts.** All *always* and *at end* properties, for every seed. A *sometimes* claim must have happened under one seed
+//! **What counts.** All *always* and *at end* properties, for every seed. A *sometimes* property must have happened under one seed
 //! at least, or the test has looked at nothing. A run that could not be judged to its end fails the test as well: not knowing
 //! is not passing.
 
@@ -305,7 +305,7 @@ impl Test {
     pub fn must_break(&self, property: &str) -> Broken {
         let this = Self { only: vec![property.to_owned()], ..self.clone() };
         match this.search(0, this.seeds, None) {
-            Err(TestFailure::Broken(broken)) if broken.property == property => *broken,
+            Err(TestFailure::Broken(broken)) if self.means(property, &broken.property) => *broken,
             Err(trouble) => panic!("`{property}` should break. Instead: {trouble}"),
             Ok(passed) => panic!("`{property}` should break, but {passed}"),
         }

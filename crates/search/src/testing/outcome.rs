@@ -44,7 +44,7 @@ pub enum TestFailure {
     /// Something that should happen now and then never did, so the other properties had nothing to look at.
     #[error("`{claim}` never happened under any of {seeds} seeds: the other properties had nothing to look at")]
     Vacuous {
-        /// The *sometimes* claim.
+        /// The *sometimes* property.
         claim: String,
         /// How many seeds were run.
         seeds: u64,
@@ -92,7 +92,7 @@ pub struct Broken {
     pub found: Found,
     /// The property.
     pub property: String,
-    /// The failure card: what was claimed, what was seen, and what led to it.
+    /// The failure card: the property, what was seen, and what led to it.
     pub card: String,
     /// The scenario that shows it, as small as it became.
     pub scenario: String,

@@ -20,10 +20,10 @@
 //! ```
 //!
 //! **How they shrink.** Faults and operations become fewer, earlier and simpler; settings go back to what the test's scenario
-//! has. All chance of a run is addressed by its seed, so what a cut leaves behaves as before. A failure shows the scenario that
+//! has. All randomness of a run is addressed by its seed, so what a cut leaves behaves as before. A failure shows the scenario that
 //! is left: kept as a file, [`Test::scenario`] takes it as it is.
 //!
-//! **What makes no sense is left out**: a fault that strikes a node which another one has taken down, or a setting that
+//! **What makes no sense is left out**: a fault that targets a node which another one has taken down, or a setting that
 //! contradicts those before it.
 
 use super::search::card;
@@ -111,7 +111,7 @@ fn merge(into: &mut Table, part: &Table) {
 const FAULT: &str = "fault";
 const OPERATION: &str = "operation";
 
-/// The key of a fault in a file, and what stands there if it strikes this server.
+/// The key of a fault in a file, and what stands there if it targets this server.
 type Fault = fn(&str) -> (&'static str, Value);
 
 /// What can go wrong, the simplest first: that is the order in which proptest tries them.

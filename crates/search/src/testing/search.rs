@@ -8,7 +8,7 @@ use crate::explore::outcome::Outcome;
 use crate::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 use crate::explore::sweep::Sweep;
 use faultlab_check::exhaustive::replay::FOLLOWED;
-use faultlab_check::{NO_PANIC, Verdict};
+use faultlab_check::{NO_PANIC, Verdict, former};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
 use std::ops::{ControlFlow, Range};
@@ -74,7 +74,7 @@ impl Test {
         }
         let report = scenario.run(&RunOptions::default());
         let known: Vec<_> = report.properties.iter().map(|property| property.judged.claim.name).collect();
-        match self.only.iter().find(|only| !known.contains(&only.as_str())) {
+        match self.only.iter().find(|only| !known.iter().any(|property| self.means(only, property))) {
             None => Ok(()),
             Some(only) => {
                 let known = known.join(", ");
@@ -103,7 +103,12 @@ impl Test {
     fn counts(&self, property: &str) -> bool {
         self.only.is_empty()
             || [NO_PANIC.name, ASSERTIONS.name].contains(&property)
-            || self.only.iter().any(|only| only == property)
+            || self.only.iter().any(|only| self.means(only, property))
+    }
+
+    /// Whether a name that the test gives, perhaps a former one, means this property.
+    pub(super) fn means(&self, name: &str, property: &str) -> bool {
+        former::means(self.pattern.former_properties(), name, property)
     }
 
     /// The first property that counts and broke.

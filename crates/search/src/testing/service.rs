@@ -74,7 +74,7 @@ impl<P: Service> Actor<P> for Client {
     }
 }
 
-/// A workload that is a function: of the client's number, of how many operations it was asked before, and of chance.
+/// A workload that is a function: of the client's number, of how many operations it was asked before, and of a random source.
 pub struct Asking<F>(pub F);
 
 impl<P: Service, F: FnMut(usize, u64, &mut Stream) -> P::Op + Send> Workload<P> for Asking<F> {

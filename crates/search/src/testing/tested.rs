@@ -53,52 +53,11 @@ impl Tested {
 }
 
 impl AnyPattern for Tested {
-    fn name(&self) -> &'static str {
-        self.pattern().name()
-    }
-
-    fn summary(&self) -> &'static str {
-        self.pattern().summary()
-    }
-
-    fn essay(&self) -> &'static str {
-        self.pattern().essay()
-    }
-
-    fn roles(&self) -> &'static [&'static str] {
-        self.pattern().roles()
-    }
-
-    fn claims(&self) -> Vec<Property> {
-        self.pattern().claims()
-    }
-
-    fn bugs(&self) -> &'static [Bug] {
-        self.pattern().bugs()
-    }
-
-    fn studies(&self) -> &'static [Study] {
-        self.pattern().studies()
-    }
-
-    fn counters(&self) -> &'static [Counter] {
-        self.pattern().counters()
-    }
-
-    fn gauges(&self) -> Vec<(&'static str, &'static str)> {
-        self.pattern().gauges()
-    }
-
-    fn config_settings(&self) -> Vec<SettingInfo> {
-        self.pattern().config_settings()
-    }
-
-    fn load_settings(&self) -> Vec<SettingInfo> {
-        self.pattern().load_settings()
-    }
-
-    fn schema(&self) -> schemars::Schema {
-        self.pattern().schema()
+    faultlab_scenario::forward! { |tested| tested.pattern();
+        name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str], claims: Vec<Property>,
+        former_properties: &'static [(&'static str, &'static str)], bugs: &'static [Bug], studies: &'static [Study],
+        counters: &'static [Counter], gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>,
+        load_settings: Vec<SettingInfo>, schema: schemars::Schema
     }
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {

@@ -1,13 +1,13 @@
 //! How many messages each link has carried.
 //!
 //! Up to 1,024 nodes every link has a counter of its own. Ten thousand nodes could have a hundred million links; beyond
-//! [`MOST_COUNTERS`] links therefore share counters by a fixed hash. A shared counter still gives every message a fate of its
-//! own, because fates are keyed by the link as well; it only means that removing a message on one link may re-roll later
+//! [`MOST_COUNTERS`] links therefore share counters by a fixed hash. A shared counter still gives every message draws of its
+//! own, because draws are keyed by the link as well; it only means that removing a message on one link may re-roll later
 //! messages of another one, with a chance of one in a million for any two. In exchange a run's memory is bounded whatever
 //! its nodes say to each other, and the table stays within the processor's cache.
 
 use crate::engine::NodeId;
-use crate::engine::random::{Domain, Fate};
+use crate::engine::random::{Domain, Draws};
 use crate::engine::time::Time;
 
 /// The most counters that a network keeps: 4 MB.
@@ -31,13 +31,13 @@ impl Links {
         let pairs = nodes as usize * nodes as usize;
         let own = pairs <= MOST_COUNTERS;
         let sent = vec![0; if own { pairs } else { MOST_COUNTERS }];
-        Self { nodes, own, domain: Fate::domain(seed, Domain::Link), sent, last_arrivals: Vec::new() }
+        Self { nodes, own, domain: Draws::domain(seed, Domain::Link), sent, last_arrivals: Vec::new() }
     }
 
-    /// The fate of the next message from `from` to `to`, and the place of the link's counter.
+    /// The draws of the next message from `from` to `to`, and the place of the link's counter.
     #[inline]
-    pub(super) fn next(&mut self, from: NodeId, to: NodeId) -> (usize, Fate) {
-        let key = Fate::key_within(self.domain, u64::from(from.0) << 32 | u64::from(to.0));
+    pub(super) fn next(&mut self, from: NodeId, to: NodeId) -> (usize, Draws) {
+        let key = Draws::key_within(self.domain, u64::from(from.0) << 32 | u64::from(to.0));
         let place = match self.own {
             true => from.index() * self.nodes as usize + to.index(),
             // Keys are well mixed, so their low bits are a hash.
@@ -45,7 +45,7 @@ impl Links {
         };
         let ordinal = self.sent[place];
         self.sent[place] = ordinal.wrapping_add(1);
-        (place, Fate::of(key, u64::from(ordinal)))
+        (place, Draws::of(key, u64::from(ordinal)))
     }
 
     /// When the last message of a link arrives, to be changed. Links that share a place wait for each other, which keeps

@@ -1,7 +1,7 @@
 //! The network: what becomes of a message.
 //!
-//! Each directed link has settings (latency law, loss, duplication, reordering, order) and remembers how many messages
-//! it has carried. The fate of the n-th message on a link is a pure function of seed, link and n, so editing anything
+//! Each directed link has settings (latency distribution, loss, duplication, reordering, order) and remembers how many messages
+//! it has carried. The delivery of the n-th message on a link is a pure function of seed, link and n, so editing anything
 //! elsewhere leaves it alone. The one thing that links of a sender share is a cap on its messages in flight, which
 //! keeps a storm (every duplicate begets a reply, which is duplicated) finite. The cap is by sender and not by link, so that an
 //! arrival needs no look at its link.
@@ -19,7 +19,7 @@ pub mod window;
 
 use super::NodeId;
 use super::distribution::Distribution;
-use super::random::Fate;
+use super::random::Draws;
 use super::time::{Span, SpanRange, Time};
 use super::trace::Delivery;
 use super::units::Share;
@@ -77,7 +77,7 @@ pub const MAX_IN_FLIGHT: u32 = 10_000;
 /// How long a message travels between nodes of a core that must converge.
 const CORE_LATENCY: Span = Span::from_millis(1);
 
-/// The questions that a message's fate answers. Part of the trace format: never renumber.
+/// The questions that a message's draws answer. Part of the trace format: never renumber.
 mod question {
     pub(super) const LATENCY: u64 = 0;
     pub(super) const LOSS: u64 = 1;
@@ -192,17 +192,17 @@ impl Network {
             return self.send_oddly(now, (from, to), parcel);
         }
         let settings = &self.settings[self.class(from, to)];
-        let (place, fate) = self.links.next(from, to);
-        if fate.happens(question::LOSS, settings.loss) {
+        let (place, draws) = self.links.next(from, to);
+        if draws.happens(question::LOSS, settings.loss) {
             return Delivery::Lost;
         }
         if in_flight >= self.max_in_flight {
             return Delivery::Capped;
         }
-        let at = arrival(settings, fate, &mut self.links, place, now);
-        if fate.happens(question::DUPLICATE, settings.duplicate) && in_flight + 1 < self.max_in_flight {
+        let at = arrival(settings, draws, &mut self.links, place, now);
+        if draws.happens(question::DUPLICATE, settings.duplicate) && in_flight + 1 < self.max_in_flight {
             self.in_flight[from.index()] = in_flight + 2;
-            return Delivery::Duplicated { at, again: second_arrival(settings, fate, &mut self.links, place, at) };
+            return Delivery::Duplicated { at, again: second_arrival(settings, draws, &mut self.links, place, at) };
         }
         self.in_flight[from.index()] = in_flight + 1;
         Delivery::Arrives { at }
@@ -215,16 +215,16 @@ impl Network {
             return self.send_in_core(now, from);
         }
         let settings = self.settings[self.class(from, to)].clone();
-        let (place, fate) = self.links.next(from, to);
+        let (place, draws) = self.links.next(from, to);
         if self.reach.stops(from, to) {
             return Delivery::Cut;
         }
-        let treated = self.windows.treat((from, to), parcel, fate, settings);
+        let treated = self.windows.treat((from, to), parcel, draws, settings);
         let Treated { settings, dropped, delay, duplicated, copy_delay, corrupted, altered, clogged } = treated;
         if dropped {
             return Delivery::Dropped;
         }
-        if fate.happens(question::LOSS, settings.loss) {
+        if draws.happens(question::LOSS, settings.loss) {
             return Delivery::Lost;
         }
         if corrupted {
@@ -241,17 +241,17 @@ impl Network {
         let leaves = settings.bandwidth.map(|bandwidth| self.pipes.enter(now, (from, to), parcel.size, bandwidth));
         let Some(leaves) = leaves.unwrap_or(Some(now)) else { return Delivery::Overflowed };
         let held = self.order.as_ref().map_or(Span::ZERO, |order| {
-            order.delay(self.seed, self.nodes, now, (from, to), fate.bits(question::PRIORITY))
+            order.delay(self.seed, self.nodes, now, (from, to), draws.bits(question::PRIORITY))
         });
-        let at = arrival(&settings, fate, &mut self.links, place, leaves + delay + held);
+        let at = arrival(&settings, draws, &mut self.links, place, leaves + delay + held);
         self.in_flight[from.index()] = in_flight + 1;
         if let Some(by) = altered {
             return Delivery::Altered { at, by };
         }
-        let twice = duplicated || fate.happens(question::DUPLICATE, settings.duplicate);
+        let twice = duplicated || draws.happens(question::DUPLICATE, settings.duplicate);
         if twice && in_flight + 1 < self.max_in_flight {
             self.in_flight[from.index()] = in_flight + 2;
-            let again = second_arrival(&settings, fate, &mut self.links, place, at + copy_delay);
+            let again = second_arrival(&settings, draws, &mut self.links, place, at + copy_delay);
             return Delivery::Duplicated { at, again };
         }
         Delivery::Arrives { at }
@@ -302,7 +302,7 @@ impl Network {
     }
 
     /// Changes what messages of some links meet until [`close`](Self::close). The number is the caller's; `key` is what the
-    /// window's chance follows from.
+    /// window's random draws follow from.
     pub fn open(&mut self, id: WindowId, scope: &Scope, change: Change, key: u64) {
         self.windows.open(self.nodes, id, scope, change, key);
         self.look();
@@ -338,10 +338,10 @@ impl Network {
 
 /// When a message that leaves at `leaves` arrives.
 #[inline(always)]
-fn arrival(settings: &LinkSettings, fate: Fate, links: &mut Links, place: usize, leaves: Time) -> Time {
-    let mut delay = settings.latency.draw(fate.bits(question::LATENCY));
-    if fate.happens(question::REORDER, settings.reorder) {
-        delay = delay + Distribution::from(settings.reorder_delay).draw(fate.bits(question::REORDER_DELAY));
+fn arrival(settings: &LinkSettings, draws: Draws, links: &mut Links, place: usize, leaves: Time) -> Time {
+    let mut delay = settings.latency.draw(draws.bits(question::LATENCY));
+    if draws.happens(question::REORDER, settings.reorder) {
+        delay = delay + Distribution::from(settings.reorder_delay).draw(draws.bits(question::REORDER_DELAY));
     }
     let mut at = leaves + delay;
     if settings.fifo {
@@ -354,8 +354,8 @@ fn arrival(settings: &LinkSettings, fate: Fate, links: &mut Links, place: usize,
 
 /// When the second copy of a message arrives whose first arrives at `at`.
 #[inline]
-fn second_arrival(settings: &LinkSettings, fate: Fate, links: &mut Links, place: usize, at: Time) -> Time {
-    let again = at + settings.latency.draw(fate.bits(question::SECOND_LATENCY));
+fn second_arrival(settings: &LinkSettings, draws: Draws, links: &mut Links, place: usize, at: Time) -> Time {
+    let again = at + settings.latency.draw(draws.bits(question::SECOND_LATENCY));
     if settings.fifo {
         *links.last_arrival(place) = again;
     }

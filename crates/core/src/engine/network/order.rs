@@ -1,4 +1,4 @@
-//! The order of what is under way: chance that looks for bugs of order, and not only for late messages.
+//! The order of what is under way: randomness that looks for bugs of order, and not only for late messages.
 //!
 //! Latencies that are drawn for each message alike seldom let one message wait while several others pass it, or one node lag
 //! behind on one link through a whole election; many bugs need just that. Two published ways to draw schedules are
@@ -13,14 +13,14 @@
 //!   long, so everything is drawn anew `every` so often, and `k` stays small.
 //! - **Partial-order sampling** (POS: Yuan, Yang, Gu, CAV 2018). Each message has a random priority of its own, which is drawn anew whenever
 //!   another message to the same node was quicker; that is, whichever message is under way comes next with the same chance, however long it has
-//!   waited. The one law of delays with that quality is the exponential one, which remembers nothing: so it needs no drawing
+//!   waited. The one distribution of delays with that quality is the exponential one, which remembers nothing: so it needs no drawing
 //!   anew. It is cut off at `within`, four times its mean.
 //!
 //! The delay of a message is a pure function of seed, link, ordinal (POS) or moment (PCT), as all that becomes of it is.
 
 use crate::engine::NodeId;
 use crate::engine::distribution::Distribution;
-use crate::engine::random::{Domain, Fate, scale};
+use crate::engine::random::{Domain, Draws, scale};
 use crate::engine::time::{Span, Time};
 
 /// How messages are put in order.
@@ -45,8 +45,8 @@ pub const DEEPEST: u32 = 16;
 pub struct Order {
     policy: Policy,
     within: Span,
-    /// The law of single messages' delays.
-    law: Distribution,
+    /// The distribution of single messages' delays.
+    distribution: Distribution,
 }
 
 /// How many times the mean delay of a single message fits the longest.
@@ -55,7 +55,7 @@ const MEANS: u64 = 4;
 impl Order {
     /// Messages are put in order by `policy`, and travel longer by `within` at most.
     pub fn new(policy: Policy, within: Span) -> Self {
-        Self { policy, within, law: Distribution::exponential(Span::from_nanos(within.as_nanos() / MEANS)) }
+        Self { policy, within, distribution: Distribution::exponential(Span::from_nanos(within.as_nanos() / MEANS)) }
     }
 
     /// The most that a message is held back.
@@ -66,7 +66,7 @@ impl Order {
     /// How much longer a message travels that is sent now.
     pub(super) fn delay(&self, seed: u64, nodes: u32, now: Time, link: (NodeId, NodeId), own: u64) -> Span {
         match self.policy {
-            Policy::Pos => self.law.draw(own).min(self.within),
+            Policy::Pos => self.distribution.draw(own).min(self.within),
             Policy::Pct { depth, every } => self.rank(&Draw::at(seed, nodes, now, every), link, depth),
         }
     }
@@ -103,15 +103,15 @@ impl Draw {
 
     fn priority(&self, (from, to): (NodeId, NodeId)) -> u64 {
         let link = u64::from(from.0) << 32 | u64::from(to.0);
-        Fate::of(Fate::key(self.seed, Domain::Order, link), self.number).bits(0)
+        Draws::of(Draws::key(self.seed, Domain::Order, link), self.number).bits(0)
     }
 
-    /// Whether this change struck the link already.
+    /// Whether this change has hit the link already.
     fn falls(&self, change: u32, (from, to): (NodeId, NodeId)) -> bool {
         let ordinal = self.number.wrapping_mul(u64::from(DEEPEST)).wrapping_add(u64::from(change));
-        let fate = Fate::of(Fate::key(self.seed, Domain::Order, CHANGES), ordinal);
-        let node = |question| NodeId(scale(fate.bits(question), u64::from(self.nodes)) as u32);
-        scale(fate.bits(0), self.every.as_nanos()) <= self.passed.as_nanos() && (node(1), node(2)) == (from, to)
+        let draws = Draws::of(Draws::key(self.seed, Domain::Order, CHANGES), ordinal);
+        let node = |question| NodeId(scale(draws.bits(question), u64::from(self.nodes)) as u32);
+        scale(draws.bits(0), self.every.as_nanos()) <= self.passed.as_nanos() && (node(1), node(2)) == (from, to)
     }
 }
 
@@ -157,7 +157,7 @@ mod tests {
                 }
             }
         }
-        // Three changes, of which a third strikes a node's way to itself.
+        // Three changes, of which a third hits a node's way to itself.
         assert!((300..450).contains(&fell), "{fell} links fell in 200 draws");
         assert_eq!(depths.into_iter().collect::<Vec<_>>(), [40, 50, 60].map(Span::from_millis));
     }
@@ -168,7 +168,7 @@ mod tests {
     fn a_message_that_waits_is_as_likely_to_be_next_as_a_fresh_one() {
         let order = Order::new(Policy::Pos, Span::from_millis(80));
         let link = (NodeId(0), NodeId(1));
-        let delay = |n| order.delay(1, NODES, Time::ZERO, link, Fate::of(9, n).bits(0));
+        let delay = |n| order.delay(1, NODES, Time::ZERO, link, Draws::of(9, n).bits(0));
         let (mut both, mut older) = (0_u32, 0_u32);
         for n in 0..20_000 {
             let (first, second) = (delay(2 * n), Span::from_millis(10) + delay(2 * n + 1));

@@ -43,23 +43,23 @@ enum Shape {
 
 impl Shape {
     fn of(nodes: u32, cut: &Cut) -> Self {
-        let nobody = |mark| vec![mark; nodes as usize];
+        let all_marked = |mark| vec![mark; nodes as usize];
         match cut {
             Cut::Groups(groups) => {
-                let mut marks = nobody(BYSTANDER);
+                let mut marks = all_marked(BYSTANDER);
                 for (number, group) in groups.iter().enumerate() {
                     group.iter().for_each(|node| marks[node.index()] = number as u32);
                 }
                 Self::Groups(marks)
             }
             Cut::OneWay(from, to) => {
-                let mut marks = nobody(0);
+                let mut marks = all_marked(0);
                 from.iter().for_each(|node| marks[node.index()] |= SENDER);
                 to.iter().for_each(|node| marks[node.index()] |= RECEIVER);
                 Self::OneWay(marks)
             }
             Cut::Ring(members) => {
-                let mut marks = nobody(BYSTANDER);
+                let mut marks = all_marked(BYSTANDER);
                 members.iter().enumerate().for_each(|(place, node)| marks[node.index()] = place as u32);
                 Self::Ring(marks, members.len() as u32)
             }

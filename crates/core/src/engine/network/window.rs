@@ -4,7 +4,7 @@
 //! messages up (a *clog*: FoundationDB's simulator holds a link's messages and lets all go at once), narrows them,
 //! corrupts what they carry, or picks out single messages.
 //!
-//! Messages are counted for each link by itself, and a window's chance is keyed by the fault behind it. So what one window
+//! Messages are counted for each link by itself, and a window's random draws are keyed by the fault behind it. So what one window
 //! does on one link is the same whatever other links carry and whatever other windows there are.
 
 use super::pipe::Bandwidth;
@@ -12,7 +12,7 @@ use super::{LinkSettings, Parcel};
 use crate::engine::NodeId;
 use crate::engine::distribution::Distribution;
 use crate::engine::ordered::OrderedMap;
-use crate::engine::random::Fate;
+use crate::engine::random::Draws;
 use crate::engine::time::{Span, SpanRange};
 use crate::engine::units::Share;
 
@@ -153,7 +153,7 @@ struct Window {
     marks: Vec<u8>,
     both_ways: bool,
     change: Change,
-    /// From which its chance follows.
+    /// From which its random draws follow.
     key: u64,
     /// How many messages of each link were candidates so far.
     counts: OrderedMap<(NodeId, NodeId), u64>,
@@ -172,9 +172,9 @@ impl Window {
         is(from, SENDER) && is(to, RECEIVER) || self.both_ways && is(to, SENDER) && is(from, RECEIVER)
     }
 
-    fn treat(&mut self, link: (NodeId, NodeId), parcel: Parcel, fate: Fate, treated: &mut Treated) {
+    fn treat(&mut self, link: (NodeId, NodeId), parcel: Parcel, draws: Draws, treated: &mut Treated) {
         let happens = self.key.wrapping_add(question::HAPPENS);
-        let detail = fate.bits(self.key.wrapping_add(question::DETAIL));
+        let detail = draws.bits(self.key.wrapping_add(question::DETAIL));
         match &self.change {
             Change::Degrade(degraded) => degraded.apply(&mut treated.settings),
             Change::Narrow(bandwidth) => treated.settings.bandwidth = bandwidth.or_narrower(treated.settings.bandwidth),
@@ -183,14 +183,14 @@ impl Window {
                 treated.clogged.get_or_insert((self.id, place));
             }
             Change::Corrupt { share, silently } => {
-                if fate.happens(happens, *share) {
+                if draws.happens(happens, *share) {
                     match silently {
                         true => treated.altered = Some(detail),
                         false => treated.corrupted = true,
                     }
                 }
             }
-            Change::Select(Selection { kind, which }, treatment) => {
+            Change::Select(Selection { kind, which }, message_fault) => {
                 if kind.as_ref().is_some_and(|kind| kind != parcel.kind) {
                     return;
                 }
@@ -201,11 +201,11 @@ impl Window {
                     Which::First(most) => *count <= most,
                     Which::Nth(nth) => *count == nth,
                     Which::Every(every) => every != 0 && count.is_multiple_of(every),
-                    Which::Share(share) => fate.happens(happens, share),
+                    Which::Share(share) => draws.happens(happens, share),
                 };
-                // Chance may spare all that it could have picked; it was for this window to decide all the same.
+                // The draw may spare all that it could have picked; it was for this window to decide all the same.
                 self.met += u64::from(picked || matches!(which, Which::Share(_)));
-                match treatment {
+                match message_fault {
                     _ if !picked => {}
                     MessageFault::Drop => treated.dropped = true,
                     MessageFault::Delay(range) => {
@@ -288,7 +288,7 @@ impl Windows {
         &mut self,
         (from, to): (NodeId, NodeId),
         parcel: Parcel,
-        fate: Fate,
+        draws: Draws,
         settings: LinkSettings,
     ) -> Treated {
         let mut treated = Treated {
@@ -302,7 +302,7 @@ impl Windows {
             clogged: None,
         };
         for window in self.open.iter_mut().filter(|window| window.covers(from, to)) {
-            window.treat((from, to), parcel, fate, &mut treated);
+            window.treat((from, to), parcel, draws, &mut treated);
         }
         treated
     }

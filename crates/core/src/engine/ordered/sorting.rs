@@ -23,7 +23,7 @@ fn swaps(len: usize, order: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<(us
     sorted.sort_by(|one, other| order(*one, *other));
     let mut swaps = Vec::new();
     for start in 0..len {
-        // What belongs here comes from its place, what belongs there from the next, until the circle closes.
+        // What belongs here comes from its place, what belongs there from the next, until the cycle closes.
         let mut place = start;
         while sorted[place] != start {
             let from = std::mem::replace(&mut sorted[place], place);

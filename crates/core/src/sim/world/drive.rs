@@ -282,9 +282,9 @@ impl<P: Protocol> World<P> {
             Act::Begin(action) => {
                 let fault = self.faults.len();
                 self.faults.push(Fault { at: self.now, lasts: None, action });
-                self.struck.push(super::faults::Struck::default());
-                self.strikes.push(super::Strike::default());
-                self.struck_groups.push(Vec::new());
+                self.active.push(super::faults::Active::default());
+                self.fault_effects.push(super::FaultEffect::default());
+                self.target_groups.push(Vec::new());
                 self.fault_keys = Fault::keys(&self.faults);
                 self.driven.faults.push(fault);
                 self.handle(|world| world.begin_fault(fault))

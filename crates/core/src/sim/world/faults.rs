@@ -12,18 +12,18 @@ use crate::sim::host::Host;
 use crate::sim::node_fault::NodeFault;
 use crate::sim::targets;
 
-/// Whom a fault has struck, to be undone when it ends.
+/// What a fault has changed, to be undone when it ends.
 #[derive(Debug, Default)]
-pub(super) struct Struck {
+pub(super) struct Active {
     record: RecordId,
     cut: Option<CutId>,
-    /// Nodes that this fault struck, with their incarnation then.
+    /// The targets of this fault, with their incarnation then.
     pub(super) nodes: Vec<(NodeId, u32)>,
 }
 
 /// What became of a fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Strike {
+pub struct FaultEffect {
     /// Whether its time has come.
     pub begun: bool,
     /// How many nodes, links or (if it selects single messages) messages it affected. Zero if its selectors matched
@@ -45,15 +45,15 @@ impl<P: Protocol> World<P> {
             Some(_) => vec![self.paced_clients()],
             None => targets::choose(&fault.action, &candidates, rng),
         };
-        self.struck_groups[index].clone_from(&groups);
+        self.target_groups[index].clone_from(&groups);
         let shown = self.sink.is_some().then(|| {
             let late = self.network.lateness_of_copies(index as u32);
             targets::record(index as u32, &fault.action, &groups, &candidates, late)
         });
         let record = self.trace(None, None, || shown.expect("there is a recorder"));
         self.digest_event(NodeId(index as u32), code::FAULT_BEGIN);
-        self.struck[index].record = record;
-        self.strikes[index] = Strike { begun: true, met: targets::meets(&fault.action, &groups) };
+        self.active[index].record = record;
+        self.fault_effects[index] = FaultEffect { begun: true, met: targets::meets(&fault.action, &groups) };
         match outlasts(&fault.action) {
             true => self.fault_free.begin(self.now),
             false => self.fault_free.disturb(self.now),
@@ -61,13 +61,13 @@ impl<P: Protocol> World<P> {
         match fault.action {
             _ if surge.is_some() => self.surge(index, surge),
             Action::Partition(_) | Action::Bridge(_) | Action::OneWay(_) | Action::Ring(_) => {
-                self.struck[index].cut = targets::cut(&fault.action, groups).map(|cut| self.network.cut(&cut));
+                self.active[index].cut = targets::cut(&fault.action, groups).map(|cut| self.network.cut(&cut));
             }
             Action::Window(links, change) => self.open_window(index, links.both_ways, change, &groups),
             Action::Crash(_) => {
                 for &node in &groups[0] {
                     self.take_down(node, record, false);
-                    self.struck[index].nodes.push((node, self.hosts[node.index()].incarnation));
+                    self.active[index].nodes.push((node, self.hosts[node.index()].incarnation));
                 }
             }
             Action::Pause(_) => {
@@ -77,7 +77,7 @@ impl<P: Protocol> World<P> {
                     }
                     self.hosts[node.index()].pauses += 1;
                     self.trace(Some(record), Some(node), || RecordKind::Pause);
-                    self.struck[index].nodes.push((node, self.hosts[node.index()].incarnation));
+                    self.active[index].nodes.push((node, self.hosts[node.index()].incarnation));
                 }
             }
             Action::Node(_, node_fault) => {
@@ -95,14 +95,14 @@ impl<P: Protocol> World<P> {
         if self.settled.is_some() {
             return;
         }
-        let struck = std::mem::take(&mut self.struck[index]);
-        let cause = self.trace(Some(struck.record), None, || RecordKind::FaultEnd { fault: index as u32 });
+        let active = std::mem::take(&mut self.active[index]);
+        let cause = self.trace(Some(active.record), None, || RecordKind::FaultEnd { fault: index as u32 });
         self.digest_event(NodeId(index as u32), code::FAULT_END);
         match outlasts(&self.faults[index].action) {
             true => self.fault_free.end(self.now),
             false => self.fault_free.disturb(self.now),
         }
-        if let Some(cut) = struck.cut {
+        if let Some(cut) = active.cut {
             self.network.heal(cut);
         }
         if self.faults[index].action.as_surge().is_some() {
@@ -113,10 +113,10 @@ impl<P: Protocol> World<P> {
         }
         if let Action::Node(_, node_fault) = &self.faults[index].action {
             let node_fault = node_fault.clone();
-            return self.end_node_fault(index, &node_fault, &struck.nodes, cause);
+            return self.end_node_fault(index, &node_fault, &active.nodes, cause);
         }
         let crashed = matches!(self.faults[index].action, Action::Crash(_));
-        for (node, incarnation) in struck.nodes {
+        for (node, incarnation) in active.nodes {
             if crashed {
                 self.bring_up(node, Span::ZERO, cause);
             } else if self.hosts[node.index()].incarnation == incarnation {

@@ -31,7 +31,7 @@ impl<P: Protocol> World<P> {
     pub(super) fn open_window(&mut self, fault: usize, both_ways: bool, change: Change, groups: &[Vec<NodeId>]) {
         let scope = scope(groups, both_ways);
         if self.picks_messages(fault) {
-            self.strikes[fault].met = 0;
+            self.fault_effects[fault].met = 0;
         }
         self.network.open(fault as u32, &scope, change, self.fault_keys[fault]);
     }
@@ -45,7 +45,7 @@ impl<P: Protocol> World<P> {
     pub(super) fn close_window(&mut self, fault: usize) {
         let met = self.network.close(fault as u32);
         if self.picks_messages(fault) {
-            self.strikes[fault].met = met;
+            self.fault_effects[fault].met = met;
         }
         for Clogged { place, parted, .. } in self.unclog(&|clogged| clogged.by == fault as u32) {
             match self.network.clogs(parted.from, parted.to) {

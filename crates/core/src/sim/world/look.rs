@@ -1,6 +1,6 @@
 //! What an observer can read between two steps: the nodes, what the last step changed, the faults and the counts.
 
-use super::{End, Panic, Settled, Strike, World};
+use super::{End, FaultEffect, Panic, Settled, World};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Actor, Durable, Node, OpId, Protocol};
 use crate::engine::digest::Digest;
@@ -128,16 +128,16 @@ impl<P: Protocol> World<P> {
     }
 
     /// What became of each fault of the timetable.
-    pub fn strikes(&self) -> impl Iterator<Item = Strike> {
-        self.strikes.iter().enumerate().map(|(index, strike)| match self.picks_messages(index) {
-            true => Strike { met: strike.met.max(self.network.met(index as u32)), ..*strike },
-            false => *strike,
+    pub fn fault_effects(&self) -> impl Iterator<Item = FaultEffect> {
+        self.fault_effects.iter().enumerate().map(|(index, effect)| match self.picks_messages(index) {
+            true => FaultEffect { met: effect.met.max(self.network.met(index as u32)), ..*effect },
+            false => *effect,
         })
     }
 
-    /// Whom a fault struck when it began: the groups of a partition, else one; empty before that.
-    pub fn struck(&self, fault: usize) -> &[Vec<NodeId>] {
-        &self.struck_groups[fault]
+    /// The targets of a fault when it began: the groups of a partition, else one; empty before that.
+    pub fn fault_targets(&self, fault: usize) -> &[Vec<NodeId>] {
+        &self.target_groups[fault]
     }
 
     /// Which servers must converge, and since when, if the run has got that far.

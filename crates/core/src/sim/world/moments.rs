@@ -1,6 +1,6 @@
 //! Faults that wait for a moment.
 
-use super::{Event, Strike, World};
+use super::{Event, FaultEffect, World};
 use crate::actor::Protocol;
 use crate::engine::digest::Digest;
 use crate::engine::ordered::OrderedMap;
@@ -23,7 +23,7 @@ pub(super) struct Moments {
 #[derive(Debug)]
 struct Awaited {
     fault: usize,
-    deed: NodeEvent,
+    event: NodeEvent,
     kind: Option<String>,
     /// By node, whether it counts.
     on: Vec<bool>,
@@ -63,23 +63,23 @@ impl<P: Protocol> World<P> {
         let mut rng = Stream::new(self.seed, Domain::Fault, key.finish());
         let mut on = vec![false; candidates.len()];
         moment.on.choose(&candidates, &mut rng).into_iter().for_each(|node| on[node.index()] = true);
-        let Moment { deed, kind, nth, after, within, .. } = moment;
+        let Moment { deed: event, kind, nth, after, within, .. } = moment;
         let until = within.map(|within| self.now + within);
-        self.moments.awaited.push(Awaited { fault, deed, kind, on, left: nth.max(1), after, until });
+        self.moments.awaited.push(Awaited { fault, event, kind, on, left: nth.max(1), after, until });
         // If the moment never comes, the fault had its time and met nothing.
-        self.strikes[fault] = Strike { begun: true, met: 0 };
+        self.fault_effects[fault] = FaultEffect { begun: true, met: 0 };
         true
     }
 
     /// A node does something that faults may wait for.
     #[cold]
-    pub(super) fn noticed(&mut self, node: NodeId, deed: NodeEvent, kind: &str) {
+    pub(super) fn noticed(&mut self, node: NodeId, event: NodeEvent, kind: &str) {
         let now = self.now;
         self.moments.awaited.retain(|awaited| awaited.until.is_none_or(|until| now <= until));
         let mut come = Vec::new();
         for awaited in &mut self.moments.awaited {
             let is_meant = awaited.kind.as_deref().is_none_or(|meant| meant == kind);
-            if awaited.deed == deed && is_meant && awaited.on[node.index()] {
+            if awaited.event == event && is_meant && awaited.on[node.index()] {
                 awaited.left -= 1;
                 if awaited.left == 0 {
                     come.push((awaited.fault, awaited.after));

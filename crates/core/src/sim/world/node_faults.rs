@@ -1,10 +1,10 @@
-//! Ailments of single nodes: how they begin and end, and what nodes go through meanwhile. `Machine` holds what lasts; here is
+//! Faults of single nodes: how they begin and end, and what nodes go through meanwhile. `Machine` holds what lasts; here is
 //! what happens at once, to events that are under way.
 
 use super::{Event, World};
 use crate::actor::Protocol;
 use crate::engine::distribution::Distribution;
-use crate::engine::random::{Domain, Fate};
+use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
 use crate::engine::{NodeId, Span, SpanRange};
 use crate::sim::node_fault::{NodeFault, NodeSettings};
@@ -34,7 +34,7 @@ impl<P: Protocol> World<P> {
             }
             let host = &mut self.hosts[node.index()];
             host.look_at_machine();
-            self.struck[fault].nodes.push((node, host.incarnation));
+            self.active[fault].nodes.push((node, host.incarnation));
             if let Some(by) = node_fault.impairment() {
                 self.trace(Some(cause), Some(node), || RecordKind::Impaired { by });
             }
@@ -71,9 +71,9 @@ impl<P: Protocol> World<P> {
     /// How late a node starts again: for each of its restarts another length.
     fn restart_delay(&self, node: NodeId, range: SpanRange) -> Span {
         let host = &self.hosts[node.index()];
-        // Question 0 of a timer's fate is how long it takes.
-        let fate = Fate::of(Fate::key(self.seed, Domain::Timer, u64::from(node.0)), u64::from(host.incarnation));
-        Distribution::from(range).draw(fate.bits(1))
+        // Question 0 of a timer's draws is how long it takes.
+        let draws = Draws::of(Draws::key(self.seed, Domain::Timer, u64::from(node.0)), u64::from(host.incarnation));
+        Distribution::from(range).draw(draws.bits(1))
     }
 
     /// A node that stopped because its disk failed starts again once the disk is well.

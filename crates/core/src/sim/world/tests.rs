@@ -151,7 +151,7 @@ fn lazy_writer(duration: u64) -> Setup<Saved> {
 }
 
 #[test]
-fn nobody_waits_for_a_lazy_write_and_the_next_sync_takes_it_along() {
+fn nothing_waits_for_a_lazy_write_and_the_next_sync_takes_it_along() {
     let world = run(lazy_writer(29));
     assert_eq!((heard(&world), world.synced(WRITER).0.as_slice()), (&[1, 2][..], &[][..]));
     let world = run(lazy_writer(36));
@@ -211,7 +211,7 @@ fn a_crash_for_good_is_for_good() {
     assert_eq!(heard(&world), [1, 2, 3]);
 }
 
-/// Four writes wait for a sync that takes 40 ms when the crash strikes.
+/// Four writes wait for a sync that takes 40 ms when the node crashes.
 fn crash_with_writes_under_way(policy: OnCrash, seed: u64) -> World<Saved> {
     let mut slow = setup(60);
     slow.seed = seed;
@@ -298,7 +298,7 @@ fn the_next_honest_sync_makes_up_for_the_lies() {
 fn a_stalled_disk_holds_back_what_the_node_wants_to_say() {
     let mut stalled = setup(100);
     stalled.sync = Distribution::Constant(millis(4));
-    // Strikes in the middle of a sync, which has 2 ms to go when the disk moves again.
+    // Begins in the middle of a sync, which has 2 ms to go when the disk moves again.
     fault(&mut stalled, 12, 30, NodeFault::Stall);
     let mut world = run(stalled);
     let syncs = when(&mut world, |what| matches!(what, RecordKind::Sync { .. }));
@@ -399,7 +399,7 @@ fn what_a_full_inbox_cannot_take_is_dropped_and_counted() {
 }
 
 #[test]
-fn alarms_follow_the_rate_of_the_clock() {
+fn timers_follow_the_rate_of_the_clock() {
     let mut slow = setup(1_000);
     slow.nodes.clocks = vec![(WRITER, SignedSpan::ZERO, Drift::from_ppm(-100_000))];
     let world = run(slow);
@@ -409,7 +409,7 @@ fn alarms_follow_the_rate_of_the_clock() {
 }
 
 #[test]
-fn a_window_of_drift_moves_the_alarms_that_are_set_already() {
+fn a_window_of_drift_moves_the_timers_that_are_set_already() {
     let mut drifting = setup(100);
     // The timer for 20 ms has 5 ms to go when the clock begins to run twice as fast; the one at 22.5 + 5 ms likewise.
     fault(&mut drifting, 15, 10, NodeFault::ClockDrift(Drift::FASTEST));
@@ -424,7 +424,7 @@ fn a_window_of_drift_moves_the_alarms_that_are_set_already() {
 }
 
 #[test]
-fn a_step_moves_what_the_clock_shows_and_no_alarm() {
+fn a_step_moves_what_the_clock_shows_and_no_timer() {
     let mut stepped = setup(100);
     fault(&mut stepped, 25, 20, NodeFault::ClockStep("-1s".parse().unwrap()));
     let mut world = run(stepped);
@@ -445,7 +445,7 @@ fn an_offset_is_of_one_node_and_survives_a_crash() {
     assert_eq!(world.local_clock(LISTENER).since(world.local_clock(WRITER)), millis(50));
 }
 
-/// An ailment that is over leaves no trace in the run that follows; one that never begins leaves none at all.
+/// A node fault that is over leaves no trace in the run that follows; one that never begins leaves none at all.
 #[test]
 fn what_is_wrong_with_one_node_changes_nothing_elsewhere() {
     let untouched = |node_fault: Option<NodeFault>| {

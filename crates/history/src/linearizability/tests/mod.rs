@@ -163,12 +163,12 @@ fn the_short_way_agrees_with_trying_everything() {
 }
 
 #[test]
-fn recorded_histories_get_their_known_verdicts() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/histories");
-    let Ok(verdicts) = std::fs::read_to_string(folder.join("verdicts.tsv")) else {
-        println!("skipped: there are no recorded histories beside this folder");
-        return;
-    };
+#[ignore = "needs the public histories, in the folder FAULTLAB_HISTORIES"]
+#[allow(clippy::disallowed_methods, reason = "the folder lies outside the repository")]
+fn public_histories_get_their_known_verdicts() {
+    let folder = std::env::var_os("FAULTLAB_HISTORIES").expect("FAULTLAB_HISTORIES names the folder of histories");
+    let folder = Path::new(&folder);
+    let verdicts = std::fs::read_to_string(folder.join("verdicts.tsv")).expect("FAULTLAB_HISTORIES has verdicts.tsv");
     let mut count = 0;
     for line in verdicts.lines().skip(1) {
         let (file, expected) = line.split_once('\t').expect("a file and its verdict");
@@ -181,7 +181,7 @@ fn recorded_histories_get_their_known_verdicts() {
         assert_eq!(judgement.verdict, verdict, "{file}: {}", judgement.headline);
         count += 1;
     }
-    println!("{count} histories");
+    assert!(count > 0, "verdicts.tsv names no history");
 }
 
 /// `count` operations of unknown outcome that overlap, and reads, one after the other, of values that nothing explains.

@@ -20,7 +20,7 @@
 //! Clients that `subscribe` get keys given and taken at any moment, so the order of their polls is judged within each answer only. A
 //! client that takes other keys begins anew with those that it did not have.
 //!
-//! Messages are told apart by their values. Transactions that both send and poll may depend on each other in circles, which this
+//! Messages are told apart by their values. Transactions that both send and poll may depend on each other in cycles, which this
 //! judge does not look for: a history that has such transactions and is otherwise right is `unknown`.
 //!
 //! Everything is counted by messages and never by offsets, so an offset of a billion costs nothing.

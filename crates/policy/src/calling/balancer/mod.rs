@@ -13,7 +13,7 @@
 //!
 //! The more closely a balancer looks, the more it depends on fresh numbers. If all clients look at a board that is
 //! refreshed only now and then ([`Balancer::with_board`]), `Least` sends all of them to the same few instances and
-//! becomes worse than chance, while `LeastOf(2)` stays better.
+//! becomes worse than a random choice, while `LeastOf(2)` stays better.
 //!
 //! | product | choice |
 //! |---|---|
@@ -130,7 +130,7 @@ impl Balancer {
         instance
     }
 
-    /// A request to `instance` has ended: how long it took, and whether it was answered well.
+    /// A request to `instance` has ended: how long it took, and whether it succeeded.
     ///
     /// # Panics
     /// If the instance does not exist.
@@ -167,7 +167,7 @@ fn any(usable: &[u32], rng: &mut dyn Choices) -> u32 {
     usable[rng.choose(usable.len() as u64) as usize]
 }
 
-/// The first drawn wins a tie, and which is drawn first is chance.
+/// The first drawn wins a tie, and which is drawn first is random.
 #[inline]
 fn least_of(draws: u32, usable: &[u32], open: &[u32], rng: &mut dyn Choices) -> u32 {
     let mut best = any(usable, rng);

@@ -26,7 +26,7 @@ pub use rendezvous::Rendezvous;
 pub use ring::Ring;
 
 use faultlab_core::engine::digest::Digest;
-use faultlab_core::engine::random::Fate;
+use faultlab_core::engine::random::Draws;
 use std::hash::Hash;
 
 /// A key for anything that can be hashed, the same on every machine.
@@ -43,5 +43,5 @@ pub fn key<T: Hash + ?Sized>(value: &T) -> u64 {
 
 /// A hash of two numbers, of which each bit depends on all bits.
 fn hash(one: u64, other: u64) -> u64 {
-    Fate::of(one, other).bits(0)
+    Draws::of(one, other).bits(0)
 }

@@ -5,7 +5,7 @@ use faultlab_core::engine::distribution::log2;
 
 /// The instance with the highest hash of key and instance has the key.
 ///
-/// Shares are as even as chance allows, and only keys of the instance that comes or goes move. Finding an instance
+/// Shares are as even as random choices allow, and only keys of the instance that comes or goes move. Finding an instance
 /// takes a hash for each, so this suits some dozens of them. An instance of weight 2 gets twice as many keys as one of
 /// weight 1.
 ///

@@ -58,7 +58,7 @@ impl Vegas {
         self.limit as usize
     }
 
-    /// A request has ended: how long it took, how many ran when it began, and whether it went well. Chance decides when to measure anew,
+    /// A request has ended: how long it took, how many ran when it began, and whether it went well. A random draw decides when to measure anew,
     /// so that many servers do not do so at once.
     pub fn ended(&mut self, took: Span, running: usize, ok: bool, rng: &mut dyn Choices) {
         self.answers = self.answers.saturating_add(1);

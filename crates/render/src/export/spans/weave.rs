@@ -26,7 +26,7 @@ struct Weaver<'t> {
     /// What the node counted since it began to handle its last input.
     notes: Vec<(Time, &'static str)>,
     /// What is wrong with machines.
-    ailing: OrderedMap<NodeId, Vec<&'static str>>,
+    node_faults: OrderedMap<NodeId, Vec<&'static str>>,
 }
 
 /// All spans of a trace; parents come before their children.
@@ -70,8 +70,8 @@ impl<'t> Weaver<'t> {
                     self.end(place, time, error);
                 }
             }
-            RecordKind::Send { to, kind: "request", text, passage } => {
-                let stopped = stopped(*passage).map(|why| (time, format!("request {why}")));
+            RecordKind::Send { to, kind: "request", text, passage: delivery } => {
+                let stopped = stopped(*delivery).map(|why| (time, format!("request {why}")));
                 self.request(record, node, *to, text, stopped);
             }
             RecordKind::Deliver { from, kind: "request", text, waited } => {
@@ -115,7 +115,7 @@ impl<'t> Weaver<'t> {
 
     fn begin(&mut self, record: &Record, side: Side, node: NodeId, name: &'t str, operation: u64) -> usize {
         let place = self.spans.len();
-        let ailing = self.ailing.get(&node).into_iter().flatten();
+        let node_faults = self.node_faults.get(&node).into_iter().flatten();
         self.spans.push(Span {
             record: record.id,
             side,
@@ -133,7 +133,7 @@ impl<'t> Weaver<'t> {
             resent: 0,
             is_hedge: false,
             spent: None,
-            events: ailing.map(|what| (record.time, format!("fault: {what}"))).collect(),
+            events: node_faults.map(|what| (record.time, format!("fault: {what}"))).collect(),
         });
         place
     }
@@ -255,17 +255,17 @@ impl<'t> Weaver<'t> {
     }
 
     fn fault(&mut self, node: NodeId, time: Time, what: &'static str) {
-        self.ailing.entry(node).or_default().push(what);
+        self.node_faults.entry(node).or_default().push(what);
         for place in self.open_on(node) {
             self.spans[place].events.push((time, format!("fault: {what}")));
         }
     }
 
     fn cure(&mut self, node: NodeId, time: Time, what: &'static str) {
-        if let Some(ailing) = self.ailing.get_mut(&node)
-            && let Some(place) = ailing.iter().position(|known| *known == what)
+        if let Some(node_faults) = self.node_faults.get_mut(&node)
+            && let Some(place) = node_faults.iter().position(|known| *known == what)
         {
-            ailing.remove(place);
+            node_faults.remove(place);
         }
         for place in self.open_on(node) {
             self.spans[place].events.push((time, format!("fault ends: {what}")));

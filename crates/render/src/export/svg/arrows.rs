@@ -4,7 +4,7 @@ use super::Diagram;
 use super::elements::{Area, Point};
 use crate::charts::palette::WRONG;
 use crate::charts::picture::Type;
-use crate::export::messages::{Fate, Message};
+use crate::export::messages::{Ending, Message};
 use crate::export::told;
 use faultlab_core::engine::trace::RecordKind;
 
@@ -14,11 +14,11 @@ impl Diagram<'_> {
         let (from, to) = (self.lane(message.from)?, self.lane(message.to)?);
         let down = if to.y > from.y { 1.0 } else { -1.0 };
         let start = (self.x(message.send.time), from.y + down * from.half);
-        let arrives = match message.fate {
-            Fate::Ended(arrived, _) => arrived,
-            Fate::Open(at) => at.unwrap_or(self.window.to),
+        let arrives = match message.ending {
+            Ending::Ended(arrived, _) => arrived,
+            Ending::Open(at) => at.unwrap_or(self.window.to),
             // It is unknown when it would have arrived, so its arrow is short.
-            Fate::Stopped(_) => {
+            Ending::Stopped(_) => {
                 let (dx, dy) = (0.012 * (self.right() - self.left), 0.45 * (to.y - from.y));
                 return Some((start, (start.0 + dx, start.1 + dy)));
             }
@@ -30,12 +30,12 @@ impl Diagram<'_> {
         let Some((start, tip)) = self.ends(message) else { return };
         let colour = self.kinds[message.kind];
         self.out.line(start, tip, colour, 1.2);
-        match (message.fate, message.refused()) {
-            (Fate::Stopped("cut"), _) => self.out.bar(start, tip, WRONG),
-            (Fate::Stopped(_), _) | (_, Some(_)) => self.out.cross(tip, WRONG),
+        match (message.ending, message.refused()) {
+            (Ending::Stopped("cut"), _) => self.out.bar(start, tip, WRONG),
+            (Ending::Stopped(_), _) | (_, Some(_)) => self.out.cross(tip, WRONG),
             _ => self.out.head(start, tip, colour),
         }
-        let Fate::Ended(_, record) = message.fate else { return };
+        let Ending::Ended(_, record) = message.ending else { return };
         if let (RecordKind::Deliver { .. }, Some(lane)) = (&record.what, self.lane(message.to)) {
             self.out.dot((self.x(record.time), lane.y), 2.6, colour);
         }
@@ -44,7 +44,7 @@ impl Diagram<'_> {
     /// What messages say, where there is room for it.
     pub(super) fn labels(&mut self) {
         // Where a message was stopped nothing may cover it.
-        let stopped = self.messages.iter().filter(|message| matches!(message.fate, Fate::Stopped(_)));
+        let stopped = self.messages.iter().filter(|message| matches!(message.ending, Ending::Stopped(_)));
         let tips = stopped.filter_map(|message| self.ends(message)).map(|(_, (x, y))| (x, y));
         let around = |(x, y)| Area { left: x - 7.0, top: y - 7.0, right: x + 7.0, bottom: y + 7.0 };
         let mut taken: Vec<Area> = tips.map(around).collect();

@@ -9,7 +9,7 @@ pub(crate) static STALL: FaultKind = FaultKind {
     harms: true,
     action: |fault| fault.stall.as_ref().map(|who| at_nodes(who, NodeFault::Stall)),
     problems: |fault, tables| {
-        let is_idle = fault.stall.is_some() && tables.disk.sync.law().is_zero();
+        let is_idle = fault.stall.is_some() && tables.disk.sync.distribution().is_zero();
         let help = "give syncs a length, such as [disk] sync = \"1ms\"";
         let wrong = is_idle.then(|| ("stall", "syncs take no time, so none can stall".to_owned(), help));
         wrong.into_iter().collect()

@@ -73,7 +73,7 @@ impl From<&DegradeTable> for Degraded {
     fn from(table: &DegradeTable) -> Self {
         let DegradeTable { latency, loss, duplicate, reorder, reorder_delay, .. } = table;
         Self {
-            latency: latency.as_ref().map(|latency| latency.law().clone()),
+            latency: latency.as_ref().map(|latency| latency.distribution().clone()),
             loss: *loss,
             duplicate: *duplicate,
             reorder: *reorder,

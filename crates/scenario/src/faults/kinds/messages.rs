@@ -39,8 +39,8 @@ pub struct PickTable {
 }
 
 impl PickTable {
-    fn action(&self, treatment: MessageFault) -> Action {
-        Action::Window(links_between(&self.from, &self.to, false), Change::Select(self.selection(), treatment))
+    fn action(&self, message_fault: MessageFault) -> Action {
+        Action::Window(links_between(&self.from, &self.to, false), Change::Select(self.selection(), message_fault))
     }
 
     fn selection(&self) -> Selection {

@@ -25,9 +25,9 @@ use faultlab_core::sim::node_fault::NodeFault;
 pub(crate) struct FaultKind {
     /// Its key in a `[[fault]]`: the [`word`](Action::word) of its action.
     pub(crate) name: &'static str,
-    /// Where a file says whom it strikes.
+    /// Where a file names its targets.
     pub(crate) whom: Whom,
-    /// Whether the nodes that it strikes cannot serve meanwhile. A nemesis that keeps a majority counts them.
+    /// Whether the nodes that it targets cannot serve meanwhile. A nemesis that keeps a majority counts them.
     pub(crate) harms: bool,
     /// What it does in a run.
     pub(crate) action: fn(&FaultTable) -> Option<Action>,
@@ -51,7 +51,7 @@ pub(crate) struct Tables<'a> {
     pub(crate) works: bool,
 }
 
-/// Where a file says whom a fault strikes.
+/// Where a file names the targets of a fault.
 pub(crate) enum Whom {
     /// In the groups of a partition.
     Groups,
@@ -61,7 +61,7 @@ pub(crate) enum Whom {
         get: fn(&FaultTable) -> Option<&Selector>,
         get_mut: fn(&mut FaultTable) -> Option<&mut Selector>,
     },
-    /// In one selector too, but what it strikes are the links of these nodes.
+    /// In one selector too, but its targets are the links of these nodes.
     LinksOf(fn(&FaultTable) -> Option<&Selector>),
     /// In the selectors `from` and `to`.
     Links(fn(&FaultTable) -> Option<(&Selector, &Selector)>),

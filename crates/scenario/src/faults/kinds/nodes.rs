@@ -131,7 +131,7 @@ fn slow_problems(fault: &FaultTable, tables: &Tables<'_>) -> Vec<Wrong> {
         let message = "`work` multiplies the time of one input, and `[nodes] work` is 0s";
         wrong(message, "say how long an input takes, such as [nodes] work = \"100us\"");
     }
-    if slow.disk > 1 && tables.disk.sync.law().is_zero() {
+    if slow.disk > 1 && tables.disk.sync.distribution().is_zero() {
         let help = "give syncs a length, such as [disk] sync = \"1ms\"";
         wrong("syncs take no time, however slow the disk is", help);
     }

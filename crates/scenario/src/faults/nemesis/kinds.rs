@@ -70,7 +70,7 @@ const QUICK: Span = Span::from_millis(5);
 const LATE: SpanRange = SpanRange { min: Span::from_millis(50), max: Span::from_secs(5) };
 
 impl Kind {
-    /// Whether a server that it strikes cannot serve meanwhile.
+    /// Whether a server that it targets cannot serve meanwhile.
     pub(crate) fn harms(self) -> bool {
         use Kind::*;
         !matches!(self, SlowDisk | ClockStep | ClockDrift | SlowLinks | LossyLinks | LateMessage | LateCopy)

@@ -14,6 +14,7 @@ use faultlab_check::exhaustive::bounds::MOST_NODES;
 use faultlab_check::exhaustive::replay::LIVE;
 use faultlab_check::exhaustive::search::{Refusal, search};
 use faultlab_check::exhaustive::{Coverage, Ending, Explored, Options, Progress, Strategy};
+use faultlab_check::former;
 use faultlab_check::{NO_PANIC, Verdict};
 
 /// After a depth-first search has found a violation, a breadth-first one may visit so many states more to find a shorter one.
@@ -117,11 +118,14 @@ fn ignored(file: &Common, settings: &dyn AnyConfigured, only: &[String]) -> Resu
         return Ok(file.expect.ignores.clone());
     }
     let live = file.check.as_ref().filter(|check| check.liveness).map(|_| LIVE);
-    let mut all: Vec<String> = settings.claims().into_iter().chain(live).map(|claim| claim.name.into()).collect();
-    if let Some(name) = only.iter().find(|name| !all.contains(name) && *name != NO_PANIC.name) {
+    let mut all: Vec<String> = settings.properties().into_iter().chain(live).map(|claim| claim.name.into()).collect();
+    let table = settings.about().former_properties;
+    let means = |name: &str, property: &str| former::means(table, name, property);
+    let exists = |name: &str| means(name, NO_PANIC.name) || all.iter().any(|property| means(name, property));
+    if let Some(name) = only.iter().find(|name| !exists(name)) {
         let help = help_for("properties", name, all.iter().map(String::as_str));
         return Err(CheckError::new(format!("there is no property `{name}`"), help));
     }
-    all.retain(|name| !only.contains(name));
+    all.retain(|property| !only.iter().any(|name| means(name, property)));
     Ok(all)
 }

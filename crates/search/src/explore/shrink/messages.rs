@@ -1,4 +1,4 @@
-//! Chance on the network, frozen: instead of a share of lost messages, the few whose loss matters.
+//! Random faults of the network, frozen: instead of a share of lost messages, the few whose loss matters.
 //!
 //! A run that needs losses needs, as a rule, two or three of them. They are read off its trace and written as faults that drop
 //! or duplicate single messages; which of those are needed is then a question like any other about faults.
@@ -17,13 +17,13 @@ const MOST: usize = 400;
 const READABLE: usize = 8;
 
 /// The settings that this replaces, with the fault that does it to single messages.
-const CHANCES: [&str; 2] = ["loss", "duplicate"];
+const SHARES: [&str; 2] = ["loss", "duplicate"];
 
-/// Replaces losses and duplicates by chance by those of single messages, and takes away those that are not needed.
+/// Replaces random losses and duplicates by those of single messages, and takes away those that are not needed.
 pub(super) fn freeze(search: &mut Search<'_>) {
-    let rng =
+    let is_set =
         |search: &Search<'_>, key: &str| search.best.0.get("network").is_some_and(|table| table.get(key).is_some());
-    if !CHANCES.iter().any(|key| rng(search, key)) {
+    if !SHARES.iter().any(|key| is_set(search, key)) {
         return;
     }
     let trace = search.read(&search.best).and_then(|scenario| {
@@ -34,7 +34,7 @@ pub(super) fn freeze(search: &mut Search<'_>) {
     let before = (search.best.clone(), search.found.clone());
     let frozen = search.attempt_with(|document| {
         if let Some(Value::Table(network)) = document.0.get_mut("network") {
-            CHANCES.iter().for_each(|key| drop(network.remove(*key)));
+            SHARES.iter().for_each(|key| drop(network.remove(*key)));
             if network.is_empty() {
                 document.0.remove("network");
             }
@@ -56,7 +56,7 @@ pub(super) fn freeze(search: &mut Search<'_>) {
     }
 }
 
-/// A fault for each message that chance lost or repeated.
+/// A fault for each message that was lost or duplicated at random.
 fn singled_out(trace: &Trace) -> Vec<Value> {
     let mut sent: OrderedMap<(NodeId, NodeId), i64> = OrderedMap::new();
     let mut faults = Vec::new();

@@ -3,14 +3,14 @@
 //! What is shrunk is the scenario itself, as a [`Document`]: settings, faults and operations are cut out of it and
 //! numbers made rounder, and after each change it is read and run again. A candidate counts only if the *same* property
 //! is the first to break; otherwise a search for one bug would slip to another. A candidate that makes no sense any more
-//! (a fault that strikes a node which is gone) cannot be read, and costs nothing.
+//! (a fault that targets a node which is gone) cannot be read, and costs nothing.
 //!
 //! The order is that of what a cut saves: first the end of the run, then whole sections of settings, then faults and
 //! operations by delta debugging (Zeller and Hildebrandt 2002), then clients and servers, and last the numbers. All of it
 //! is repeated until nothing more can go.
 //!
-//! Chance is addressed, not streamed, so what a cut leaves behaves as before. The seed is touched only where a failure needs so much
-//! chance that cuts alone leave dozens of faults (`seeds`).
+//! Randomness is addressed, not streamed, so what a cut leaves behaves as before. The seed is touched only where a failure needs so much
+//! luck that cuts alone leave dozens of faults (`seeds`).
 
 mod ddmin;
 mod messages;
@@ -20,7 +20,7 @@ mod passes;
 mod seeds;
 mod trials;
 
-use faultlab_check::PropertyStatus;
+use faultlab_check::{PropertyStatus, former};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
@@ -116,13 +116,16 @@ pub fn shrink(
 ) -> Result<Shrunk, ShrinkError> {
     let report = scenario.run(&RunOptions::default());
     let broken = broken(&report);
+    let table = pattern.former_properties();
     let first = match property {
         None => broken.first().ok_or(ShrinkError::NothingBreaks)?,
         Some(_) if broken.is_empty() => return Err(ShrinkError::NothingBreaks),
-        Some(wanted) => broken.iter().find(|broken| broken.property == wanted).ok_or_else(|| {
-            let broken = broken.iter().map(|broken| broken.property).collect();
-            ShrinkError::OtherBreaks { wanted: wanted.to_owned(), broken }
-        })?,
+        Some(wanted) => {
+            broken.iter().find(|broken| former::means(table, wanted, broken.property)).ok_or_else(|| {
+                let broken = broken.iter().map(|broken| broken.property).collect();
+                ShrinkError::OtherBreaks { wanted: wanted.to_owned(), broken }
+            })?
+        }
     };
     // Asked for a property that is not the first, the search can only ask that it is among those that break.
     let leads = broken.first().is_some_and(|leader| leader.property == first.property);

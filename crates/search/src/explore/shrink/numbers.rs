@@ -75,7 +75,7 @@ fn rounder(span: Span) -> impl Iterator<Item = Span> {
     GRAINS.into_iter().flat_map(sides).filter(|nanos| *nanos > 0).map(Span::from_nanos)
 }
 
-/// Names that a fault need not strike.
+/// Names that a fault need not target.
 fn shorter_lists(search: &mut Search<'_>) {
     let mut lists = Vec::new();
     for section in ["fault", "network"] {

@@ -81,7 +81,7 @@ pub(super) fn without_effect(search: &mut Search<'_>) {
     });
 }
 
-/// At last faults say the names of those whom they strike, in place of a rule to choose them.
+/// At last faults say the names of their targets, in place of a rule to choose them.
 pub(super) fn name(search: &mut Search<'_>) {
     search.pass = "names";
     let Some(scenario) = search.read(&search.best) else { return };

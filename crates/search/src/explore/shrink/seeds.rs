@@ -1,13 +1,13 @@
-//! Another seed under which chance shows the same sooner.
+//! Another seed under which the same failure comes sooner.
 //!
-//! Where a failure needs chance many times over, a run may be long only because the luck came late: a hundred crashes that
+//! Where a failure needs luck many times over, a run may be long only because the luck came late: a hundred crashes that
 //! led nowhere before the four that mattered. What came before cannot be cut out of such a run, because all that follows depends on it. But the
 //! same plan, ended at half the time, shows the same failure under another seed, if it is not too rare; so seeds are tried, and
-//! again with half of what is left. The same goes for what no cut takes away any more: each cut moves the chance of all that
+//! again with half of what is left. The same goes for what no cut takes away any more: each cut moves the random draws of all that
 //! follows, and may be one seed away from showing the same.
 //!
 //! Where cuts alone leave few faults there is no reason to look for fewer. Operations are always tried: often several are left only
-//! because each message of an earlier one moves the chance of the later ones.
+//! because each message of an earlier one moves the random draws of the later ones.
 
 use super::passes::{end_at, span};
 use super::{Search, ddmin, size};

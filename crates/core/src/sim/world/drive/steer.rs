@@ -22,7 +22,7 @@ impl<P: Protocol> World<P> {
     #[doc(hidden)]
     pub fn take_control(&mut self, operations: u64) -> usize {
         self.queue = Queue::new();
-        // Any message may be late, so there is no calm in which a monitor could demand progress.
+        // Any message may be late, so there is no fault-free period in which a monitor could demand progress.
         self.fault_free.begin(Time::ZERO);
         let steering = &mut self.driven.steering;
         steering.nodes = vec![Box::new(Pending::new(0)); self.hosts.len()];

@@ -7,7 +7,7 @@ use crate::engine::trace::Outcome;
 use crate::sim::workload::{Load, Pace, Workload};
 
 #[test]
-fn a_test_strikes_when_it_has_seen_what_it_waits_for() {
+fn a_test_injects_a_fault_when_it_has_seen_what_it_waits_for() {
     let mut world = World::new(setup(500));
     assert!(world.run_until(|world| heard(world).len() == 3));
     world.crash(WRITER);
@@ -70,7 +70,7 @@ fn a_second_world_repeats_what_a_test_did_in_the_first() {
 
 /// Answers at once.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Client;
+pub(super) struct Client;
 
 impl Actor<Saved> for Client {
     fn on_message(&mut self, _: NodeId, _: Saved, _: &mut Context<Saved>) {}
@@ -80,7 +80,7 @@ impl Actor<Saved> for Client {
     }
 }
 
-struct Always;
+pub(super) struct Always;
 
 impl Workload<Saved> for Always {
     fn next(&mut self, _: usize, _: u64, _: &mut Stream) -> Option<()> {

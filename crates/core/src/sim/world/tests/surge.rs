@@ -1,42 +1,16 @@
 //! Surges: clients that are asked several times as often.
 
+use super::driven::{Always, Client};
 use super::*;
-use crate::actor::OpId;
 use crate::engine::Rate;
-use crate::engine::random::Stream;
-use crate::engine::trace::Outcome;
-use crate::sim::workload::{Load, Pace, Workload};
-
-/// Answers at once.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Quick;
-
-impl Actor<Saved> for Quick {
-    fn on_message(&mut self, _: NodeId, _: Saved, _: &mut Context<Saved>) {}
-
-    fn on_op(&mut self, id: OpId, (): (), ctx: &mut Context<Saved>) {
-        ctx.reply(id, ());
-    }
-}
-
-struct Always;
-
-impl Workload<Saved> for Always {
-    fn next(&mut self, _: usize, _: u64, _: &mut Stream) -> Option<()> {
-        Some(())
-    }
-
-    fn outcome(&self, (): &()) -> Outcome {
-        Outcome::Ok
-    }
-}
+use crate::sim::workload::{Load, Pace};
 
 /// How many operations two clients are asked in a second, with surges of these times from when to when.
 fn asked(pace: Pace, surges: &[(u32, u64, u64)]) -> u64 {
     let mut setup = setup(1_000);
     setup.cluster = Cluster::new();
-    setup.cluster.client("c1", Quick);
-    setup.cluster.client("c2", Quick);
+    setup.cluster.client("c1", Client);
+    setup.cluster.client("c2", Client);
     setup.load = Some(Load { workload: Box::new(Always), pace, from: Time::ZERO, until: at(1_000) });
     let fault = |(times, from, to): &(u32, u64, u64)| Fault {
         at: at(*from),
@@ -45,7 +19,7 @@ fn asked(pace: Pace, surges: &[(u32, u64, u64)]) -> u64 {
     };
     setup.faults = surges.iter().map(fault).collect();
     let world = run(setup);
-    assert!(world.strikes().all(|strike| strike.met == 2), "it meets both clients");
+    assert!(world.fault_effects().all(|effect| effect.met == 2), "it meets both clients");
     world.stats().invoked
 }
 

@@ -11,7 +11,7 @@ use crate::sim::{Cluster, Setup, World};
 struct Nothing;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Alarm {
+enum Timer {
     /// A worker is done.
     Done(u8),
     /// The time is up.
@@ -19,27 +19,27 @@ enum Alarm {
 }
 
 impl Protocol for Nothing {
-    type Timer = Alarm;
+    type Timer = Timer;
     type Op = ();
     type Ret = ();
     type Disk = ();
 
-    fn is_work(timer: &Alarm) -> bool {
-        matches!(timer, Alarm::Done(_))
+    fn is_work(timer: &Timer) -> bool {
+        matches!(timer, Timer::Done(_))
     }
 }
 
 /// Two workers that take 10 ms and 20 ms again and again, and a timeout of 30 ms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Workers {
-    rang: Vec<Alarm>,
+    fired: Vec<Timer>,
 }
 
 impl Workers {
-    fn begin(timer: Alarm, ctx: &mut Context<Nothing>) {
+    fn begin(timer: Timer, ctx: &mut Context<Nothing>) {
         let takes = match timer {
-            Alarm::Done(worker) => millis(10 * u64::from(worker)),
-            Alarm::Late => millis(30),
+            Timer::Done(worker) => millis(10 * u64::from(worker)),
+            Timer::Late => millis(30),
         };
         ctx.arm(timer, takes);
     }
@@ -47,19 +47,19 @@ impl Workers {
 
 impl Actor<Nothing> for Workers {
     fn on_start(&mut self, ctx: &mut Context<Nothing>) {
-        [Alarm::Done(1), Alarm::Done(2), Alarm::Late].into_iter().for_each(|timer| Self::begin(timer, ctx));
+        [Timer::Done(1), Timer::Done(2), Timer::Late].into_iter().for_each(|timer| Self::begin(timer, ctx));
     }
 
     fn on_message(&mut self, _: NodeId, _: Nothing, _: &mut Context<Nothing>) {}
 
-    fn on_timer(&mut self, timer: Alarm, ctx: &mut Context<Nothing>) {
-        self.rang.push(timer);
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Nothing>) {
+        self.fired.push(timer);
         Self::begin(timer, ctx);
     }
 }
 
 /// How often each timer has fired after 120 ms, if this is wrong with the machine from 55 ms to 95 ms.
-fn rang(node_fault: Option<NodeFault>) -> [usize; 3] {
+fn fired(node_fault: Option<NodeFault>) -> [usize; 3] {
     let mut cluster = Cluster::new();
     let node = cluster.server("shop", Workers::default());
     let mut setup = Setup::new(cluster, 1, millis(121));
@@ -72,20 +72,20 @@ fn rang(node_fault: Option<NodeFault>) -> [usize; 3] {
     let mut world = World::new(setup);
     while world.step().is_some() {}
     assert_eq!(world.now(), Time::ZERO + millis(121));
-    let rang = &world.actor::<Workers>(node).unwrap().rang;
-    [Alarm::Done(1), Alarm::Done(2), Alarm::Late].map(|timer| rang.iter().filter(|rung| **rung == timer).count())
+    let fired = &world.actor::<Workers>(node).unwrap().fired;
+    [Timer::Done(1), Timer::Done(2), Timer::Late].map(|timer| fired.iter().filter(|one| **one == timer).count())
 }
 
 #[test]
 fn a_slow_machine_takes_longer_for_the_work_that_begins_meanwhile() {
-    assert_eq!(rang(None), [12, 6, 4]);
+    assert_eq!(fired(None), [12, 6, 4]);
     // The first worker is done at 60 ms, then at 90 ms and at 120 ms; the second at 60 ms, and then at 120 ms.
     let slow = NodeFault::Slow(Slowness { work: 3, disk: 1 });
-    assert_eq!(rang(Some(slow)), [8, 4, 4], "a timeout does not wait for the machine");
+    assert_eq!(fired(Some(slow)), [8, 4, 4], "a timeout does not wait for the machine");
 }
 
 #[test]
 fn a_clock_that_runs_wrong_changes_timeouts_and_no_work() {
     // From 55 ms to 95 ms the clock counts 80 ms.
-    assert_eq!(rang(Some(NodeFault::ClockDrift(Drift::from_ppm(1_000_000)))), [12, 6, 5]);
+    assert_eq!(fired(Some(NodeFault::ClockDrift(Drift::from_ppm(1_000_000)))), [12, 6, 5]);
 }

@@ -55,7 +55,7 @@ function drawImpaired(sheet, place, top) {
   }
 }
 
-/** What was wrong with the machines of a family, once for all that it struck together. */
+/** What was wrong with the machines of a family, once for all that it affected together. */
 function impaired(model, family) {
   const found = new Map();
   for (const node of family.members) {

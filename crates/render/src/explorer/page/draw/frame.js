@@ -53,7 +53,7 @@ export function drawGrid(sheet) {
   }
 }
 
-/** Bars of faults with their texts, and the shade that they throw over the lanes whom they struck. */
+/** Bars of faults with their texts, and the shade that they throw over the lanes of their targets. */
 export function drawFaults(sheet) {
   const { context, scale, colours, model, frame } = sheet;
   context.font = `12px ${FONT}`;
@@ -88,7 +88,7 @@ export function drawFaults(sheet) {
   });
 }
 
-/** The shade of a fault on the lanes that it struck. */
+/** The shade of a fault on the lanes of its targets. */
 export function drawShade(sheet) {
   const { context, scale, colours, model, layout } = sheet;
   context.fillStyle = colours.shade;

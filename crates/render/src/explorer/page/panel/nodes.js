@@ -77,7 +77,7 @@ function nodeCard(page, model, node, { begin, end }) {
     h('div.node-head', {}, h('b', {}, model.head.nodes[node].name), roleChip(page, model, node, time),
       stateOf && h('span.badge.unknown', {}, stateOf), h('span.extra', {}, extras(values))),
     lines(model, of(SLOT.STATE), of(SLOT.DURABLE), changed, tell),
-    alarms(model, of(SLOT.ALARM), time),
+    timers(model, of(SLOT.ALARM), time),
     ...openOperations(model, node, end).map((text) => h('p.muted.small', {}, text)));
 }
 
@@ -133,11 +133,11 @@ function was(model, label, before, tell) {
   return h('span.was', {}, `${T.before}: ${text}`);
 }
 
-function alarms(model, values, time) {
+function timers(model, values, time) {
   if (values.length === 0) return null;
-  const tell = ({ name, value }) => (value > time ? T.alarmIn(named(name, model.head.nodes), span(value - time)) : T.alarmDue(name));
+  const tell = ({ name, value }) => (value > time ? T.timerIn(named(name, model.head.nodes), span(value - time)) : T.timerDue(name));
   const sorted = [...values].sort((one, other) => one.value - other.value).slice(0, 6).map(tell);
-  return h('p.muted.small', {}, `${T.alarms}: ${sorted.join(', ')}`);
+  return h('p.muted.small', {}, `${T.timers}: ${sorted.join(', ')}`);
 }
 
 /** The operations of a client that are open at a row, and since when; none beyond the end of the trace, where they are unknown. */

@@ -1,4 +1,4 @@
-// The run as a whole: what it is about, what was claimed, what was counted.
+// The run as a whole: what it is about, its properties, what was counted.
 import { fill, h } from './dom.js';
 import { isHindsight } from '../run/causality.js';
 import { grouped, moment, span } from '../run/numbers.js';

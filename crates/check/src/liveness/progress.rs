@@ -1,10 +1,10 @@
 //! Liveness after the faults: the service is not dead.
 //!
 //! Liveness cannot be judged while faults go on: a cluster that is always partitioned may rightly do nothing. [`Progress`] knows the
-//! timetable of faults and demands one operation after the last of them. The calm between two faults is judged by
+//! timetable of faults and demands one operation after the last of them. The fault-free period between two faults is judged by
 //! [`Service`](super::Service) and [`Backlog`](super::Backlog).
 
-use super::{Findings, Interest, Kind, Monitor, Property};
+use crate::{Findings, Interest, Kind, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::trace::Outcome;
@@ -13,16 +13,16 @@ use faultlab_core::sim::World;
 
 const NAME: &str = "progress-after-faults";
 
-/// The claim, for catalogues.
+/// The property, for catalogues.
 #[doc(hidden)]
-pub const CLAIM: Property = Property {
+pub const PROGRESS: Property = Property {
     name: NAME,
     claim: "Operations complete again within a bound once no fault begins or ends any more",
     why: "An inert cluster breaks no safety property; this is what tells it from a healthy one.",
     kind: Kind::Settles,
 };
 
-/// Demands that an operation which began after `settled` ends well within `bound`.
+/// Demands that an operation which began after `settled` succeeds within `bound`.
 #[derive(Clone, Debug)]
 pub struct Progress {
     settled: Time,
@@ -39,7 +39,7 @@ impl Progress {
 
 impl<P: Protocol> Monitor<P> for Progress {
     fn claims(&self) -> Vec<Property> {
-        vec![CLAIM]
+        vec![PROGRESS]
     }
 
     fn interest(&self) -> Interest {

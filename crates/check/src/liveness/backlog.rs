@@ -1,17 +1,17 @@
-//! Liveness behind the scenes: in the calm, servers finish what they have begun.
+//! Liveness behind the scenes: in a fault-free period, servers finish what they have begun.
 //!
 //! A client sees only whether it is answered. An event that is not published, a follower that is sent nothing and a lock that is not
 //! released harm others, and perhaps much later. So [`Backlog`] lists now and then what the servers have not finished ([`Task`]), and
 //! compares two such lists. A task that has had its chance in between, while nothing went wrong, must have got further.
 
-use super::{Findings, Interest, Memory, Monitor, Property};
+use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 /// Servers finish their work.
 const FINISHED: Property = Property::always(
-    "work-ends-in-the-calm",
+    "work-ends-when-healthy",
     "While nothing goes wrong, servers finish within a bound what they have begun",
     "What is never finished is lost: money that stays reserved, a follower that gets no further, a lock that is never freed.",
 );
@@ -92,17 +92,17 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
             return;
         }
         let up = || world.ids().all(|id| world.info(id).client || world.is_up(id));
-        let calm = world.fault_free_since().is_some_and(|since| since <= self.looked) && up();
+        let fault_free = world.fault_free_since().is_some_and(|since| since <= self.looked) && up();
         let tasks = (self.tasks)(world);
         let known = |task: &Task| self.known.iter().find(|(old, _)| old == task);
         if let Some(Task { node, name, .. }) =
-            tasks.iter().find(|task| calm && known(task).is_some_and(|(_, must)| *must))
+            tasks.iter().find(|task| fault_free && known(task).is_some_and(|(_, must)| *must))
         {
             let (server, span) = (&world.info(*node).name, now.since(self.looked));
             findings.violated(&FINISHED, format!("{server} {name}, and got no further in {span} without any fault"));
         }
         let must = |task: &Task| {
-            let called = calm && task.awaits && known(task).is_none();
+            let called = fault_free && task.awaits && known(task).is_none();
             called || task.due <= world.local_clock(task.node)
         };
         let next = tasks.iter().map(must).collect::<Vec<_>>();

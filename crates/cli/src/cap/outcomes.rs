@@ -6,7 +6,7 @@ use faultlab_core::engine::{Span, Time};
 use faultlab_history::history::{Datum, History, Operation};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum OpOutcome {
     Ok,
     Refused,
     Stale,
@@ -15,7 +15,7 @@ pub(super) enum Fate {
     Unverified,
 }
 
-impl Fate {
+impl OpOutcome {
     pub(super) const ALL: [Self; 6] =
         [Self::Ok, Self::Refused, Self::Stale, Self::Overwritten, Self::Lost, Self::Unverified];
 
@@ -45,7 +45,7 @@ impl Fate {
     }
 }
 
-/// One operation and its fate.
+/// One operation and its outcome.
 pub(super) struct Mark {
     /// Counted from zero.
     pub(super) client: u32,
@@ -53,7 +53,7 @@ pub(super) struct Mark {
     pub(super) is_write: bool,
     /// How long the answer took, if the operation was not refused.
     pub(super) latency: Option<Span>,
-    pub(super) fate: Fate,
+    pub(super) outcome: OpOutcome,
     /// The request and its answer.
     pub(super) words: String,
 }
@@ -76,7 +76,7 @@ pub(super) fn judge(history: &History, end: Span) -> Vec<Mark> {
             at: begin(operation),
             is_write: is_write(operation),
             latency: answer(operation).and(operation.ended()).map(|end| end.time.since(operation.invoked.time)),
-            fate: registers[&&operation.key].fate(operation),
+            outcome: registers[&&operation.key].outcome(operation),
             words: words(operation),
         })
     };
@@ -119,15 +119,17 @@ struct Register<'h> {
 }
 
 impl Register<'_> {
-    fn fate(&self, operation: &Operation) -> Fate {
+    fn outcome(&self, operation: &Operation) -> OpOutcome {
         match self.last {
-            _ if answer(operation).is_none() => Fate::Refused,
-            _ if !is_write(operation) && self.writes.iter().any(|write| self.misses(operation, write)) => Fate::Stale,
-            _ if !is_write(operation) => Fate::Ok,
-            None => Fate::Unverified,
-            Some(last) if self.is_older(last, operation) => Fate::Lost,
-            Some(last) if *last != operation.input && self.is_replaced_unseen(operation) => Fate::Overwritten,
-            Some(_) => Fate::Ok,
+            _ if answer(operation).is_none() => OpOutcome::Refused,
+            _ if !is_write(operation) && self.writes.iter().any(|write| self.misses(operation, write)) => {
+                OpOutcome::Stale
+            }
+            _ if !is_write(operation) => OpOutcome::Ok,
+            None => OpOutcome::Unverified,
+            Some(last) if self.is_older(last, operation) => OpOutcome::Lost,
+            Some(last) if *last != operation.input && self.is_replaced_unseen(operation) => OpOutcome::Overwritten,
+            Some(_) => OpOutcome::Ok,
         }
     }
 

@@ -1,11 +1,11 @@
-//! Service in the calm: while nothing goes wrong, every operation is answered.
+//! Service in fault-free periods: while nothing goes wrong, every operation is answered.
 //!
 //! A [`Service`] asks the [world](World::fault_free_since) when anything last went wrong, so it also judges the time between two faults. A
 //! pattern that promises an answer adds it to its monitors, with the time that an answer may take. That time has room for clients that
 //! ask again. Where nothing should have to be asked twice, [`Service::promptly`] demands that too.
 
 use super::prompt::{PROMPT, Prompt};
-use super::{Findings, Interest, Memory, Monitor, Property};
+use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -14,7 +14,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const SERVED: Property = Property::always(
-    "served-in-the-calm",
+    "served-when-healthy",
     "While nothing goes wrong, every operation is answered within a bound",
     "A service can refuse or forget some requests for ever, and still answer others.",
 );
@@ -22,7 +22,7 @@ const SERVED: Property = Property::always(
 /// Demands an answer to every operation while nothing goes wrong.
 ///
 /// The bound is a length of time and a number of steps; for each step the longest delay of a message, a disk or a busy node in the
-/// present calm is added. So a slow network does not break the claim.
+/// present fault-free period is added. So a slow network does not break the property.
 ///
 /// An operation that ends without an answer has not been served. Its client goes on waiting with the next one. This catches
 /// clients that give up sooner than the bound.
@@ -59,17 +59,17 @@ struct Wait {
 }
 
 impl Wait {
-    /// How long it has lasted in the calm that began at `calm`.
-    fn length(&self, calm: Time, now: Time) -> Span {
-        match self.since < calm {
-            true => now.since(calm),
+    /// How long it has lasted in the fault-free period that began at `healthy_since`.
+    fn length(&self, healthy_since: Time, now: Time) -> Span {
+        match self.since < healthy_since {
+            true => now.since(healthy_since),
             false => self.before + now.since(self.since),
         }
     }
 }
 
 impl<P: Protocol> Service<P> {
-    /// Every operation must end well within this time and so many steps, as long as all servers are up.
+    /// Every operation must succeed within this time and so many steps, as long as all servers are up.
     pub fn new(within: Span, steps: u64) -> Self {
         let all_up = |world: &World<P>| world.ids().all(|id| world.info(id).client || world.is_up(id)).then_some(0);
         Self { within, steps, order: all_up, answers: None, give_up: None, queue: Queue::default(), prompt: None }
@@ -102,14 +102,14 @@ impl<P: Protocol> Service<P> {
     }
 
     fn listen(&mut self, world: &World<P>, findings: &mut Findings) {
-        let (now, calm) = (world.now(), world.fault_free_since());
+        let (now, healthy_since) = (world.now(), world.fault_free_since());
         for event in world.history() {
             match event {
                 HistoryEvent::Invoke { id, client, .. } => {
                     let order = (self.order)(world);
                     self.queue.begin(*id, *client, now, order);
                     if let Some(prompt) = &mut self.prompt {
-                        prompt.begin(*id, *client, order, calm, now);
+                        prompt.begin(*id, *client, order, healthy_since, now);
                     }
                 }
                 HistoryEvent::Return { id, ret, outcome, .. } => {
@@ -119,9 +119,11 @@ impl<P: Protocol> Service<P> {
                         (None, _) => *outcome == Outcome::Ok,
                     };
                     let hasty = self.give_up.is_some_and(|give_up| give_up < world.slowest().times(self.steps));
-                    self.queue.end(*id, answered || hasty, calm.unwrap_or(now), now);
-                    let late =
-                        self.prompt.as_mut().and_then(|prompt| prompt.end(*id, answered, calm, world.slowest(), now));
+                    self.queue.end(*id, answered || hasty, healthy_since.unwrap_or(now), now);
+                    let late = self
+                        .prompt
+                        .as_mut()
+                        .and_then(|prompt| prompt.end(*id, answered, healthy_since, world.slowest(), now));
                     if let Some((client, late)) = late.filter(|(_, late)| late.order == (self.order)(world)) {
                         let name = &world.info(client).name;
                         findings.violated(&PROMPT, format!("{id} of {name} {late}"));
@@ -134,9 +136,9 @@ impl<P: Protocol> Service<P> {
     /// Looks for an operation that has waited too long.
     fn look(&mut self, world: &World<P>, findings: &mut Findings) {
         let (now, order) = (world.now(), (self.order)(world));
-        let calm = world.fault_free_since().unwrap_or(now);
+        let healthy_since = world.fault_free_since().unwrap_or(now);
         let bound = self.within + world.slowest().times(self.steps);
-        let late = self.queue.late(order, calm, bound, now);
+        let late = self.queue.late(order, healthy_since, bound, now);
         self.queue.look_at = now + self.within / 4;
         if let Some((id, client)) = late {
             self.queue.done = true;
@@ -154,23 +156,23 @@ impl Queue {
         self.open.insert(id, Wait { client, since: now, before, order });
     }
 
-    fn end(&mut self, id: OpId, answered: bool, calm: Time, now: Time) {
+    fn end(&mut self, id: OpId, answered: bool, healthy_since: Time, now: Time) {
         let Some(wait) = self.open.remove(&id) else { return };
         // Later operations of a client may have waited for this one.
         for (_, later) in self.open.range_mut(id..).filter(|(_, later)| later.client == wait.client) {
             (later.since, later.before) = (now, Span::ZERO);
         }
         if !answered {
-            self.unserved.insert(wait.client, Wait { before: wait.length(calm, now), ..wait });
+            self.unserved.insert(wait.client, Wait { before: wait.length(healthy_since, now), ..wait });
         }
     }
 
     /// The first operation that has waited longer than `bound`.
-    fn late(&mut self, order: Option<u64>, calm: Time, bound: Span, now: Time) -> Option<(OpId, NodeId)> {
+    fn late(&mut self, order: Option<u64>, healthy_since: Time, bound: Span, now: Time) -> Option<(OpId, NodeId)> {
         for wait in self.open.values_mut().filter(|wait| order.is_none() || wait.order != order) {
             (wait.since, wait.before, wait.order) = (now, Span::ZERO, order);
         }
-        let late = |(_, wait): &(&OpId, &Wait)| wait.length(calm, now) > bound;
+        let late = |(_, wait): &(&OpId, &Wait)| wait.length(healthy_since, now) > bound;
         self.open.iter().find(late).map(|(id, wait)| (*id, wait.client))
     }
 }
@@ -254,7 +256,7 @@ mod tests {
         }
     }
 
-    /// When the claim breaks in a second with this fault.
+    /// When the property breaks in a second with this fault.
     fn broken(ignores: Option<NodeId>, fault: Option<(u64, Option<u64>, Action)>) -> Option<Time> {
         let mut cluster = Cluster::new();
         cluster.server("server", Server { ignores });

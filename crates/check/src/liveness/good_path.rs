@@ -4,7 +4,7 @@
 //! lists its detours: what happens only after a timeout. [`GoodPath`] reports a detour if nothing has gone wrong since the run began, and
 //! if the timeout was long enough for the slowest messages and disk writes so far.
 
-use super::{Findings, Interest, Memory, Monitor, Property};
+use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::{Counter, Protocol};
 use faultlab_core::engine::{LocalTime, Span, Time};
 use faultlab_core::sim::{Stats, World};

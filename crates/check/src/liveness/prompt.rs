@@ -1,19 +1,19 @@
-//! Promptness: once the calm has lasted, no operation waits for a timeout.
+//! Promptness: once a fault-free period has lasted, no operation waits for a timeout.
 //!
 //! Clients that repeat their requests hide much. A server that forgets to send a message, or sends it only when a timer fires, costs
 //! them one timeout each time, and the bound of a [`Service`](super::Service) has room for several. So this judge knows no timeouts. It
-//! allows a number of steps, each as long as the longest delay of a message, a disk or a busy node in the present calm.
+//! allows a number of steps, each as long as the longest delay of a message, a disk or a busy node in the present fault-free period.
 //!
-//! The first operation of a client in such a calm is not judged: the client may first have to find out whom to ask.
+//! The first operation of a client in such a fault-free period is not judged: the client may first have to find out whom to ask.
 
-use super::Property;
+use crate::Property;
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use std::fmt;
 
 pub(super) const PROMPT: Property = Property::always(
-    "prompt-in-the-calm",
+    "prompt-when-healthy",
     "Once nothing has gone wrong for a while, an operation takes no longer than its messages and disk writes",
     "A client that asks again hides that a server forgot to answer. It costs a timeout each time.",
 );
@@ -29,7 +29,7 @@ pub(super) struct Prompt {
     served: OrderedMap<NodeId, Option<u64>>,
 }
 
-/// An operation that began in the calm.
+/// An operation that began in a fault-free period.
 #[derive(Clone, Copy)]
 struct Asked {
     client: NodeId,
@@ -58,12 +58,20 @@ impl Prompt {
         Self { settled, steps, order: (None, Time::ZERO), open, served }
     }
 
-    /// A client asks for something; nothing has gone wrong since `calm`.
-    pub(super) fn begin(&mut self, id: OpId, client: NodeId, order: Option<u64>, calm: Option<Time>, now: Time) {
+    /// A client asks for something; nothing has gone wrong since `healthy_since`.
+    pub(super) fn begin(
+        &mut self,
+        id: OpId,
+        client: NodeId,
+        order: Option<u64>,
+        healthy_since: Option<Time>,
+        now: Time,
+    ) {
         if self.order.0 != order {
             self.order = (order, now);
         }
-        let steady = calm.is_some_and(|calm| now.since(calm.max(self.order.1)) >= self.settled);
+        let steady =
+            healthy_since.is_some_and(|healthy_since| now.since(healthy_since.max(self.order.1)) >= self.settled);
         if !steady || order.is_none() {
             if !self.served.is_empty() {
                 self.served.clear();
@@ -80,7 +88,7 @@ impl Prompt {
         &mut self,
         id: OpId,
         answered: bool,
-        calm: Option<Time>,
+        healthy_since: Option<Time>,
         slowest: Span,
         now: Time,
     ) -> Option<(NodeId, Late)> {
@@ -92,7 +100,7 @@ impl Prompt {
             self.served.insert(client, order);
         }
         let (took, bound) = (now.since(at), slowest.times(self.steps));
-        let late = judged && took > bound && calm.is_some_and(|calm| calm < at);
+        let late = judged && took > bound && healthy_since.is_some_and(|healthy_since| healthy_since < at);
         late.then_some((client, Late { took, bound, order }))
     }
 }
@@ -107,13 +115,13 @@ mod tests {
         Time::ZERO + Span::from_millis(millis)
     }
 
-    /// Whether an operation that takes so many milliseconds is late, after one that was answered, in a calm from 100 ms on.
+    /// Whether an operation that takes so many milliseconds is late, after one that was answered, in a fault-free period from 100 ms on.
     fn late(began: u64, took: u64) -> bool {
-        let (mut prompt, calm, client) = (Prompt::new(Span::from_millis(50), 4), Some(at(100)), NodeId(1));
+        let (mut prompt, healthy_since, client) = (Prompt::new(Span::from_millis(50), 4), Some(at(100)), NodeId(1));
         prompt.begin(OpId(0), client, Some(0), Some(at(0)), at(60));
         for (id, from, until) in [(1, began - 10, began - 1), (2, began, began + took)] {
-            prompt.begin(OpId(id), client, Some(0), calm, at(from));
-            if prompt.end(OpId(id), true, calm, MILLI, at(until)).is_some() {
+            prompt.begin(OpId(id), client, Some(0), healthy_since, at(from));
+            if prompt.end(OpId(id), true, healthy_since, MILLI, at(until)).is_some() {
                 return true;
             }
         }
@@ -121,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_may_take_as_long_as_its_steps_once_the_calm_has_lasted() {
+    fn an_operation_may_take_as_long_as_its_steps_once_the_fault_free_period_has_lasted() {
         assert!(late(170, 5));
         assert!(!late(170, 4), "four steps of a millisecond");
         assert!(!late(155, 5), "the client may not have known whom to ask");
@@ -130,9 +138,9 @@ mod tests {
     #[test]
     fn a_fault_or_another_order_of_things_excuses_everything() {
         let mut prompt = Prompt::new(Span::from_millis(50), 4);
-        let mut took = |order, calm, begin, end| {
+        let mut took = |order, healthy_since, begin, end| {
             prompt.begin(OpId(begin), NodeId(1), Some(order), Some(at(0)), at(begin));
-            prompt.end(OpId(begin), true, Some(at(calm)), MILLI, at(end)).is_some()
+            prompt.end(OpId(begin), true, Some(at(healthy_since)), MILLI, at(end)).is_some()
         };
         assert!(!took(0, 0, 40, 41));
         assert!(!took(0, 0, 100, 101), "the first one");

@@ -1,8 +1,8 @@
 //! Deadlines: a client that runs ends each operation in time, whatever happens to the servers.
 //!
-//! This is the one promise about time that needs no calm. It is measured on the client's own clock.
+//! This is the one promise about time that needs no fault-free period. It is measured on the client's own clock.
 
-use super::{Findings, Interest, Memory, Monitor, Property};
+use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, Span, Time};

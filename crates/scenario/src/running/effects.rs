@@ -5,22 +5,22 @@
 //! about that fault, and must not pass as if it had.
 
 use crate::faults::table::FaultTable;
-use crate::faults::times::strikes;
+use crate::faults::times::begin_times;
 use crate::file::own::Common;
 use faultlab_check::{Judged, Kind, Property, PropertyStatus};
 use faultlab_core::engine::Span;
-use faultlab_core::sim::Strike;
+use faultlab_core::sim::FaultEffect;
 
 /// The property that every scenario with faults is checked for.
 #[doc(hidden)]
 pub const EVERY_FAULT: Property = Property {
     name: "every-fault-strikes",
-    claim: "Every fault strikes a node, a link or a message at least once",
+    claim: "Every fault affects a node, a link or a message at least once",
     why: "A test whose fault affects nothing passes for the wrong reason.",
     kind: Kind::Sometimes,
 };
 
-/// A fault of the file, and how often it struck.
+/// A fault of the file, and how often it had an effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultReport {
     /// What it is: the key under which the file has it.
@@ -53,33 +53,33 @@ pub struct DrawnFault {
     pub struck: Vec<Vec<String>>,
 }
 
-/// The faults that a nemesis drew, which follow those of the file in the timetable; `struck` has the nodes that each
+/// The faults that a nemesis drew, which follow those of the file in the timetable; `targets` has the nodes that each
 /// fault affected.
-pub(crate) fn drawn(file: &Common, timetable: &[FaultTable], struck: &[Vec<Vec<String>>]) -> Vec<DrawnFault> {
-    let own: usize = file.fault.iter().map(|fault| strikes(fault, file.duration).count()).sum();
+pub(crate) fn drawn(file: &Common, timetable: &[FaultTable], targets: &[Vec<Vec<String>>]) -> Vec<DrawnFault> {
+    let own: usize = file.fault.iter().map(|fault| begin_times(fault, file.duration).count()).sum();
     let tables = timetable.iter().skip(file.fault.len());
-    let fault = |(table, struck): (&FaultTable, &Vec<Vec<String>>)| {
+    let fault = |(table, groups): (&FaultTable, &Vec<Vec<String>>)| {
         let name = table.kinds().next()?.name;
-        Some(DrawnFault { name, at: table.at, lasts: table.lasts, struck: struck.clone() })
+        Some(DrawnFault { name, at: table.at, lasts: table.lasts, struck: groups.clone() })
     };
-    tables.zip(struck.iter().skip(own)).filter_map(fault).collect()
+    tables.zip(targets.iter().skip(own)).filter_map(fault).collect()
 }
 
 /// Sums up, for each fault of the file, what became of its repetitions.
-pub(super) fn reports(file: &Common, mut struck: impl Iterator<Item = Strike>) -> Vec<FaultReport> {
+pub(super) fn reports(file: &Common, mut effects: impl Iterator<Item = FaultEffect>) -> Vec<FaultReport> {
     let report = |fault: &FaultTable| {
         let name = fault.kinds().next()?.name;
         let mut report = FaultReport { name, at: fault.at, begun: 0, struck_nobody: 0 };
-        for strike in struck.by_ref().take(strikes(fault, file.duration).count()) {
-            report.begun += u64::from(strike.begun);
-            report.struck_nobody += u64::from(strike.begun && strike.met == 0);
+        for effect in effects.by_ref().take(begin_times(fault, file.duration).count()) {
+            report.begun += u64::from(effect.begun);
+            report.struck_nobody += u64::from(effect.begun && effect.met == 0);
         }
         Some(report)
     };
     file.fault.iter().filter_map(report).collect()
 }
 
-/// The claim's standing, if the scenario has faults. That one never struck leaves open what it would have done.
+/// The property's status, if the scenario has faults. A fault without a target leaves open what it would have done.
 pub(crate) fn judged(faults: &[FaultReport]) -> Option<Judged> {
     let standing = if faults.iter().any(FaultReport::is_idle) { PropertyStatus::Unknown } else { PropertyStatus::Held };
     (!faults.is_empty()).then_some(Judged { claim: EVERY_FAULT, standing })

@@ -1,7 +1,7 @@
 //! Requests that come back to where they were would never end, so a scenario refuses them. Real graphs have some, because `a` calls `b`, and `b`
 //! calls something else of `a` that has the same name.
 //!
-//! Calls are taken up one after the other, the most frequent first. One that would close a circle is left out, and the file says which.
+//! Calls are taken up one after the other, the most frequent first. One that would close a cycle is left out, and the file says which.
 
 use super::graph::{Graph, Row};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -9,7 +9,7 @@ use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use std::cmp::Reverse;
 
-/// Leaves out the rarest calls of all circles, and returns the services that make them, each with one that it calls.
+/// Leaves out the rarest calls of all cycles, and returns the services that make them, each with one that it calls.
 pub(super) fn cut(graph: &mut Graph) -> OrderedSet<(usize, usize)> {
     let row = Row::of(graph);
     let mut weights: OrderedMap<(usize, usize), u64> = OrderedMap::new();
@@ -35,7 +35,7 @@ pub(super) fn cut(graph: &mut Graph) -> OrderedSet<(usize, usize)> {
     cut.iter().map(|(from, to)| (row.services[*from], row.services[*to])).collect()
 }
 
-/// Works that can reach each other have the same number. All circles lie within such a group.
+/// Works that can reach each other have the same number. All cycles lie within such a group.
 fn groups<'e>(count: usize, edges: impl Iterator<Item = &'e (usize, usize)>) -> Vec<usize> {
     let mut graph = DiGraph::<(), ()>::with_capacity(count, 0);
     let nodes: Vec<NodeIndex> = (0..count).map(|_| graph.add_node(())).collect();

@@ -4,16 +4,16 @@
 //! a pattern may require. Then every operation must end before the run does, and the servers of the core must agree. If not,
 //! the failure lists the nodes that wait, and what they wait for.
 
-use super::{Findings, Kind, Monitor, Property};
+use crate::{Findings, Kind, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 
 const NAME: &str = "core-settles";
 
-/// The claim, for catalogues.
+/// The property, for catalogues.
 #[doc(hidden)]
-pub const CLAIM: Property = Property {
+pub const SETTLING: Property = Property {
     name: NAME,
     claim: "Once a core of servers is healed and all else stays as it is, the core converges within a bound",
     why: "A cluster that recovers only when all servers work again is not fault tolerant.",
@@ -53,7 +53,7 @@ impl<P: Protocol> Settling<P> {
 
 impl<P: Protocol> Monitor<P> for Settling<P> {
     fn claims(&self) -> Vec<Property> {
-        vec![CLAIM]
+        vec![SETTLING]
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {

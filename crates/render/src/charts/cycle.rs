@@ -6,7 +6,7 @@
 use super::palette::{GROUND, INK, QUIET, WRONG};
 use super::picture::{Anchor, Area, Picture, Type};
 use super::sheet::{MARGIN, WIDTH, finish, paragraph};
-use faultlab_history::story::{Card, Circle};
+use faultlab_history::story::{Card, Cycle};
 
 /// A longer cycle than this is cut: it would be unreadable, and the picture too large.
 const MOST_CARDS: usize = 40;
@@ -17,32 +17,32 @@ const LEFT: i32 = MARGIN + 34;
 const RIGHT: i32 = WIDTH - MARGIN;
 
 /// The picture of a contradiction.
-pub(super) fn compose(circle: &Circle) -> Picture {
+pub(super) fn compose(cycle: &Cycle) -> Picture {
     let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
     let room = WIDTH - 2 * MARGIN;
     let title = Type::bold(20, INK);
-    picture.text((MARGIN, 36), &title.fit(&circle.title, room), Anchor::Start, title);
-    let mut y = paragraph(&mut picture, (MARGIN, 62), &circle.meaning, TEXT, room) + 14;
-    let is_cycle = !circle.links.is_empty();
+    picture.text((MARGIN, 36), &title.fit(&cycle.title, room), Anchor::Start, title);
+    let mut y = paragraph(&mut picture, (MARGIN, 62), &cycle.meaning, TEXT, room) + 14;
+    let is_cycle = !cycle.links.is_empty();
     let (mut first, mut last) = (None, y);
-    for (place, shown) in circle.cards.iter().take(MOST_CARDS).enumerate() {
+    for (place, shown) in cycle.cards.iter().take(MOST_CARDS).enumerate() {
         let area = card(&mut picture, y, shown);
         let middle = (area.top + area.bottom) / 2;
         (first, last) = (first.or(Some(middle)), middle);
         y = area.bottom + 12;
-        if let Some(link) = circle.links.get(place).filter(|_| place + 1 < circle.cards.len()) {
+        if let Some(link) = cycle.links.get(place).filter(|_| place + 1 < cycle.cards.len()) {
             y = arrow_down(&mut picture, area.bottom, link);
         }
     }
-    if circle.cards.len() > MOST_CARDS {
-        let rest = format!("and {} more", circle.cards.len() - MOST_CARDS);
+    if cycle.cards.len() > MOST_CARDS {
+        let rest = format!("and {} more", cycle.cards.len() - MOST_CARDS);
         picture.text((LEFT + 14, y + 6), &rest, Anchor::Start, Type::plain(13, QUIET));
         y += LINE + 12;
     }
-    if let (true, Some(first), Some((word, reason))) = (is_cycle, first, circle.links.last()) {
+    if let (true, Some(first), Some((word, reason))) = (is_cycle, first, cycle.links.last()) {
         y = arrow_back(&mut picture, (first, last), y, (word, reason));
     }
-    let bottom = paragraph(&mut picture, (MARGIN, y + 16), &circle.closing, Type::bold(13, WRONG), room);
+    let bottom = paragraph(&mut picture, (MARGIN, y + 16), &cycle.closing, Type::bold(13, WRONG), room);
     finish(picture, bottom)
 }
 

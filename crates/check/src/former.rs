@@ -1,0 +1,41 @@
+//! Names that properties had in an earlier version.
+//!
+//! Wherever a user names a property, a former name means the [`present`] one. A property that was only [`renamed`] also
+//! keeps its former name in the JSON that the command writes, because scripts look for it there.
+
+/// Former names, each with the property that covers it now.
+pub type Table = &'static [(&'static str, &'static str)];
+
+/// Those of this crate's monitors. Any pattern may use these monitors, so they count for all.
+const SHARED: Table = &[
+    ("served-in-the-calm", "served-when-healthy"),
+    ("prompt-in-the-calm", "prompt-when-healthy"),
+    ("work-ends-in-the-calm", "work-ends-when-healthy"),
+];
+
+/// How the name of a property about fault-free periods ends, and how it ended in version 0.1.0.
+const ENDING: &str = "-when-healthy";
+const FORMER_ENDING: &str = "-in-the-calm";
+
+/// The present name of a property, in a pattern that has these former names of its own.
+pub fn present(own: Table, name: &str) -> &str {
+    own.iter().chain(SHARED).find(|(former, _)| *former == name).map_or(name, |(_, present)| present)
+}
+
+/// Whether a user who wrote `name` means this property. A monitor of the user's own may still have the former name.
+pub fn means(own: Table, name: &str, property: &str) -> bool {
+    name == property || present(own, name) == property
+}
+
+/// The pairs of a former and a present name that differ only in their ending. Other former names belong to properties that are gone.
+pub fn renamed(own: Table) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let same_stem = |(former, present): &(&str, &str)| {
+        former.strip_suffix(FORMER_ENDING).is_some_and(|stem| present.strip_suffix(ENDING) == Some(stem))
+    };
+    own.iter().chain(SHARED).copied().filter(same_stem)
+}
+
+/// Whether the name says that the property demands something only in fault-free periods.
+pub(crate) fn needs_fault_free_period(name: &str) -> bool {
+    name.ends_with(ENDING) || name.ends_with(FORMER_ENDING)
+}
