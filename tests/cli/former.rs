@@ -10,7 +10,7 @@ use faultlab::prelude::*;
 use faultlab::scenario::{AnyPattern, AnyScenario, Class, NoSettings, Orders, Pattern, RunOptions};
 use faultlab::sim::workload::{Pace, Workload};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Msg;
 
 protocol!(Msg {});
