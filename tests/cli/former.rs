@@ -89,7 +89,7 @@ fn a_file_may_expect_a_former_name() {
         assert_eq!(verdict(&*scenario(&format!("expect = {{ {expect} }}"))), expected, "{expect}");
     }
     assert_eq!(scenario("expect.violates = ['former', 'merged']").violates(), ["present"]);
-    let variant = scenario("[[variant]]\nname = 'v'\nexpect.violates = ['former']").variant("v").unwrap();
+    let variant = scenario("[variants.v]\nexpect.violates = ['former']").variant("v").unwrap();
     assert_eq!(verdict(&*variant), Verdict::Pass);
 }
 
@@ -119,7 +119,7 @@ fn screens_have_the_present_name_and_json_the_released_one() {
     let place = Place::with(&[("s.toml", &text)]);
     let has = |text: &str, name: &str, other: &str| assert!(text.contains(name) && !text.contains(other), "{text}");
     has(&place.run(&["run", "s.toml", "--no-page"]).exits(code::PASSED).out, present, released);
-    has(&place.run(&["explain", released]).exits(code::PASSED).out, present, released);
+    has(&place.run(&["explain", "work-ends-in-the-calm"]).exits(code::PASSED).out, "work-ends-when-healthy", "-calm");
     let sweep = ["sweep", "s.toml", "--seeds", "3", "--mix", "written", "--json"];
     for json in [
         place.read("out/operator/s/summary.json"),
