@@ -137,7 +137,7 @@ function timers(model, values, time) {
   if (values.length === 0) return null;
   const tell = ({ name, value }) => (value > time ? T.timerIn(named(name, model.head.nodes), span(value - time)) : T.timerDue(name));
   const sorted = [...values].sort((one, other) => one.value - other.value).slice(0, 6).map(tell);
-  return h('p.muted.small', {}, `${T.timers}: ${sorted.join(', ')}`);
+  return h('p.muted.small', {}, `${T.pendingTimers}: ${sorted.join(', ')}`);
 }
 
 /** The operations of a client that are open at a row, and since when; none beyond the end of the trace, where they are unknown. */

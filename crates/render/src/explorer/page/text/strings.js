@@ -122,7 +122,7 @@ export const T = Object.freeze({
   before: 'before', gone: 'nothing',
   durable: (text) => `a crash would leave: ${text}`,
   notDurable: 'a crash would lose this',
-  timers: 'timers', timerIn: (name, time) => `${name} in ${time}`, timerDue: (name) => `${name} now`,
+  pendingTimers: 'timers', timerIn: (name, time) => `${name} in ${time}`, timerDue: (name) => `${name} now`,
   unsynced: 'not yet on disk', writes: (count) => (count === 1 ? '1 write' : `${count} writes`),
   waitingInputs: (count) => (count === 1 ? '1 input waits' : `${count} inputs wait`),
   settings: (count) => `${count} lines that never change`,
