@@ -17,7 +17,7 @@ use faultlab::check::models::{
 use faultlab::check::transactions::generate::{self, Engine, Settings};
 use faultlab::check::transactions::{self, Workload};
 use faultlab::engine::trace::Outcome;
-use std::path::Path;
+use std::path::PathBuf;
 use std::time::Instant;
 
 /// A figure: what is measured, and how; the answer is how it went.
@@ -54,9 +54,9 @@ fn outcome(found: Linearizability) -> String {
     }
 }
 
-/// Reads and judges the recorded histories beside this repository, if they are there.
+/// Reads and judges the recorded histories in the folder that `FAULTLAB_HISTORIES` names, if it is set.
 fn recorded() -> Measured {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/histories");
+    let folder = PathBuf::from(std::env::var_os("FAULTLAB_HISTORIES").unwrap_or_default());
     let verdicts = std::fs::read_to_string(folder.join("verdicts.tsv")).unwrap_or_default();
     let files = verdicts.lines().skip(1).filter_map(|line| line.split_once('\t'));
     let text = |(file, expected): (&str, &str)| {

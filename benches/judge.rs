@@ -11,11 +11,11 @@ use faultlab::check::judgement::{Options, TABLE};
 use faultlab::check::linearizability::{Found, Limits, Linearizability, check, search};
 use faultlab::check::models::{Model, list::List, queue::Queue, reading::parts, register::Register, sample::Sample};
 use std::hint::black_box;
-use std::path::Path;
+use std::path::PathBuf;
 
 /// The texts of the recorded histories, and by which model each is judged.
 fn recorded() -> Vec<(String, &'static str)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/histories");
+    let folder = PathBuf::from(std::env::var_os("FAULTLAB_HISTORIES").unwrap_or_default());
     let verdicts = std::fs::read_to_string(folder.join("verdicts.tsv")).unwrap_or_default();
     let files = verdicts.lines().skip(1).filter_map(|line| line.split_once('\t'));
     let read = |(file, _): (&str, &str)| {

@@ -70,7 +70,7 @@
 //!
 //! ```text
 //! How one-holder broke
-//!   Claimed:  At most one player has the token
+//!   Property: At most one player has the token
 //!   Seen:     2 players have it
 //!   Event:    0.051129s  b      gets Token from a
 //!

@@ -107,7 +107,7 @@ fn a_control_plane_promises_no_progress_if_the_network_is_slower_than_its_timeou
         )
     };
     holds("clusters-become-as-wished", &scenario("20ms"));
-    holds("served-in-the-calm", &scenario("30ms"));
+    holds("served-when-healthy", &scenario("30ms"));
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! A handler that panics: the run ends with a verdict that names the node and what it said.
 
-use faultlab::check::{Monitor, PropertyStatus, Verdict};
+use faultlab::check::{Judge, Lookahead, Monitor, PropertyStatus, Verdict};
 use faultlab::engine::random::Stream;
 use faultlab::engine::trace::{Outcome, RecordKind};
 use faultlab::prelude::*;
 use faultlab::scenario::{AnyPattern, Pattern, RunOptions, RunReport, SettingProblem, Status};
-use faultlab::sim::{Cluster, End, workload};
+use faultlab::sim::{Cluster, End, Setup, workload};
 
 /// The one message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -122,4 +122,24 @@ fn a_panic_is_in_the_trace() {
 #[test]
 fn a_panic_can_be_what_a_scenario_demonstrates() {
     assert_eq!(run("[expect]\nviolates = [\"no-panic\"]\n").verdict, Verdict::Pass);
+}
+
+#[test]
+fn a_panic_in_a_continuation_is_one_of_the_node() {
+    let mut cluster = Cluster::new();
+    let sleeper = cluster.server("sleeper", Sleeper::default());
+    (0..60).for_each(|number| _ = cluster.server(format!("n{number}"), Sleeper::default()));
+    let rules = Lookahead::new(Vec::new(), move |mut fork, node| {
+        (0..4).for_each(|_| _ = fork.send(node, sleeper, Poke));
+        Ok(())
+    });
+    let mut judge = Judge::new(vec![Box::new(rules)]);
+    let mut world = World::new(Setup::new(cluster, 1, Span::from_secs(1)));
+    while let Some(step) = world.step() {
+        judge.step(&world, step.record);
+    }
+    let judged = judge.finish(&world).remove(0);
+    let PropertyStatus::Broken(violation) = &judged.standing else { panic!("{judged:?}") };
+    assert_eq!(judged.claim.name, "no-panic");
+    assert_eq!(violation.text, "in a continuation of this run, sleeper would panic: poked 4 times");
 }

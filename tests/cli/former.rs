@@ -4,10 +4,9 @@ use super::support::{Place, code};
 use faultlab::check::{Findings, Property, Verdict};
 use faultlab::engine::random::Stream;
 use faultlab::engine::trace::Outcome as Ended;
-use faultlab::explore::outcome::Outcome;
 use faultlab::explore::shrink::{Budget, shrink};
 use faultlab::prelude::*;
-use faultlab::scenario::{AnyPattern, AnyScenario, Class, NoSettings, Orders, Pattern, RunOptions};
+use faultlab::scenario::{AnyPattern, AnyScenario, NoSettings, Pattern, RunOptions};
 use faultlab::sim::workload::{Pace, Workload};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -104,15 +103,6 @@ fn a_test_may_name_a_former_name() {
 }
 
 #[test]
-fn the_former_names_of_a_journal_count_once() {
-    let present = Outcome::of(&*scenario(""), Class::Written, Orders::default(), 0);
-    let mut former = present.clone();
-    former.first.as_mut().unwrap().property = "former".into();
-    former.others.push("merged".into());
-    assert_eq!(former.with_present_names(&Renamed), present);
-}
-
-#[test]
 fn screens_have_the_present_name_and_json_the_released_one() {
     let (released, present) = ("served-in-the-calm", "served-when-healthy");
     let text = include_str!("../../scenarios/operator/bugs/retry_without_read.toml").replace(present, released);
@@ -128,6 +118,8 @@ fn screens_have_the_present_name_and_json_the_released_one() {
         place.run(&["shrink", "s.toml", "--property", released, "--runs", "1", "--json"]).out,
         place.run(&sweep).exits(code::VIOLATED).out,
         place.read("out/operator/s/sweep/summary.json"),
+        place.read("out/operator/s/sweep/sweep.jsonl"),
+        place.run(&sweep).exits(code::VIOLATED).out,
     ] {
         has(&json, &format!("\"{released}\""), &format!("\"{present}\""));
     }

@@ -44,9 +44,9 @@ fn calls_that_fail_are_errors_of_the_service() {
 #[test]
 fn the_rarest_call_of_a_circle_goes() {
     let circle = graph(&[("a", "b", 90), ("b", "c", 30), ("c", "a", 50), ("c", "d", 10), ("d", "d", 80)]);
-    assert_eq!(circle.matches("would close a circle of calls").count(), 2, "{circle}");
-    assert!(circle.contains("# Calls c as well. That is left out, because it would close a circle of calls.\nb"));
-    assert!(circle.contains("# Calls itself as well. That is left out, because it would close a circle of calls.\nd"));
+    assert_eq!(circle.matches("would close a cycle of calls").count(), 2, "{circle}");
+    assert!(circle.contains("# Calls c as well. That is left out, because it would close a cycle of calls.\nb"));
+    assert!(circle.contains("# Calls itself as well. That is left out, because it would close a cycle of calls.\nd"));
     let tree = graph(&[("a", "b", 1), ("a", "c", 1), ("b", "d", 1), ("c", "d", 1)]);
     assert!(!tree.contains("circle"), "{tree}");
     assert_eq!(tree.matches("calls = [").count(), 3, "{tree}");

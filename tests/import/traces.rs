@@ -197,7 +197,7 @@ fn a_circle_loses_its_rarest_call() {
     spans.push(span(4, 1, "b", "SERVER", 82, 5));
     let text = imported("traces.json", &zipkin(&spans));
     assert!(
-        text.contains("# Calls a as well. That is left out, because it would close a circle of calls.\nb"),
+        text.contains("# Calls a as well. That is left out, because it would close a cycle of calls.\nb"),
         "{text}"
     );
 }

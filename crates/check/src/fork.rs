@@ -7,8 +7,9 @@
 use super::Property;
 use faultlab_core::actor::{Actor, Counter, Effect, FirstChoice, Input, Node, Protocol};
 use faultlab_core::engine::{NodeId, Span, SpanRange};
-use faultlab_core::sim::World;
+use faultlab_core::sim::{Panic, World, panic_text};
 use std::collections::VecDeque;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 /// The first rule that a continuation breaks, and how.
@@ -147,7 +148,11 @@ impl<'w, P: Protocol> Fork<'w, P> {
     pub fn input(&mut self, id: NodeId, input: Input<P>) -> Output<P> {
         let (clock, steady) = (self.world.local_clock(id) + self.ahead, self.world.steady_clock(id) + self.ahead);
         let (mut effects, mut output) = (Vec::new(), Output::default());
-        self.copy(id).handle_at(clock, steady, input, &mut FirstChoice, &mut effects);
+        let handler = || self.copy(id).handle_at(clock, steady, input, &mut FirstChoice, &mut effects);
+        if let Err(payload) = catch_unwind(AssertUnwindSafe(handler)) {
+            // `Lookahead` must tell a panic of the node from one of its own rules.
+            resume_unwind(Box::new(Panic { node: id, text: panic_text(&*payload) }));
+        }
         for effect in effects {
             match effect {
                 Effect::Send { to, message } => output.sent.push(Packet { from: id, to, message }),

@@ -141,7 +141,9 @@ impl<P: Protocol> Judge<P> {
     pub fn conclude(mut self, world: &World<P>) -> (Vec<Judged>, Vec<Remark>) {
         let record = world.last_record();
         let complete = world.end() == Some(End::Finished);
-        let mut judged = vec![Judged { claim: NO_PANIC, standing: panic_standing(world, record) }];
+        // A panic of the run ends it, so that of a copy came earlier.
+        let panicked = self.findings.panic.take().map_or_else(|| panic_standing(world, record), PropertyStatus::Broken);
+        let mut judged = vec![Judged { claim: NO_PANIC, standing: panicked }];
         for watch in &mut self.monitors {
             if complete {
                 watch.monitor.end(world, &mut self.findings);
@@ -149,7 +151,7 @@ impl<P: Protocol> Judge<P> {
             }
             watch.claims.close(complete, &mut judged);
         }
-        (judged, self.findings.1)
+        (judged, self.findings.remarks)
     }
 }
 
@@ -163,7 +165,7 @@ impl<P: Protocol> Watch<P> {
         broken: &mut Vec<(&'static str, String)>,
     ) {
         self.monitor.step(world, findings);
-        if !findings.0.is_empty() {
+        if !findings.found.is_empty() {
             self.claims.take(findings, world.now(), record, Some(world.stats().events), broken);
         }
     }
@@ -212,7 +214,7 @@ impl Ledger {
         event: Option<u64>,
         broken: &mut Vec<(&'static str, String)>,
     ) {
-        for (name, finding) in findings.0.drain(..) {
+        for (name, finding) in findings.found.drain(..) {
             let (claim, standing) =
                 self.0.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
                     panic!("a monitor may only speak of its own claims, and `{name}` is none of them")

@@ -146,12 +146,28 @@ enum Finding {
 
 /// What a monitor found out after one event.
 #[derive(Debug, Default)]
-pub struct Findings(Vec<(&'static str, Finding)>, Vec<Remark>);
+pub struct Findings {
+    found: Vec<(&'static str, Finding)>,
+    remarks: Vec<Remark>,
+    panic: Option<Violation>,
+}
 
 impl Findings {
+    /// A copy of a node has panicked. That breaks `no-panic`, which is no property of any monitor.
+    fn panicked<P: Protocol>(&mut self, world: &World<P>, text: String) {
+        let event = Some(world.stats().events);
+        self.panic.get_or_insert(Violation {
+            time: world.now(),
+            record: world.last_record(),
+            event,
+            text,
+            against: None,
+        });
+    }
+
     /// Adds a line to the summary. It counts when the run is [over](Monitor::end).
     pub fn remark(&mut self, remark: Remark) {
-        self.1.push(remark);
+        self.remarks.push(remark);
     }
 
     /// The property is broken; `what` was seen, in a sentence.
@@ -166,22 +182,22 @@ impl Findings {
 
     /// The property `name` is broken; `what` was seen, in a sentence.
     pub fn broken(&mut self, name: &'static str, what: impl Into<String>) {
-        self.0.push((name, Finding::Broken(what.into(), None)));
+        self.found.push((name, Finding::Broken(what.into(), None)));
     }
 
     /// As [`broken`](Self::broken), where what was seen contradicts an earlier event: the story of the violation is then that of
     /// both. `earlier` is what [`World::last_record`] was after it.
     pub fn broken_against(&mut self, name: &'static str, earlier: RecordId, what: impl Into<String>) {
-        self.0.push((name, Finding::Broken(what.into(), Some(earlier))));
+        self.found.push((name, Finding::Broken(what.into(), Some(earlier))));
     }
 
     /// It is unknown whether the property `name` holds; `why` gives the reason in a sentence. Never a pass.
     pub fn unknown(&mut self, name: &'static str, why: impl Into<String>) {
-        self.0.push((name, Finding::Unknown(why.into())));
+        self.found.push((name, Finding::Unknown(why.into())));
     }
 
     /// What the *sometimes* or *settles* property `name` asks for has happened.
     pub fn happened(&mut self, name: &'static str) {
-        self.0.push((name, Finding::Happened));
+        self.found.push((name, Finding::Happened));
     }
 }

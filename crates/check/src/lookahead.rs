@@ -3,7 +3,8 @@
 use super::{Findings, Fork, Interest, Memory, Monitor, Property, Ruling};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
-use faultlab_core::sim::World;
+use faultlab_core::sim::{Panic, World};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 /// The event after which the first node is tried. Each further one comes after half as many events again, because copies are costly.
 const FIRST: u64 = 40;
@@ -13,7 +14,8 @@ type Rules<P> = Box<dyn Fn(Fork<P>, NodeId) -> Ruling + Send>;
 /// Tries what a node would do if a message came twice, an answer came late, or a timer fired now.
 ///
 /// About ten times in a run it takes a running node and gives the rules a [`Fork`]. So a sweep tries them in thousands of states. A finding
-/// says what the node *would* do, and the trace does not show these steps. The model checker leaves this monitor out.
+/// says what the node *would* do, and the trace does not show these steps. A copy that panics breaks `no-panic`.
+/// The model checker leaves this monitor out.
 ///
 /// ```
 /// use faultlab::check::{Property, Lookahead};
@@ -48,10 +50,17 @@ impl<P: Protocol> Lookahead<P> {
         self.next = events + events / 2;
         // The time differs from seed to seed, so nodes that seldom act are tried as often as the others.
         let node = NodeId((events.wrapping_add(world.now().as_nanos()) % world.len() as u64) as u32);
-        if world.is_up(node)
-            && let Err((claim, text)) = (self.rules)(Fork::new(world), node)
-        {
-            findings.violated(claim, format!("in a continuation of this run, {text}"));
+        if !world.is_up(node) {
+            return;
+        }
+        match catch_unwind(AssertUnwindSafe(|| (self.rules)(Fork::new(world), node))) {
+            Ok(Ok(())) => {}
+            Ok(Err((property, text))) => findings.violated(property, format!("in a continuation of this run, {text}")),
+            Err(payload) => {
+                let Panic { node, text } = *payload.downcast().unwrap_or_else(|other| resume_unwind(other));
+                let name = &world.info(node).name;
+                findings.panicked(world, format!("in a continuation of this run, {name} would panic: {text}"));
+            }
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::files::{Batch, lock, said, unreadable};
 use super::output::{self, Failure};
-use super::sweep_report;
+use super::{json, sweep_report};
 use faultlab_search::explore::journal::{BadJournal, Header, Reader};
 use faultlab_search::explore::outcome::Outcome;
 use std::fs::{self, File, OpenOptions};
@@ -63,7 +63,7 @@ impl Journal {
         if !self.path.exists() {
             return Err(io::ErrorKind::NotFound.into());
         }
-        self.write(&outcome.line())
+        self.write(&json::line(outcome))
     }
 
     /// Writes one line, whole or not at all.
@@ -149,7 +149,7 @@ fn resume(path: &Path, header: &Header, hear: &mut dyn FnMut(Outcome)) -> super:
         let message = format!("{} is the journal of another sweep: {difference}", path.display());
         return Err(Failure::input(message, "replace it with --fresh, or choose another folder with --out"));
     }
-    let left = reader.outcomes(header.part(), hear).map_err(bad)?;
+    let left = reader.outcomes(header.part(), &mut |outcome| hear(json::with_present_names(outcome))).map_err(bad)?;
     let sound = if grows { relabel(path, header, head..reader.sound())? } else { reader.sound() };
     Ok(Some(Resumed { sound, left, replaced: grows }))
 }

@@ -2,6 +2,7 @@
 
 use super::catalogue;
 use faultlab_check::former;
+use faultlab_search::explore::outcome::Outcome;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -19,6 +20,17 @@ pub(super) fn pretty(value: &impl Serialize) -> String {
 /// The name that scripts know a property by.
 pub(super) fn released_name(property: &str) -> &str {
     renamed().find(|(_, present)| *present == property).map_or(property, |(released, _)| released)
+}
+
+/// An outcome that was read from a journal, with the names that screens show. A property that is gone keeps its name, which says what broke.
+pub(super) fn with_present_names(mut outcome: Outcome) -> Outcome {
+    let first = outcome.first.iter_mut().map(|first| &mut first.property);
+    for name in first.chain(&mut outcome.others).chain(&mut outcome.unknown) {
+        if let Some((_, present)) = renamed().find(|(released, _)| released == name) {
+            *name = present.into();
+        }
+    }
+    outcome
 }
 
 /// Replaces each key and each string that is the name of a renamed property. Sentences that mention one stay as they are.

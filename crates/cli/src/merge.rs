@@ -3,7 +3,7 @@
 use super::files::{self, Batch};
 use super::output::{self, BOLD, Failure, styled};
 use super::sweep_report::{self, Card, Shown};
-use super::{journal, sweep};
+use super::{journal, json, sweep};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use faultlab_search::explore::journal::{Header, Reader};
 use faultlab_search::explore::tally::{Subject, Tally};
@@ -180,9 +180,10 @@ enum Copying {
 fn copy(mut part: Part, out: &mut impl Write, tally: &mut Tally) -> Result<(), Copying> {
     let mut written = Ok(());
     let left = part.reader.outcomes(part.header.part(), &mut |outcome| {
+        let outcome = json::with_present_names(outcome);
         tally.add(&outcome);
         if written.is_ok() {
-            written = out.write_all(outcome.line().as_bytes());
+            written = out.write_all(json::line(&outcome).as_bytes());
         }
     });
     written.map_err(Copying::Out)?;

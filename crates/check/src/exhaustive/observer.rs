@@ -119,8 +119,8 @@ impl<'a> Observer<'a> {
     /// Books the findings. The first property that broke is the error.
     fn verdict(&mut self) -> Judged {
         let mut verdict = Ok(());
-        self.findings.1.clear();
-        for (name, finding) in self.findings.0.drain(..) {
+        self.findings.remarks.clear();
+        for (name, finding) in self.findings.found.drain(..) {
             match finding {
                 Finding::Broken(..) if self.bounds.counts(name) => verdict = verdict.and(Err(name)),
                 Finding::Happened if !self.reached.contains(&name) => self.reached.push(name),

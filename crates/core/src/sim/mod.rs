@@ -62,6 +62,8 @@ mod world;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
 pub use stats::{KindCounts, Stats};
+#[doc(hidden)]
+pub use world::panic_text;
 pub use world::{End, FaultEffect, Injected, Panic, Settled, Step, World};
 
 #[doc(hidden)]

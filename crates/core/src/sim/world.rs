@@ -34,6 +34,7 @@ mod tests;
 
 pub use drive::Injected;
 pub use faults::FaultEffect;
+pub use handle::panic_text;
 
 /// What is going to happen.
 enum Event<P: Protocol> {

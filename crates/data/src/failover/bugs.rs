@@ -14,7 +14,7 @@ faultlab_kit::planted_bugs! {
     VotesTwice = "votes-twice", caught by "one-vote-per-epoch" in "votes_twice":
         "A monitor votes for a second candidate in the same epoch, so two monitors may promote different servers. Needs two candidates at once.";
         "Two majorities exclude each other only if their common member supports one side. Raft stores its vote for this reason.";
-    StaysPrimary = "stays-primary", caught by "work-ends-in-the-calm" in "stays_primary":
+    StaysPrimary = "stays-primary", caught by "work-ends-when-healthy" in "stays_primary":
         "A primary ignores that it was replaced. Both primaries go on after the partition has ended.";
         "This is a lasting split brain. A failover script causes it if it promotes a replica and never reconfigures the old primary.";
 }

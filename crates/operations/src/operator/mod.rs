@@ -137,7 +137,7 @@ faultlab_kit::planted_bugs! {
     ConflictMeansNo = "conflict-means-no", caught by "answers-are-true" in "conflict_means_no":
         "A user repeats a write without an answer, is refused, and concludes that nothing was written. But the first copy was, and is the reason. The change is made twice.";
         "grpc/test-infra #105: a controller took the refusal of a repeated creation for a failure, although its first attempt had succeeded.";
-    RetryWithoutRead = "retry-without-read", caught by "served-in-the-calm" in "retry_without_read":
+    RetryWithoutRead = "retry-without-read", caught by "served-when-healthy" in "retry_without_read":
         "A user whose write is refused because of its version sends the same write again, without reading the object again. It is refused for ever.";
         "A frequent mistake with client-go's RetryOnConflict: the object must be read inside of the repeated function.";
     StatusHeartbeat = "status-heartbeat", caught by "the-operator-comes-to-rest" in "status_heartbeat":

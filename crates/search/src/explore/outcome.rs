@@ -6,13 +6,13 @@
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* property that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, PropertyStatus, Verdict, former};
+use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
-use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions, RunReport, Status};
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
 
 /// What became of one seed. Lengths of time are nanoseconds.
@@ -147,25 +147,6 @@ impl Outcome {
             digest: String::new(),
             our_fault: Some(said),
         }
-    }
-
-    /// The same outcome with the present names of properties, where a journal has former ones.
-    #[must_use]
-    pub fn with_present_names(mut self, pattern: &dyn AnyPattern) -> Self {
-        let present = |name: &str| former::present(pattern.former_properties(), name).to_owned();
-        // Several former names can mean one property, which must count once.
-        let mut seen = BTreeSet::new();
-        if let Some(first) = &mut self.first {
-            first.property = present(&first.property);
-            seen.insert(first.property.clone());
-        }
-        for list in [&mut self.others, &mut self.unknown] {
-            *list = list.iter().map(|name| present(name)).filter(|name| seen.insert(name.clone())).collect();
-        }
-        for (name, happened) in std::mem::take(&mut self.sometimes) {
-            *self.sometimes.entry(present(&name)).or_default() |= happened;
-        }
-        self
     }
 
     /// The properties that broke, the first one first.

@@ -55,7 +55,7 @@ impl Controller {
     /// Returns to the version before, for good.
     pub(super) fn roll_back(&mut self, ctx: &mut Context<Msg>) {
         ctx.count(ROLLED_BACK, 1);
-        self.version = self.version - 1;
+        self.version -= 1;
         self.stage = Stage::RolledBack;
         self.shift.take_back(self.plan.bug);
         self.save(ctx);

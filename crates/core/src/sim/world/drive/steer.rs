@@ -100,8 +100,7 @@ impl<P: Protocol> World<P> {
         let (host, mut effects) = (&mut self.hosts[node.index()], Vec::new());
         let handler = AssertUnwindSafe(|| host.node.handle_at(clock, steady, input, choices, &mut effects));
         if let Err(payload) = catch_unwind(handler) {
-            let text = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref().copied());
-            return self.blame(node, text.unwrap_or("a panic").to_owned(), cause);
+            return self.blame(node, crate::sim::panic_text(&*payload), cause);
         }
         if let Some((exchange, input)) = self.exchange.as_mut().zip(copy) {
             exchange.set(input, &effects);
