@@ -2,8 +2,8 @@
 //! detectors.
 //!
 //! Each policy is a small state machine. It does no I/O, owns no thread and reads no clock: the program that holds it tells it what
-//! happened and when, and asks it what to do. Time is a [`LocalTime`](faultlab_core::engine::LocalTime), randomness a source of
-//! [`Choices`](faultlab_core::actor::Choices), and all arithmetic is on integers. So the same policy runs in a simulated service, in a test,
+//! happened and when, and asks it what to do. Time is a [`LocalTime`], randomness a source of
+//! [`Choices`], and all arithmetic is on integers. So the same policy runs in a simulated service, in a test,
 //! and in production code.
 //!
 //! - [`calling`]: what a caller decides. Which instance to ask, whether to ask at all, when to ask again.

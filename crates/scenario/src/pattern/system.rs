@@ -53,7 +53,7 @@ pub trait System: Send + Sync + 'static {
     }
 }
 
-/// A [`System`] as a pattern. [`Test::system`](faultlab_search::testing::Test::system) makes one by itself. A program that gives it to
+/// A [`System`] as a pattern. `Test::system` makes one by itself. A program that gives it to
 /// `cli::main_with` has to keep it for ever, for example by `Box::leak`.
 #[derive(Debug)]
 pub struct SystemPattern<S>(pub(crate) Arc<S>);
