@@ -128,7 +128,8 @@ fn a_panic_can_be_what_a_scenario_demonstrates() {
 fn a_panic_in_a_continuation_is_one_of_the_node() {
     let mut cluster = Cluster::new();
     let sleeper = cluster.server("sleeper", Sleeper::default());
-    (0..60).for_each(|number| _ = cluster.server(format!("n{number}"), Sleeper::default()));
+    // The first look comes after 40 events, when all of these have started.
+    (1..40).for_each(|number| _ = cluster.server(format!("n{number}"), Sleeper::default()));
     let rules = Lookahead::new(Vec::new(), move |mut fork, node| {
         (0..4).for_each(|_| _ = fork.send(node, sleeper, Poke));
         Ok(())

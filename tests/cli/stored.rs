@@ -41,15 +41,16 @@ fn a_sweep() {
 fn a_sweep_in_the_folder_of_an_older_version_sets_its_journal_aside() {
     let place = Place::new();
     let old = std::fs::read_to_string(stored("sweep.jsonl")).unwrap();
+    let journal = |name: &str| format!("out/echo/exactly_once_remembers/sweep/{name}");
     for aside in ["sweep-0.1.0.jsonl", "sweep-0.1.0-2.jsonl"] {
-        place.write("here/sweep.jsonl", &old);
-        let sweep = ["sweep", "echo/exactly_once_remembers", "--seeds", "2", "--mix", "written", "--out", "here"];
+        place.write(&journal("sweep.jsonl"), &old);
+        let sweep = ["sweep", "echo/exactly_once_remembers", "--seeds", "2", "--mix", "written"];
         let ran = place.run(&sweep).exits(code::PASSED);
         assert!(ran.err.contains("Faultlab 0.1.0 swept here") && ran.err.contains(aside), "{}", ran.err);
-        assert_eq!(place.read(&format!("here/{aside}")), old);
-        assert_eq!(place.read("here/sweep.jsonl").lines().count(), 3);
+        assert_eq!(place.read(&journal(aside)), old);
+        assert_eq!(place.read(&journal("sweep.jsonl")).lines().count(), 3);
     }
-    place.run(&["merge", "here/sweep-0.1.0.jsonl", "--out", "old"]).exits(code::VIOLATED);
+    place.run(&["merge", &journal("sweep-0.1.0.jsonl"), "--out", "old"]).exits(code::VIOLATED);
     assert!(place.read("old/summary.json").contains("\"version\": \"0.1.0\""));
 }
 
