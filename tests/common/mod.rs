@@ -1,6 +1,6 @@
 //! What several tests need.
 
-mod walk;
+pub(crate) mod walk;
 
 use std::path::Path;
 

@@ -4,7 +4,7 @@
 //! is the only layer that reads TOML, and it names no concrete pattern: patterns implement [`Pattern`], and the caller passes a
 //! [`Catalogue`] of them.
 //!
-//! The folder has rooms. Each uses only those above it in this list, which `tests/tidy.rs` checks:
+//! The folder has rooms. Each uses only those above it in this list, which `tests/library/tidy.rs` checks:
 //!
 //! 1. `reading`: from text to values, and what is wrong with the text
 //! 2. `tables`: the tables of nodes, disks, clocks, links and expectations

@@ -1,10 +1,7 @@
 //! Plans: what a seed leads to is a scenario like any other, and can be written down.
-#![cfg(feature = "patterns")]
 
-#[path = "common/beginnings.rs"]
-mod beginnings;
-mod common;
-
+use crate::beginnings;
+use crate::common;
 use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
 use faultlab::scenario::{self, AnyScenario, Class, Orders, PropertyReport, RunOptions, Status};

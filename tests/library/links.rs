@@ -1,9 +1,7 @@
 //! What scenarios say of links: mistakes are found at their line, with the range or a way out, and the scenarios that
 //! teach faults show what they claim whatever the seed.
-#![cfg(feature = "patterns")]
 
-mod common;
-
+use crate::common;
 use faultlab::check::Verdict;
 use faultlab::patterns;
 use faultlab::scenario::{self, RunOptions};

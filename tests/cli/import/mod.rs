@@ -1,30 +1,22 @@
 //! `faultlab import`: scenarios from traces, compose files and others, as a user gets them.
-#![cfg(feature = "cli")]
 
-#[path = "import/compose.rs"]
 mod compose;
-#[path = "import/graphs.rs"]
 mod graphs;
-#[path = "import/kinds.rs"]
 mod kinds;
-#[path = "cli/support.rs"]
-#[allow(dead_code, reason = "the tests of the other commands use the rest")]
-mod support;
-#[path = "import/traces.rs"]
 mod traces;
 
+use crate::support::{Place, Ran, code};
 use faultlab::import::Importer;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use support::{Place, Ran, code};
 
 const FILES: [&str; 6] =
     ["otlp.jsonl", "jaeger.json", "zipkin.json", "dependencies.json", "isotope.yaml", "compose.yml"];
 
 fn path(file: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/import").join(file)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cli/import").join(file)
 }
 
 /// The scenario of one text.

@@ -1,13 +1,8 @@
 //! Distributed tracing in the pattern `services`: what exports say of a request, what samplers lose, and how soon a cause is found.
-#![cfg(feature = "cli")]
 
-#[path = "cli/support.rs"]
-#[allow(dead_code, reason = "the tests of the other commands use the rest")]
-mod support;
-
+use crate::support::{Place, code};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use support::{Place, code};
 
 /// Two layers, calls at once, and an instance that fails now and then.
 const SHOP: &str = r#"

@@ -1,6 +1,5 @@
 //! What scenarios say of nodes, disks and clocks: mistakes are found at their line, with the range or a way out, and the
 //! scenarios that teach these faults show what they claim whatever the seed.
-#![cfg(feature = "patterns")]
 
 use faultlab::check::Verdict;
 use faultlab::engine::trace::{Delivery, Record, RecordKind};

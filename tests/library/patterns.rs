@@ -2,12 +2,6 @@
 //! refused with a reason.
 //!
 //! What one pattern has of its own is tested in its folder in `crates/`.
-#![cfg(feature = "patterns")]
-
-#[path = "patterns/exhaustive.rs"]
-mod exhaustive;
-#[path = "patterns/studies.rs"]
-mod studies;
 
 use faultlab::explore::study;
 use faultlab::patterns;

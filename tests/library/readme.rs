@@ -1,5 +1,4 @@
 //! What README.md shows is what Faultlab does.
-#![cfg(feature = "cli")]
 
 use faultlab::patterns;
 use std::path::Path;

@@ -1,5 +1,4 @@
 //! Random faults: what a nemesis did can be written down, and a core that is healed converges.
-#![cfg(feature = "patterns")]
 
 use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;

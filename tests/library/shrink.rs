@@ -1,5 +1,4 @@
 //! Shrinking real failures to the least that shows them.
-#![cfg(feature = "patterns")]
 
 use faultlab::explore::shrink::{Budget, ShrinkError, Shrunk, shrink};
 use faultlab::patterns;

@@ -2,7 +2,6 @@
 //!
 //! Each scenario kills the server that the clients ask, and gives them settings in which a second timer interferes. A client
 //! that forgets the silence of its server stays with it until the run ends.
-#![cfg(feature = "patterns")]
 
 use faultlab::check::Verdict;
 use faultlab::patterns;

@@ -1,5 +1,4 @@
 //! Sweeps as a library: the order in which outcomes are heard, and what happens when Faultlab itself breaks.
-#![cfg(feature = "patterns")]
 
 use faultlab::engine::Span;
 use faultlab::engine::trace::RecordId;

@@ -1,5 +1,4 @@
 //! Scenarios that once made a right system look wrong, or the tool hang or fall over.
-#![cfg(feature = "patterns")]
 
 use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;

@@ -1,0 +1,33 @@
+//! The command line, as a user meets it: what it says, what it writes and how it exits.
+#![cfg(feature = "cli")]
+
+mod cap;
+mod carried;
+mod catalogue;
+mod check;
+mod ci;
+#[path = "../common/mod.rs"]
+mod common;
+mod explorer;
+mod exploring;
+mod exports;
+mod failures;
+mod files;
+mod former;
+mod import;
+mod judge;
+mod limits;
+mod mistakes;
+mod new;
+mod parts;
+mod programs;
+mod released;
+mod repeats;
+mod runs;
+mod schema;
+mod settings;
+mod sometimes;
+mod stored;
+mod support;
+mod sweeps;
+mod tracing;

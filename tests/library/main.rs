@@ -1,0 +1,26 @@
+//! The library from outside: the simulator, faults, sweeps, and what holds for all patterns.
+//!
+//! These tests are one program, because each program takes seconds to link.
+#![cfg(feature = "patterns")]
+
+#[path = "../common/beginnings.rs"]
+mod beginnings;
+#[path = "../common/mod.rs"]
+mod common;
+
+mod clients;
+mod exhaustive;
+mod fates;
+mod hard_cases;
+mod links;
+mod machines;
+mod nemesis;
+mod panicking_handler;
+mod patterns;
+mod plans;
+mod readme;
+mod semantics;
+mod shrink;
+mod studies;
+mod sweep;
+mod tidy;
