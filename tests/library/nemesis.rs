@@ -74,7 +74,7 @@ fn every_kind_can_be_written_down_and_breaks_no_promise() {
     assert_eq!(seen.iter().map(String::as_str).collect::<Vec<_>>(), all.collect::<Vec<_>>());
 }
 
-/// A node that is struck by name in the written file is the one that the nemesis struck.
+/// A node that the written file names is the one that the nemesis targeted.
 #[test]
 fn the_written_file_names_those_who_were_struck() {
     let scenario = load(&read("raft/leader_hunter"));
@@ -87,7 +87,7 @@ fn the_written_file_names_those_who_were_struck() {
     assert!(named.count() + partitions.count() + 2 >= faults.len(), "{}", document.text(&[]));
 }
 
-/// The summary tells each drawn fault, and whom it struck.
+/// The summary tells each drawn fault, and its targets.
 #[test]
 fn the_summary_tells_what_the_nemesis_did() {
     let scenario = load(&read("raft/leader_hunter"));

@@ -58,7 +58,10 @@ impl Availability {
         if self.waiting > 0 {
             self.counted += window - self.window - 1;
         }
-        (self.window, self.carried, self.ended, self.served) = (window, self.waiting, false, false);
+        self.window = window;
+        self.carried = self.waiting;
+        self.ended = false;
+        self.served = false;
     }
 
     /// The share of good windows in a run of this length; `None` if no window counts.

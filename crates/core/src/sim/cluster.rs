@@ -36,7 +36,7 @@ impl<P: Protocol> Cluster<P> {
         self.add(name.into(), false, actor.boxed())
     }
 
-    /// Adds a client: the workload asks clients for operations, and faults strike them only by name.
+    /// Adds a client: the workload asks clients for operations, and faults target them only by name.
     pub fn client(&mut self, name: impl Into<String>, actor: impl Actor<P>) -> NodeId {
         self.add(name.into(), true, actor.boxed())
     }

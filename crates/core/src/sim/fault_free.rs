@@ -26,7 +26,9 @@ impl FaultFree {
     /// Something went wrong just now.
     #[inline]
     pub(super) fn disturb(&mut self, now: Time) {
-        (self.since, self.slowest, self.settled) = (now, Span::ZERO, self.horizon);
+        self.since = now;
+        self.slowest = Span::ZERO;
+        self.settled = self.horizon;
     }
 
     /// A fault begins that is not over at once.

@@ -74,7 +74,10 @@ impl Machine {
             (drifts, Impairment::ClockDrift),
         ];
         self.slow.clear();
-        (self.stalls, self.lies, self.full, self.errors) = (0, 0, 0, 0);
+        self.stalls = 0;
+        self.lies = 0;
+        self.full = 0;
+        self.errors = 0;
         if drifts {
             self.drifts.clear();
         }

@@ -113,7 +113,9 @@ impl Pattern for Crdt {
     /// Conflicts need removals, and few keys.
     fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
         load.vary(class, rng);
-        (load.mix.delete, load.mix.insert, load.keys) = (2, 0, load.keys.min(8));
+        load.mix.delete = 2;
+        load.mix.insert = 0;
+        load.keys = load.keys.min(8);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

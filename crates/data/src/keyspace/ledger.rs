@@ -146,7 +146,8 @@ impl Ledger {
         }
         let write = self.registers.get_mut(&op.key())?.writes.iter_mut().rfind(|write| write.place == place)?;
         if outcome == Outcome::Ok {
-            (write.precedes, write.acknowledged_at) = (self.next, now);
+            write.precedes = self.next;
+            write.acknowledged_at = now;
             self.tally.acknowledged += 1;
         }
         write.refused = outcome == Outcome::Failed;

@@ -169,9 +169,14 @@ impl Config {
     /// Makes everything faster, so that short runs see leaders change and clusters settle.
     fn hurry(&mut self) {
         let millis = Span::from_millis;
-        (self.lease, self.timeout, self.longest_backoff) = (millis(750), millis(100), millis(200));
-        (self.silence, self.bookmarks, self.work) = (millis(300), millis(100), self.work.min(millis(20)));
-        (self.start, self.stop) = (SpanRange::new(millis(5), millis(50)), SpanRange::new(millis(5), millis(20)));
+        self.lease = millis(750);
+        self.timeout = millis(100);
+        self.longest_backoff = millis(200);
+        self.silence = millis(300);
+        self.bookmarks = millis(100);
+        self.work = self.work.min(millis(20));
+        self.start = SpanRange::new(millis(5), millis(50));
+        self.stop = SpanRange::new(millis(5), millis(20));
     }
 
     /// How often the leader renews its lease, and others look at it.
@@ -292,7 +297,10 @@ impl Pattern for ControlPlane {
             load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(rng.one_of(&[300, 300, 1_500])));
             // One small cluster that grows and shrinks all the time reuses its names soon, so that late writes meet newer objects.
             if rng.below(2) == 0 {
-                (load.users, load.clusters, load.members, load.changes) = (1, 1, 2, 60);
+                load.users = 1;
+                load.clusters = 1;
+                load.members = 2;
+                load.changes = 60;
                 load.resize_only = rng.below(4) > 0;
                 load.pace = Pace::closed(Span::from_millis(20)..=Span::from_millis(200));
             }

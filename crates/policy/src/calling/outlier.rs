@@ -175,7 +175,8 @@ impl Outliers {
             self.eject(now, outlier);
         }
         for instance in &mut self.instances {
-            (instance.requests, instance.successes) = (0, 0);
+            instance.requests = 0;
+            instance.successes = 0;
             match instance.out {
                 None => instance.times = instance.times.saturating_sub(1),
                 Some(since) if now.since(since) >= self.rules.time_out(instance.times) => {

@@ -55,7 +55,8 @@ impl Zones {
     /// If an instance does not exist.
     pub fn healthy(&mut self, instances: &[u32]) {
         let (local, remote) = instances.iter().partition(|instance| self.is_local[**instance as usize]);
-        (self.local, self.remote) = (local, remote);
+        self.local = local;
+        self.remote = remote;
     }
 
     /// The instances among which the next request has the choice. There are none if none is healthy.

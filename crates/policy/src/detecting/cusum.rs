@@ -55,13 +55,15 @@ impl Cusum {
         let deviation = i128::from(self.normal.deviation());
         let (moved, slack) = (1_000 * self.normal.above(sample), deviation * i128::from(self.slack));
         let add = |sum: i64, moved: i64| (i128::from(sum) + i128::from(moved) - slack).clamp(0, i64::MAX.into()) as i64;
-        (self.above, self.below) = (add(self.above, moved), add(self.below, -moved));
+        self.above = add(self.above, moved);
+        self.below = add(self.below, -moved);
         self.side.exceeds(self.above.into(), self.below.into(), deviation * i128::from(self.limit))
     }
 
     /// Forgets all samples: after what was wrong has been repaired.
     pub fn reset(&mut self) {
-        (self.above, self.below) = (0, 0);
+        self.above = 0;
+        self.below = 0;
     }
 }
 

@@ -55,7 +55,8 @@ impl Probe {
         }
         self.against = self.against.saturating_add(1);
         if self.against >= if self.up { self.fall } else { self.rise } {
-            (self.up, self.against) = (ok, 0);
+            self.up = ok;
+            self.against = 0;
         }
         self.up
     }

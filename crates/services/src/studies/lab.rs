@@ -211,7 +211,9 @@ impl Station {
     pub(super) fn run(&self, balancer: Option<&Balancer>, seed: u64) -> Vec<Part> {
         let mut config = config("calls = { timeout = '10000h' }\n[services.s]");
         let service = config.services.get_mut("s").expect("it was named");
-        (service.instances, service.workers, service.queue) = (self.instances, self.workers, self.queue);
+        service.instances = self.instances;
+        service.workers = self.workers;
+        service.queue = self.queue;
         service.time = self.work.latency(self.mean_work());
         let work = mean_and_square(service.time.law()).0;
         let moments = moments(GAP, self.requests, seed);

@@ -18,7 +18,8 @@ pub(super) const HPA: Model = Model::new(
         let mut looks = 0;
         let mut count = 1;
         while count < most {
-            (count, looks) = ((2 * count).max(count + 4), looks + 1);
+            count = (2 * count).max(count + 4);
+            looks = looks + 1;
         }
         let case = |name: String, measures| Prediction::new(name, measures);
         vec![

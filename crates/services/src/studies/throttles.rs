@@ -177,7 +177,10 @@ pub(super) const OUTLIERS: Model = Model::new(
     |values, _, _| {
         let bad = values.parts("bad") as usize;
         let mut rules = Ejection::default();
-        (rules.in_a_row, rules.instances, rules.requests, rules.share) = (0, 2, 1, Share::ALWAYS);
+        rules.in_a_row = 0;
+        rules.instances = 2;
+        rules.requests = 1;
+        rules.share = Share::ALWAYS;
         rules.deviations = values.count("deviations");
         let found = |servers: &usize| {
             let mut outliers = Outliers::new(*servers, rules);

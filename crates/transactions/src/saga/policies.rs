@@ -89,7 +89,8 @@ impl Course {
         let exhausted = config.retry_limit.is_some_and(|limit| repeated >= limit);
         match *write {
             Write::Answered { place, .. } => {
-                (self.unanswered, self.repeated) = (unanswered & !(1 << place), 0);
+                self.unanswered = unanswered & !(1 << place);
+                self.repeated = 0;
                 (self.unanswered == unanswered)
                     .then(|| (&LOGGED, format!("logged the answer of step {} twice", place + 1)))
             }
@@ -101,7 +102,8 @@ impl Course {
                 (may_turn && exhausted).then(|| (&REASON, format!("repeats a step beyond its limit of {repeated}")))
             }
             Write::Turn { deal, phase, left, .. } => {
-                (self.phase, self.unanswered) = (phase, left);
+                self.phase = phase;
+                self.unanswered = left;
                 if phase == Phase::Onward {
                     return (!config.locks()).then(|| (&NEEDED, "settles steps, but none is pending".into()));
                 }

@@ -42,7 +42,9 @@ pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     if rng.below(3) == 0 {
         config.coordination = Coordination::Choreographed;
         config.concurrency = Concurrency::Sequential;
-        (config.pivot, config.compensate_failed, config.retry_limit) = (false, false, None);
+        config.pivot = false;
+        config.compensate_failed = false;
+        config.retry_limit = None;
     }
     // A saga whose calls fail for the moment may take longer than this without any fault.
     if config.stumble == Share::NEVER && !config.pivot {

@@ -140,7 +140,8 @@ impl Stalls {
         if now < self.look_at {
             return;
         }
-        (self.looked, self.look_at) = (now, now + pause);
+        self.looked = now;
+        self.look_at = now + pause;
         let Some(since) = since.filter(|_| world.ids().all(|id| world.is_up(id) && world.waiting(id) == 0)) else {
             return;
         };

@@ -22,7 +22,8 @@ pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     config.business.accounts = rng.one_of(&[1, 1, 2, 4]);
     config.business.balance = rng.one_of(&[40, 200, 1_000]);
     config.business.products = rng.one_of(&[0, 0, 0, 2]);
-    (config.business.stock, config.business.places) = (20, 30);
+    config.business.stock = 20;
+    config.business.places = 30;
     config.coordinators = rng.one_of(&[1, 1, 2]);
     config.termination = rng.one_of(&[Termination::Coordinator, Termination::Cooperative, Termination::Cooperative]);
     config.read_only = rng.below(4) > 0;

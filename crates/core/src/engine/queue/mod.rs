@@ -245,10 +245,12 @@ impl<E> Queue<E> {
         self.vain = 0;
         if slots.len() < SMALL {
             self.calendar = Calendar::endless();
-            (self.grow_at, self.shrink_below) = (SMALL, 0);
+            self.grow_at = SMALL;
+            self.shrink_below = 0;
         } else {
             self.calendar.layout(&self.slab.slots, &slots);
-            (self.grow_at, self.shrink_below) = (slots.len() * 2, slots.len() / 4);
+            self.grow_at = slots.len() * 2;
+            self.shrink_below = slots.len() / 4;
         }
         for slot in slots {
             let node = &self.slab.slots[slot as usize];

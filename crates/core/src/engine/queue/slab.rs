@@ -48,7 +48,9 @@ impl<E> Slab<E> {
         self.len += 1;
         let free = self.free;
         let slot = &mut self.slots[free as usize];
-        (self.free, slot.time, slot.seq) = (slot.next, time, seq);
+        self.free = slot.next;
+        slot.time = time;
+        slot.seq = seq;
         EventId { slot: free, generation: slot.generation }
     }
 

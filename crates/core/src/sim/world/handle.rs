@@ -354,7 +354,8 @@ impl<P: Protocol> World<P> {
         let at = self.now + after;
         let serial = host.timers.serial();
         if let Some(armed) = host.timers.find(timer) {
-            (armed.cause, armed.serial) = (cause, serial);
+            armed.cause = cause;
+            armed.serial = serial;
             match armed.event {
                 Some(event) => {
                     let moved = self.queue.reschedule(event, at);

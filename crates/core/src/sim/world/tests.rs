@@ -349,7 +349,8 @@ fn a_failed_sync_stops_the_node_before_it_says_anything() {
 fn observers_see_each_change_once_and_at_once() {
     for work in [Span::ZERO, millis(2)] {
         let mut instant = setup(100);
-        (instant.sync, instant.nodes.work) = (Distribution::Constant(Span::ZERO), work);
+        instant.sync = Distribution::Constant(Span::ZERO);
+        instant.nodes.work = work;
         fault(&mut instant, 25, 30, NodeFault::DiskFull);
         let mut world = World::new(instant);
         while world.step().is_some() {

@@ -48,7 +48,8 @@ impl Observer {
         let dot = open.dots.iter().rfind(|dot| self.made[*dot].holders.count_ones() >= needed);
         let made = dot.and_then(|dot| self.made.get_mut(dot));
         let made = made.ok_or_else(|| format!("but the update has fewer copies than {needed}"))?;
-        (made.acknowledged, made.applied_again) = (true, open.dots.len() > 1);
+        made.acknowledged = true;
+        made.applied_again = open.dots.len() > 1;
         Ok(())
     }
 

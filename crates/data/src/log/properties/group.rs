@@ -123,7 +123,8 @@ impl Group {
             self.check_ownership(world, tenure, consumer.owned, findings);
         }
         let reader = &mut self.readers[place];
-        (reader.tenure, reader.owned) = (tenure, consumer.owned);
+        reader.tenure = tenure;
+        reader.owned = consumer.owned;
         let is_new = std::mem::replace(&mut reader.deliveries, consumer.deliveries) != consumer.deliveries;
         let Some(delivery @ Delivery { partition, from, next, .. }) = consumer.processed.as_ref().filter(|_| is_new)
         else {

@@ -93,7 +93,8 @@ impl Ledger {
                 format!("{name} leads t-{partition} in epoch {epoch} without {entry}, which was committed"),
             );
         }
-        (self.epoch, self.incarnation) = (epoch, world.incarnation(leader));
+        self.epoch = epoch;
+        self.incarnation = world.incarnation(leader);
         for count in self.received.iter_mut().chain(&mut self.compared).chain([&mut self.committed]) {
             *count = common.min(*count);
         }

@@ -95,7 +95,8 @@ impl Records {
             let place = &mut self.places[operation.place(record.key)];
             place.copies += 1;
             if place.copies == 1 {
-                (place.offset, place.overtaken) = (offset, record < *latest);
+                place.offset = offset;
+                place.overtaken = record < *latest;
             }
             match self.config.is_idempotent() {
                 true if place.copies > 1 => findings.violated(&ONCE, seen(&format!("and also at {}", place.offset))),

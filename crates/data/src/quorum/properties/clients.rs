@@ -75,7 +75,8 @@ impl Observer {
     fn judge_write(&mut self, world: &World<Msg>, open: &Open, answer: &Answer) -> Result<(), Broken> {
         let key = open.key;
         let Some(write) = open.dot.and_then(|dot| self.writes.get_mut(&(key, dot))) else { return Ok(()) };
-        (write.acknowledged, write.refused) = (*answer == Answer::Done, *answer == Answer::Refused);
+        write.acknowledged = *answer == Answer::Done;
+        write.refused = *answer == Answer::Refused;
         let version = write.version;
         if write.refused && write.stored {
             return Err((&PLACED, format!("reports {key}={version} as refused, but a server has stored it")));

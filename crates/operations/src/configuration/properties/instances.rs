@@ -51,11 +51,13 @@ impl Watchman {
             seen.last_well = seen.last_well.max((running, now));
         }
         let Some(instance) = world.actor::<Instance>(node).filter(|_| world.is_up(node)) else {
-            (seen.well, seen.running) = (false, None);
+            seen.well = false;
+            seen.running = None;
             self.seen[place] = seen;
             return;
         };
-        (seen.incarnation, seen.newest) = (world.incarnation(node), instance.newest());
+        seen.incarnation = world.incarnation(node);
+        seen.newest = instance.newest();
         seen.running = instance.running().map(|running| running.version);
         seen.well = instance.serves() && seen.running == Some(seen.newest);
         seen.file = world.node(node).disk().file.as_ref().map(|file| file.version);

@@ -82,7 +82,8 @@ fn harm(config: &Config, seed: u64) -> Option<Span> {
     while world.step().is_some() {
         if world.changed().iter().any(|node| world.actor::<Instance>(*node).is_some()) {
             total = total + world.now().since(since).times(stopped);
-            (stopped, since) = (is_stopped(&world), world.now());
+            stopped = is_stopped(&world);
+            since = world.now();
         }
         if stopped == 0 && world.stats().note(WITHDRAWN.name) > 0 {
             return Some(total);

@@ -149,7 +149,8 @@ impl Copies {
             let able = server == STORE || revision == 0 && config.latest_lists || source.revision >= revision.max(1);
             let again = world.fault_free_since().is_some_and(|healed| healed < seen.asked.0) && seen.list.is_none();
             let few = latest.saturating_sub(revision) + 20 < config.history.into();
-            (seen.asked, seen.needless) = ((now, able), if again && few { seen.needless + 1 } else { 0 });
+            seen.asked = (now, able);
+            seen.needless = if again && few { seen.needless + 1 } else { 0 };
             if seen.needless > 10 {
                 findings.violated(
                     &FRUGAL,

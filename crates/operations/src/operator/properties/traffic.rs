@@ -41,14 +41,17 @@ pub(super) struct Traffic {
 impl Traffic {
     pub(super) fn note(&mut self, event: &Event, now: Time) {
         let [all, of_members, by_users] = &mut self.changes;
-        (self.changed, *all) = (now, *all + 1);
+        self.changed = now;
+        *all = *all + 1;
         *of_members += u64::from(matches!(event.object.key, Key::Member(..)));
         *by_users += u64::from(event.by.op > 0);
     }
 
     /// Something has gone wrong.
     pub(super) fn forget(&mut self) {
-        (self.still, self.led, self.resting) = (None, None, None);
+        self.still = None;
+        self.led = None;
+        self.resting = None;
     }
 }
 

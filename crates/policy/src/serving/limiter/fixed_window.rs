@@ -37,7 +37,8 @@ impl FixedWindow {
     pub fn take(&mut self, now: LocalTime) -> bool {
         let window = now.as_nanos() / self.length;
         if window != self.window {
-            (self.window, self.admitted) = (window, 0);
+            self.window = window;
+            self.admitted = 0;
         }
         let admits = self.admitted < self.limit;
         self.admitted += u64::from(admits);

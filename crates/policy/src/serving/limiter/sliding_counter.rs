@@ -41,7 +41,8 @@ impl SlidingCounter {
         let (window, elapsed) = (now.as_nanos() / self.length, now.as_nanos() % self.length);
         if window != self.window {
             self.before = if window.checked_sub(self.window) == Some(1) { self.admitted } else { 0 };
-            (self.window, self.admitted) = (window, 0);
+            self.window = window;
+            self.admitted = 0;
         }
         // Both sides are multiplied by the length of the window, so nothing is rounded.
         let length = u128::from(self.length);

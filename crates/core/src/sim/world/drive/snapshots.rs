@@ -64,7 +64,8 @@ impl<P: Protocol> World<P> {
     /// Lets monitors see the event that led to a snapshot which was just put in. Without one, they see all nodes as changed.
     #[doc(hidden)]
     pub fn present(&mut self, now: Time, event: Option<&Snapshot<P>>) {
-        (self.now, self.only_synced) = (now, event.is_some_and(|event| event.only_synced));
+        self.now = now;
+        self.only_synced = event.is_some_and(|event| event.only_synced);
         self.changed.clear();
         self.history.clear();
         self.exchanged = None;
