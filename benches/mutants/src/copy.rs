@@ -173,8 +173,7 @@ impl Copy {
     fn cargo(&self, jobs: usize) -> Command {
         // Compiling the other groups would take longer than to run the mutants of a small pattern.
         let groups = self.protocols().into_iter().map(Protocol::group);
-        let features =
-            groups.chain(self.suites().into_iter().filter_map(Suite::needs)).chain(["basics", "page", "proptest"]);
+        let features = groups.chain(self.suites().into_iter().flat_map(Suite::needs).copied()).chain(["basics"]);
         let mut cargo = Command::new("cargo");
         cargo.args(["build", "--release", "--no-default-features", "--features", &Vec::from_iter(features).join(",")]);
         cargo.args(["--keep-going", "--message-format", "json", "--jobs", &jobs.to_string(), "--example", RUNS]);

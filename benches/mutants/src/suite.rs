@@ -28,9 +28,12 @@ impl Suite {
         Self::ALL.into_iter().find(|suite| suite.name() == name)
     }
 
-    /// The group of patterns that its code uses.
-    pub fn needs(self) -> Option<&'static str> {
-        (self == Self::Examples).then_some("consensus")
+    /// The features that its code uses.
+    pub fn needs(self) -> &'static [&'static str] {
+        match self {
+            Self::Examples => &["consensus", "proptest"],
+            Self::Lessons => &["page"],
+        }
     }
 
     /// Its files that get mutants.
