@@ -67,7 +67,7 @@ pub const PROTOCOLS: &[Protocol] = &[
     Protocol {
         pattern: "services",
         folder: "services/src",
-        parts: &["calls", "client.rs", "controller", "instance", "places.rs"],
+        parts: &["calls", "client.rs", "controller", "instance", "slab.rs"],
     },
     Protocol {
         pattern: "configuration",

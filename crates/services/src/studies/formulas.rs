@@ -33,7 +33,7 @@ pub(super) fn full(places: u32, workers: u32, busy: f64) -> f64 {
         last *= load / f64::from(here.min(workers));
         sum += last;
         if sum > 1e200 {
-            last = last / sum;
+            last /= sum;
             sum = 1.0;
         }
     }

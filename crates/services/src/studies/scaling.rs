@@ -19,7 +19,7 @@ pub(super) const HPA: Model = Model::new(
         let mut count = 1;
         while count < most {
             count = (2 * count).max(count + 4);
-            looks = looks + 1;
+            looks += 1;
         }
         let case = |name: String, measures| Prediction::new(name, measures);
         vec![

@@ -187,8 +187,8 @@ impl Banks {
             let mut bank = rng.below(u64::from(business.banks) - drawn.len() as u64) as u32;
             let mut place = 0;
             while taken.get(place).is_some_and(|other| bank >= *other) {
-                bank = bank + 1;
-                place = place + 1;
+                bank += 1;
+                place += 1;
             }
             taken.insert(place, bank);
             drawn.push(bank);

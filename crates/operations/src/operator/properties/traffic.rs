@@ -42,7 +42,7 @@ impl Traffic {
     pub(super) fn note(&mut self, event: &Event, now: Time) {
         let [all, of_members, by_users] = &mut self.changes;
         self.changed = now;
-        *all = *all + 1;
+        *all += 1;
         *of_members += u64::from(matches!(event.object.key, Key::Member(..)));
         *by_users += u64::from(event.by.op > 0);
     }
