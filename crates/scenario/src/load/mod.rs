@@ -3,6 +3,7 @@
 //! The text is parsed once. A file that is right is then read straight into its types. A file with mistakes is read part by part,
 //! so that all of them are found in a time that grows with the file and not with the number of its mistakes.
 
+mod former;
 mod loaded;
 mod system;
 
@@ -153,7 +154,7 @@ fn read_one(
     if !problems.is_empty() {
         return Err(problems);
     }
-    file.expect.use_present_names(&*settings);
+    former::use_present_names(&mut file.expect, &*settings);
     Ok((file, settings))
 }
 

@@ -1,8 +1,6 @@
 //! What a scenario expects, as written in `[expect]`.
 
 use super::select::Selector;
-use crate::running::configured::AnyConfigured;
-use faultlab_check::{NO_PANIC, former};
 use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::Settle;
 use faultlab_core::sim::fault::Targets;
@@ -54,26 +52,6 @@ pub struct Expect {
     pub ignores: Vec<String>,
     /// Bounds on counters, quantiles and shares, in the order of the file.
     pub bounds: Vec<(String, Bound)>,
-}
-
-impl Expect {
-    /// Replaces the former names of properties. The lists are valid, so the settings can be asked for their properties.
-    pub(crate) fn use_present_names(&mut self, settings: &dyn AnyConfigured) {
-        let table = settings.about().former_properties;
-        for list in [&mut self.violates, &mut self.ignores] {
-            for name in std::mem::take(list) {
-                let present = former::present(table, &name);
-                // A monitor of the user's own may still have the former name.
-                let stays = present == name || settings.properties().iter().any(|property| property.name == name);
-                let name = if stays { &name } else { present };
-                if !list.iter().any(|listed| listed == name) {
-                    list.push(name.to_owned());
-                }
-            }
-        }
-        // A file could ignore a property that is now part of one which it expects to break, or of one which cannot be ignored.
-        self.ignores.retain(|name| name != NO_PANIC.name && !self.violates.contains(name));
-    }
 }
 
 /// A bound on a number: `"<= 4"`, `"0"`, `"> 90%"`, `"< 40ms"`.
