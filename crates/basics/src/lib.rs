@@ -3,7 +3,8 @@
 pub mod echo;
 mod old_names;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new("basics", "requests and replies", &[&echo::Echo]);
+pub static GROUP: Group = Group::new("basics", "requests and replies", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 1] = [&echo::Echo];

@@ -4,7 +4,8 @@ pub mod lock;
 mod old_names;
 pub mod raft;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new("consensus", "servers that agree", &[&raft::Raft, &lock::Lock]);
+pub static GROUP: Group = Group::new("consensus", "servers that agree", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 2] = [&raft::Raft, &lock::Lock];

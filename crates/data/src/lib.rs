@@ -11,11 +11,8 @@ pub mod quorum;
 pub mod replication;
 pub mod shards;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new(
-    "data",
-    "stores with several copies",
-    &[&failover::Failover, &shards::Shards, &quorum::Quorum, &crdt::Crdt, &log::Log],
-);
+pub static GROUP: Group = Group::new("data", "stores with several copies", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 5] = [&failover::Failover, &shards::Shards, &quorum::Quorum, &crdt::Crdt, &log::Log];

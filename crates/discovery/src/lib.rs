@@ -4,8 +4,8 @@ pub mod gossip;
 mod old_names;
 pub mod registry;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group =
-    Group::new("discovery", "how services find each other", &[&registry::Registry, &gossip::Gossip]);
+pub static GROUP: Group = Group::new("discovery", "how services find each other", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 2] = [&registry::Registry, &gossip::Gossip];

@@ -3,11 +3,8 @@
 pub mod configuration;
 pub mod operator;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new(
-    "operations",
-    "running a system, and changing it while it runs",
-    &[&configuration::Configuration, &operator::ControlPlane],
-);
+pub static GROUP: Group = Group::new("operations", "running a system, and changing it while it runs", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 2] = [&configuration::Configuration, &operator::ControlPlane];

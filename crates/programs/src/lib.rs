@@ -4,11 +4,12 @@
 
 pub mod process;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 #[doc(hidden)]
 pub use process::{Cause, Kind, Scenario, Stop};
 pub use process::{Process, init};
 
 /// The group, for a catalogue that may start programs.
-pub static GROUP: Group = Group::new("programs", "your own code, in any language", &[&Process]);
+pub static GROUP: Group = Group::new("programs", "your own code, in any language", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 1] = [&Process];

@@ -48,7 +48,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Rate, Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, workload};
 use faultlab_scenario::{
-    Class, Counter, Gauge, Group, Latency, Mistake, Pattern, SettingProblem, Tolerance, read_debug,
+    AnyPattern, Class, Counter, Gauge, Group, Latency, Mistake, Pattern, SettingProblem, Tolerance, read_debug,
 };
 use message::{Msg, Visit};
 use properties::{Nodes, OnCall, Traces};
@@ -106,7 +106,8 @@ faultlab_kit::counters! {
 }
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new("services", "services that call each other", &[&Services]);
+pub static GROUP: Group = Group::new("services", "services that call each other", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 1] = [&Services];
 
 /// The pattern.
 pub struct Services;

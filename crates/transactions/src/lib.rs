@@ -11,11 +11,8 @@ pub mod saga;
 pub mod tcc;
 pub mod two_phase_commit;
 
-use faultlab_scenario::Group;
+use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
-pub static GROUP: Group = Group::new(
-    "transactions",
-    "changes in several databases that belong together",
-    &[&two_phase_commit::TwoPhaseCommit, &tcc::Tcc, &saga::Saga, &outbox::Outbox],
-);
+pub static GROUP: Group = Group::new("transactions", "changes in several databases that belong together", &PATTERNS);
+static PATTERNS: [&dyn AnyPattern; 4] = [&two_phase_commit::TwoPhaseCommit, &tcc::Tcc, &saga::Saga, &outbox::Outbox];
