@@ -64,7 +64,8 @@ pub fn on(number: u32) -> bool {
         let passed = state.passed.get() + 1;
         state.passed.set(passed);
         if passed > state.most.get() {
-            state.most.set(u64::MAX);
+            // `Lookahead` catches this panic, and the run goes on. So the next endless loop must end too.
+            state.most.set(passed + 1_000_000);
             panic!("{ENDLESS}");
         }
         let active = if cfg!(test) { *CHOSEN } else { state.active.get() };

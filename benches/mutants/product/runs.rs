@@ -402,6 +402,9 @@ fn main() {
             _ => {}
         }
     }
+    let all_lines = || -> Vec<String> { mutants.iter().map(|mutant| mutant.lock().unwrap().line()).collect() };
+    // A conversation may overflow the stack too, and the next start must know the mutants that did so before.
+    results.write(&all_lines());
     mutation::activate(ALL, u64::MAX);
     assert!(conversations::pass(pattern, scripts), "the conversations of {pattern} fail without a mutant");
     let (places, noted) = mutation::noted();
@@ -414,7 +417,7 @@ fn main() {
             suspects.during(number, || mutant.pinned = !conversations::pass(pattern, scripts));
         }
     });
-    let lines: Mutex<Vec<String>> = Mutex::new(mutants.iter().map(|mutant| mutant.lock().unwrap().line()).collect());
+    let lines = Mutex::new(all_lines());
     for stage in STAGES.iter().copied().filter(|stage| *stage < seeds).chain([seeds]) {
         share(mutants.len(), jobs, &|place| {
             let mut mutant = mutants[place].lock().unwrap();
