@@ -11,7 +11,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const crates = join(root, "crates");
+const crates = join(root, "crates/patterns");
 const folders = (path) => readdirSync(path).map((name) => join(path, name)).filter((entry) => statSync(entry).isDirectory());
 const files = (path) => readdirSync(path).map((name) => join(path, name)).flatMap((entry) => (statSync(entry).isDirectory() ? files(entry) : [entry]));
 

@@ -1,7 +1,7 @@
 //! What holds for all patterns alike: what follows from a formula is what is measured, settings are described, and those that cannot be are
 //! refused with a reason.
 //!
-//! What one pattern has of its own is tested in its folder in `crates/`.
+//! What one pattern has of its own is tested in its folder in `crates/patterns/`.
 
 use faultlab::explore::study;
 use faultlab::patterns;

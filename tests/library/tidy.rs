@@ -87,7 +87,7 @@ const GROUPS: &[&str] =
 
 /// The folders of their patterns and components, by name.
 fn folders() -> BTreeMap<String, PathBuf> {
-    let entries = GROUPS.iter().flat_map(|group| std::fs::read_dir(src(group)).unwrap());
+    let entries = GROUPS.iter().flat_map(|group| std::fs::read_dir(src(&format!("patterns/{group}"))).unwrap());
     let folders = entries.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
     folders.map(|path| (path.file_name().unwrap().to_str().unwrap().to_string(), path)).collect()
 }

@@ -261,7 +261,7 @@ impl Copy {
 
 /// What the root of a crate gets in the copy, so that its mutants find the switch as `crate::mutation`.
 fn switch(file: &str) -> &'static str {
-    let is_group = |protocol: &Protocol| file == format!("crates/{}/src/lib.rs", protocol.group());
+    let is_group = |protocol: &Protocol| file == format!("crates/patterns/{}/src/lib.rs", protocol.group());
     match file {
         "crates/core/src/lib.rs" => "pub mod mutation;\n",
         _ if file == "src/lib.rs" || PROTOCOLS.iter().any(is_group) => "pub use faultlab_core::mutation;\n",

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// `harmless.tsv`: file (without `crates/`), change, reason. A change that a file contains several times is meant everywhere in it.
+/// `harmless.tsv`: file (without `crates/patterns/`), change, reason. A change that a file contains several times is meant everywhere in it.
 pub struct Harmless(BTreeMap<(String, String), String>);
 
 impl Harmless {
@@ -24,7 +24,7 @@ impl Harmless {
 
     /// Why this change of a file of the product does no harm.
     pub fn reason(&self, file: &str, change: &str) -> Option<&String> {
-        self.0.get(&(file.trim_start_matches("crates/").to_owned(), change.to_owned()))
+        self.0.get(&(file.trim_start_matches("crates/patterns/").to_owned(), change.to_owned()))
     }
 }
 
@@ -35,8 +35,8 @@ mod tests {
     #[test]
     fn a_reason_holds_for_a_change_in_one_file() {
         let harmless = Harmless::parse("# why\na/b.rs\tleft out: x()\tonly a hint\n").ok().unwrap();
-        assert_eq!(harmless.reason("crates/a/b.rs", "left out: x()").unwrap(), "only a hint");
-        assert_eq!(harmless.reason("crates/a/c.rs", "left out: x()"), None);
+        assert_eq!(harmless.reason("crates/patterns/a/b.rs", "left out: x()").unwrap(), "only a hint");
+        assert_eq!(harmless.reason("crates/patterns/a/c.rs", "left out: x()"), None);
         assert!(Harmless::parse("a/b.rs\tleft out: x()").is_err(), "the reason is missing");
     }
 }

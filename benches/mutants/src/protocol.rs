@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 /// A pattern, its folder, and what is its protocol there.
 pub struct Protocol {
     pub pattern: &'static str,
-    /// Below `crates/`.
+    /// Below `crates/patterns/`.
     folder: &'static str,
     /// Files, and folders with all their files.
     parts: &'static [&'static str],
@@ -144,7 +144,7 @@ impl Protocol {
 
     /// Its folder in the product.
     pub fn folder(&self, product: &Path) -> PathBuf {
-        product.join("crates").join(self.folder)
+        product.join("crates/patterns").join(self.folder)
     }
 
     /// Its files in the product, in the order of their names.

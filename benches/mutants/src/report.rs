@@ -60,7 +60,7 @@ impl Results {
                 "harmless" | "survives" => {
                     results.missed += 1;
                     if !pinned {
-                        results.survivors.push(format!("{}\t{row}\t{change}", file.trim_start_matches("crates/")));
+                        results.survivors.push(format!("{}\t{row}\t{change}", file.trim_start_matches("crates/patterns/")));
                     }
                 }
                 _ => return Err(line),
@@ -138,10 +138,10 @@ mod tests {
     fn a_mutant_is_harmless_only_while_it_has_a_reason() {
         let harmless = Harmless::parse("a.rs\tnever: y\tonly a hint").unwrap();
         let text = "head\n\
-            found\tcrates/a.rs\t1\t1\tnever: x\tlookahead safe\t7\tfalse\t0\t0\t0\n\
-            survives\tcrates/a.rs\t2\t1\tnever: y\t\t\tfalse\t3000\t9\t9\n\
-            harmless\tcrates/a.rs\t3\t1\tnever: z\twithdrawn\t\ttrue\t30\t9\t9\n\
-            survives\tcrates/a.rs\t4\t1\tnever: w\t\t\tfalse\t30\t9\t9\n\
+            found\tcrates/patterns/a.rs\t1\t1\tnever: x\tlookahead safe\t7\tfalse\t0\t0\t0\n\
+            survives\tcrates/patterns/a.rs\t2\t1\tnever: y\t\t\tfalse\t3000\t9\t9\n\
+            harmless\tcrates/patterns/a.rs\t3\t1\tnever: z\twithdrawn\t\ttrue\t30\t9\t9\n\
+            survives\tcrates/patterns/a.rs\t4\t1\tnever: w\t\t\tfalse\t30\t9\t9\n\
             # version 1\n";
         let results = Results::parse(text, &harmless).unwrap();
         assert_eq!(results.row("a"), "| `a` | 3,000 | 4 | 4 | 1 | 1 | 1 | 25 % | 25 % | 50 % |");

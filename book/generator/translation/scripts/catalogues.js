@@ -47,7 +47,7 @@ function ofPatterns(patterns) {
   ];
   const common = ofMonitors('common', ['crates/check/src', 'crates/kit/src', 'crates/history/src/linearizability', 'crates/scenario/src/running']);
   // The patterns of a group share monitors.
-  const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [`crates/${group}/src`])]));
+  const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [`crates/patterns/${group}/src`])]));
   return patterns.flatMap(({ name, group }) => [
     [`scenarios/${name}`, [{ texts: descriptions(name), file: `simulator/${name}` }]],
     [`patterns/${name}`, [

@@ -46,7 +46,7 @@ export const claims = (name) => noted('What a property claims', pattern(name).pr
 
 /** The words in a pattern's own picture. @param {{ name: string, group: string }} listed */
 export function pictureLabels({ name, group }) {
-  const pictures = rustFiles(`crates/${group}/src`).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));
+  const pictures = rustFiles(`crates/patterns/${group}/src`).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));
   const words = stringsIn(pictures).filter(({ text }) => !text.includes('{')).map(({ text }) => text);
   return noted('A label in a picture', words);
 }

@@ -30,7 +30,7 @@ fn an_outage_loses_what_the_losing_side_has_acknowledged() {
         ("rabbitmq_2014", None, 370 * 2 / 5),
         ("github_2018", None, 430 * 3 / 4),
     ] {
-        let text = std::fs::read_to_string(format!("../../scenarios/failover/{name}.toml")).unwrap();
+        let text = std::fs::read_to_string(format!("../../../scenarios/failover/{name}.toml")).unwrap();
         let file = faultlab_scenario::load(faultlab_data::GROUP.patterns, name, &text).unwrap();
         let report = variant.map(|variant| file.variant(variant).unwrap()).unwrap_or(file).run(&RunOptions::default());
         let lost = report.stats.remarks().iter().find(|remark| remark.about == "Data").unwrap().counts["lost"];
