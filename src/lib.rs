@@ -100,6 +100,7 @@
 //! - `basics`, `consensus`, `data`, `discovery`, `edge`, `operations`, `physics`, `security`, `services`, `transactions`: one group of them.
 //! - `process`: programs in any language as nodes.
 //! - `lab`: the lessons of the command.
+//! - `ops`: what the command does, as functions, such as `ops::impact`.
 //! - `page`: a run as one HTML file (`report::explorer`).
 //! - `proptest`: faults, operations and settings as strategies (`testing::proptest`).
 //!
@@ -119,6 +120,7 @@
 //! - [`kit`]: what a pattern need not write itself;
 //! - [`patterns`]: the patterns themselves;
 //! - `import`: scenarios from traces and compose files, with the default features;
+//! - `ops`: one function for each operation of the command, with the default features;
 //! - `cli`: the command, with the default features.
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
@@ -150,6 +152,9 @@ pub use faultlab_core::{actor, engine, protocol, sim};
 pub use faultlab_import as import;
 #[doc(inline)]
 pub use faultlab_kit::{self as kit, counters, planted_bugs, settings};
+#[cfg(feature = "ops")]
+#[doc(inline)]
+pub use faultlab_ops as ops;
 #[doc(inline)]
 pub use faultlab_policy as policy;
 #[doc(inline)]

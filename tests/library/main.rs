@@ -16,6 +16,8 @@ mod hard_cases;
 mod links;
 mod machines;
 mod nemesis;
+#[cfg(feature = "ops")]
+mod operations;
 mod panicking_handler;
 mod patterns;
 mod plans;

@@ -6,11 +6,11 @@
 //! | `import` | `files` | the `text` of a scenario, the number of its `services`, `notes` and `guesses` |
 //! | `judge` | `file`, `model`, `page` | `summary`, the explanation as `text`, and if asked for the history's `page` |
 
-use crate::refusal::{self, Refusal, Result};
+use crate::refusal::{self, Result};
 use crate::results;
-use faultlab_history::history::{BadHistory, History};
-use faultlab_history::judgement::{self, Assessment, MODELS, NotJudged, Subject};
-use faultlab_import::Importer;
+use faultlab_history::judgement::{self, Assessment, Subject};
+use faultlab_ops::judge::{self, Ruling};
+use faultlab_ops::{self as ops, Control};
 use faultlab_render::history_page::{self, MOST_OPERATIONS, Shown};
 use serde::Deserialize;
 use serde_json::json;
@@ -43,7 +43,7 @@ pub fn answer(request: &str) -> String {
     refusal::answer(request, |request| match request {
         Request::Recognise { file } => Ok(json!({ "kind": recognise(&file) })),
         Request::Import { files } => import(&files),
-        Request::Judge { file, model, page } => judge(&file, model.as_deref(), page),
+        Request::Judge { file, model, page } => judge(file, model, page),
     })
 }
 
@@ -62,30 +62,31 @@ fn recognise(File { name, text }: &File) -> &'static str {
 }
 
 fn import(files: &[File]) -> Result {
-    let refused = |refusal: faultlab_import::Refusal| Refusal::new(refusal.to_string(), refusal.help);
-    let mut importer = Importer::new(None);
     // A compose file reads the variables that lie beside it.
-    for file in files.iter().filter(|file| files.len() == 1 || !file.name.ends_with(".env")) {
-        importer.add(&file.name, &file.text).map_err(refused)?;
-    }
-    let beside =
-        |path: &str| files.iter().find(|file| file.name == path.trim_start_matches("./")).map(|file| file.text.clone());
-    let imported = importer.import(&beside).map_err(refused)?;
+    let described = files.iter().filter(|file| files.len() == 1 || !file.name.ends_with(".env"));
+    let beside = |_: &str, path: &str| {
+        files.iter().find(|file| file.name == path.trim_start_matches("./")).map(|file| file.text.clone())
+    };
+    let mut options = ops::import::Options::default();
+    options.beside = Some(&beside);
+    let described = described.map(|file| Ok(ops::import::File::new(&file.name, &file.text)));
+    let imported = ops::import(described, &options, &mut Control::default())?.imported;
     let guesses: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
     Ok(
         json!({ "text": imported.scenario, "services": imported.services(), "notes": imported.notes(), "guesses": guesses }),
     )
 }
 
-fn judge(file: &File, model: Option<&str>, with_page: bool) -> Result {
-    let mut request = judgement::Request::default();
-    request.history = with_page;
-    let text = file.text.trim_start_matches('\u{feff}');
-    let assessment = judgement::assess(text, None, model, &request).map_err(|reason| not_judged(file, reason))?;
+fn judge(File { name, text }: File, model: Option<String>, with_page: bool) -> Result {
+    let mut options = judge::Options::default();
+    options.model = model;
+    options.keeps_history = with_page;
+    let Ruling { assessment, request, .. } =
+        judge::judge(judge::Input::new(&name, text), &options, &mut Control::default())?;
     Ok(json!({
-        "summary": results::judge::json(&file.name, &assessment, &request),
+        "summary": results::judge::json(&name, &assessment, &request),
         "text": assessment.judged.judgement.text,
-        "page": page(&file.name, &assessment, &request),
+        "page": page(&name, &assessment, &request),
     }))
 }
 
@@ -96,19 +97,4 @@ fn page(title: &str, assessment: &Assessment, request: &judgement::Request) -> O
         .filter(|history| request.history && (1..=MOST_OPERATIONS).contains(&history.operations.len()))?;
     let orders = Subject::named(judged.model).map_or_else(Vec::new, |subject| subject.orders(history, request));
     Some(history_page::page(&Shown { title, history, judged, orders: &orders, nemesis }))
-}
-
-fn not_judged(File { name, text }: &File, reason: NotJudged) -> Refusal {
-    let choose = |models: Vec<&str>| format!("choose a model: {}", models.join(", "));
-    let all = || MODELS.iter().map(|subject| subject.name).collect();
-    match reason {
-        NotJudged::Bad(BadHistory { line: 0, message, help }) => Refusal::new(format!("{name}: {message}"), help),
-        NotJudged::Bad(BadHistory { line, message, help }) => Refusal::new(format!("{name}:{line}: {message}"), help),
-        NotJudged::NoModel => {
-            let fitting = History::read(text, None).map_or_else(|_| Vec::new(), |history| judgement::fitting(&history));
-            let models = if fitting.is_empty() { all() } else { fitting };
-            Refusal::new(format!("{name}: the file does not say what it is a history of"), choose(models))
-        }
-        NotJudged::UnknownModel(model) => Refusal::new(format!("there is no model `{model}`"), choose(all())),
-    }
 }

@@ -1,5 +1,7 @@
 //! Faultlab for programs that speak JSON: a request as text, and its answer as text.
 //!
+//! This crate only parses requests and prints results. The work is done by `faultlab-ops`.
+//!
 //! A [`Simulator`] answers requests about scenarios and studies, and `files` those about a user's files. Neither starts a thread or a
 //! process, writes a file or looks at a clock, so both also work in WebAssembly.
 //!
@@ -15,8 +17,6 @@
 pub mod cap;
 #[doc(hidden)]
 pub mod challenge;
-#[doc(hidden)]
-pub mod changes;
 #[cfg(feature = "files")]
 pub mod files;
 #[doc(hidden)]
@@ -26,4 +26,6 @@ mod refusal;
 pub mod results;
 mod simulator;
 
+#[doc(hidden)]
+pub use faultlab_ops::changes;
 pub use simulator::{Limits, Progress, Simulator};

@@ -1,6 +1,8 @@
 //! Why a request gets no result.
 
+use faultlab_ops::Error;
 use faultlab_scenario::{Excerpt, Problem, ScenarioError};
+use faultlab_search::explore::shrink::ShrinkError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -52,6 +54,26 @@ impl Refusal {
         let (message, help) =
             mistakes.first().map(|first| (first.message.clone(), first.help.clone())).unwrap_or_default();
         Self { message, help, mistakes, elsewhere: None }
+    }
+}
+
+/// The words of the command, without its options: a request has fields.
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Self {
+        match &error {
+            Error::BadChange(what) => Self::new(what, "write a change as config.pre_vote=true"),
+            Error::Changed { changes, problem, .. } => {
+                let message = format!("with {}: {}", changes.join(", "), problem.message);
+                Self::new(message, problem.help.clone().unwrap_or_default())
+            }
+            Error::NoModel { message, models, .. } => {
+                Self::new(message, format!("choose a model: {}", models.join(", ")))
+            }
+            Error::Shrink(ShrinkError::OtherBreaks { .. }) => {
+                Self::new(error.message(), "name one of those as the property, or leave it out")
+            }
+            _ => Self::new(error.message(), error.help()),
+        }
     }
 }
 

@@ -21,6 +21,9 @@ use std::path::PathBuf;
 /// The owner of the properties that all runs have.
 const EVERY_PATTERN: &str = "every pattern";
 
+/// The folder of scenarios in a clone.
+const SCENARIOS: &str = "scenarios";
+
 /// How many pages and symptoms answer a question in Chinese.
 const MOST_CHOICES: usize = 5;
 
@@ -46,7 +49,7 @@ pub(super) struct Arguments {
     bugs: bool,
 
     /// Where to look for scenarios
-    #[arg(long, value_name = "PATH", default_value = "scenarios")]
+    #[arg(long, value_name = "PATH", default_value = SCENARIOS)]
     scenarios: PathBuf,
 
     /// Print JSON
@@ -56,6 +59,14 @@ pub(super) struct Arguments {
     /// The language of pages, symptoms and summaries: `en` or `zh-CN` [default: the variable FAULTLAB_LANG, or `en`]
     #[arg(long, value_name = "LANG")]
     lang: Option<Locale>,
+}
+
+impl Arguments {
+    /// A question about one name, or with an empty name about all, without further options.
+    pub(super) fn about(name: &str, full: bool) -> Self {
+        let scenarios = SCENARIOS.into();
+        Self { name: vec![name.to_owned()], full, graph: false, bugs: false, scenarios, json: false, lang: None }
+    }
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {

@@ -1,5 +1,7 @@
 //! The `faultlab` command: one file per subcommand.
 //!
+//! A subcommand parses its arguments, reads files, calls an operation of `faultlab-ops`, and prints the result.
+//!
 //! Only this layer prints, reads the environment, touches files and looks at the wall clock. Results go to standard
 //! output, notes and errors to standard error; colour only on a terminal, and `NO_COLOR` is honoured. Exit codes: 0 all
 //! passed, 1 a property was violated, 2 bad input or usage, 3 a fault of ours, 4 unknown.
@@ -41,6 +43,7 @@ mod numbers;
 mod output;
 mod part;
 mod programs;
+mod progress;
 mod reproduce;
 mod run;
 mod schema;
@@ -50,12 +53,12 @@ mod sweep;
 mod sweep_report;
 mod text;
 mod verify;
-mod what_if;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use faultlab_api::json;
+use faultlab_check::Verdict;
 use files::changes::WithChanges;
-use output::Failure;
+use output::{Failure, Report as _};
 use std::process::ExitCode;
 
 pub use catalogue::{Build, chinese};
@@ -130,6 +133,16 @@ enum Exit {
     Violated,
     BadInput,
     OurFault,
+}
+
+impl From<Verdict> for Exit {
+    fn from(verdict: Verdict) -> Self {
+        match verdict {
+            Verdict::Pass => Self::Passed,
+            Verdict::Fail => Self::Violated,
+            Verdict::Unknown => Self::Unknown,
+        }
+    }
 }
 
 impl From<Exit> for ExitCode {

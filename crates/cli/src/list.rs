@@ -1,7 +1,7 @@
 //! `faultlab list`: the patterns, and the scenarios below a folder.
 
 use super::layout::wrapped;
-use super::output::{self, BOLD, DIM, styled};
+use super::output::{self, BOLD, DIM, Report as _, styled};
 use super::{Exit, catalogue, files, numbers};
 use faultlab_scenario::AnyPattern;
 use faultlab_scenario::Group;

@@ -118,7 +118,9 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         return unexplained("Another version of Faultlab ran this sweep");
     }
     let found = || {
-        let (scenario, text) = files::load_with_text(file).ok()?;
+        let loaded = files::open(file).ok()?;
+        let text = loaded.text();
+        let scenario = loaded.into_scenario();
         // The journal names the file, and seeds run again to explain the result.
         if consent::obtain(Scenario::of(&*scenario)).is_err() {
             return Some(unexplained("Without --yes no program starts"));

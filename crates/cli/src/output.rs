@@ -7,7 +7,7 @@
 use super::{Exit, mistakes};
 use anstyle::{AnsiColor, Style};
 use faultlab_core::engine::printable::printable;
-use faultlab_scenario::{Excerpt, Problem, ScenarioError};
+use faultlab_scenario::{Excerpt, Problem};
 use std::io::{self, IsTerminal, Write};
 
 pub(super) const BOLD: Style = Style::new().bold();
@@ -43,12 +43,17 @@ fn shown(text: &str) -> String {
 
 /// The text without styles, and with control characters as codes.
 pub(super) fn plain(text: &str) -> String {
-    printable(text).replace(|letter| BEGINS.contains(&letter) || letter == ENDS, "")
+    printable(text).replace(is_mark, "")
+}
+
+/// Whether a character begins or ends a style.
+pub(super) fn is_mark(letter: char) -> bool {
+    BEGINS.contains(&letter) || letter == ENDS
 }
 
 /// GitHub Actions obeys a line that begins with `::`, and `##[` anywhere. One character of each is written as its code.
 fn without_commands(text: &str) -> String {
-    let is_unseen = |letter: char| letter.is_whitespace() || BEGINS.contains(&letter) || letter == ENDS;
+    let is_unseen = |letter: char| letter.is_whitespace() || is_mark(letter);
     let line = |line: &str| match line.trim_start_matches(is_unseen).starts_with("::") {
         true => line.replacen(':', "\\u{3a}", 1),
         false => line.to_owned(),
@@ -57,55 +62,38 @@ fn without_commands(text: &str) -> String {
 }
 
 /// Why a command could not do what was asked.
-#[derive(Debug)]
-pub(super) enum Failure {
-    /// A scenario file with mistakes.
-    Scenario(Box<ScenarioError>),
-    /// Something else that the user can mend: what is wrong, and what to do.
-    Input { message: String, help: String },
-}
+pub(super) type Failure = faultlab_ops::Error;
 
-impl Failure {
-    pub(super) fn input(message: impl Into<String>, help: impl Into<String>) -> Self {
-        Self::Input { message: message.into(), help: help.into() }
-    }
-
-    /// The same failure with one more way out.
-    pub(super) fn or(self, way: &str) -> Self {
-        match self {
-            Self::Input { message, help } => Self::Input { message, help: format!("{help}, or {way}") },
-            other => other,
-        }
-    }
-
+/// How a failure is shown.
+pub(super) trait Report: Sized {
     /// Each mistake with its line, where there is one.
-    pub(super) fn lines(&self) -> Vec<(usize, String)> {
-        match self {
-            Self::Scenario(error) => {
-                let line = |(problem, excerpt): (&Problem, &Excerpt)| {
-                    let help = problem.help.as_ref().map(|help| format!(" ({help})")).unwrap_or_default();
-                    (excerpt.place.0, format!("{}{help}", problem.message))
-                };
-                error.mistakes().map(line).collect()
-            }
-            Self::Input { message, help } => vec![(1, format!("{message} ({help})"))],
-        }
-    }
+    fn lines(&self) -> Vec<(usize, String)>;
 
     /// What the user is told.
-    pub(super) fn text(&self) -> String {
-        match self {
-            Self::Scenario(error) => mistakes::render(error),
-            Self::Input { message, help } => {
-                format!("{}: {message}\n  {}: {help}", styled(BAD, "error"), styled(BOLD, "help"))
-            }
-        }
-    }
+    fn text(&self) -> String;
 
     /// Tells the user.
-    pub(super) fn report(self) -> Exit {
+    fn report(self) -> Exit {
         note(&self.text());
         Exit::BadInput
+    }
+}
+
+impl Report for Failure {
+    fn lines(&self) -> Vec<(usize, String)> {
+        let Self::Scenario(error) = self else { return vec![(1, self.to_string())] };
+        let line = |(problem, excerpt): (&Problem, &Excerpt)| {
+            let help = problem.help.as_ref().map(|help| format!(" ({help})")).unwrap_or_default();
+            (excerpt.place.0, format!("{}{help}", problem.message))
+        };
+        error.mistakes().map(line).collect()
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Self::Scenario(error) => mistakes::render(error),
+            _ => format!("{}: {}\n  {}: {}", styled(BAD, "error"), self.message(), styled(BOLD, "help"), self.help()),
+        }
     }
 }
 

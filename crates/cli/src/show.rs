@@ -21,7 +21,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let (_, text) = files::load_with_text(&arguments.file)?;
+    let text = files::open(&arguments.file)?.text();
     // The schema lies beside the original, and a copy would point to nothing.
     let lines = text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema"));
     let text: String = lines.collect();

@@ -3,12 +3,11 @@
 use super::files::{self, Batch};
 use super::numbers::{count, jobs, moment};
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::sweep::threads;
-use super::{Exit, catalogue, interrupt, programs, text};
+use super::{Exit, interrupt, programs, progress, text};
+use faultlab_ops::{self as ops, Loaded, Progress};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
-use faultlab_search::explore::shrink::{self, Budget, ShrinkError, Shrunk, Size};
-use indicatif::{ProgressBar, ProgressStyle};
+use faultlab_search::explore::shrink::{Budget, ShrinkError, Shrunk, Size};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -62,43 +61,35 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let written = files::load(&arguments.file)?;
-    programs::check_repeatable(&arguments.file, &*written, "shrinking")?;
-    let place = place(arguments, &*written);
+    let loaded = files::open_plan(&arguments.file, arguments.seed, arguments.class, arguments.order)?;
+    programs::check_repeatable(&arguments.file, loaded.scenario(), "shrinking")?;
+    let place = place(arguments, loaded.scenario());
     files::keep_inputs(&place, &[&arguments.file])?;
     let batch = open(&place)?;
-    let scenario = written.draw(arguments.class, arguments.order, arguments.seed.unwrap_or(written.seed()));
-    let pattern = catalogue::all().iter().find(|pattern| pattern.name() == scenario.pattern());
-    let pattern = *pattern.expect("a scenario was read by its pattern");
-    let candidates = Scenario::of(&*scenario).map(Scenario::candidates);
-    let pattern = candidates.as_ref().map_or(pattern, |candidates| candidates);
-    if candidates.is_some() {
-        output::note(&styled(DIM, &estimate(&*scenario, arguments.within)));
+    let plan = loaded.plan();
+    if Scenario::of(&*plan).is_some() {
+        output::note(&styled(DIM, &estimate(&*plan, arguments.within)));
     }
     let begun = Instant::now();
-    let bar = bar();
-    let mut watch = |progress: &shrink::Progress| {
-        bar.set_message(format!(
-            "{}, {} tried, {} cuts: {}",
-            progress.pass,
-            progress.runs,
-            progress.accepted,
-            say(&progress.size)
-        ));
-        bar.tick();
-        !interrupt::asked() && begun.elapsed() < Duration::from_secs(arguments.within)
+    let bar = progress::spinner();
+    let follow = |progress: Progress<'_>| {
+        if let Progress::Shrinking(now) = progress {
+            bar.set_message(format!("{}, {} tried, {} cuts: {}", now.pass, now.runs, now.accepted, say(&now.size)));
+        }
+        progress::stop_if(interrupt::asked() || begun.elapsed() >= Duration::from_secs(arguments.within))
     };
     interrupt::listen();
-    let budget = Budget { runs: arguments.runs };
-    let property = arguments.property.as_deref();
-    let found = shrink::shrink_on(threads(arguments.jobs), pattern, &*scenario, property, budget, &mut watch);
+    let mut options = ops::shrink::Options::default();
+    options.property.clone_from(&arguments.property);
+    options.runs = arguments.runs;
+    let found = ops::shrink(&loaded, &options, &mut progress::control(arguments.jobs).with_progress(follow));
     bar.finish_and_clear();
-    let (shrunk, _) = found.map_err(|error| refused(arguments, &*scenario, &error))?;
-    let document = programs::portable(shrunk.document.clone(), &place).text(&remarks(arguments, &*scenario, &shrunk));
-    let card = card(pattern, &shrunk, &place);
+    let shrunk = found.map_err(|failure| with_advice(arguments, &*plan, failure))?;
+    let document = programs::portable(shrunk.document.clone(), &place).text(&remarks(arguments, &*plan, &shrunk));
+    let card = card(loaded.pattern(), &shrunk, &place);
     let written = write(batch, &place, &document, card.as_deref());
     match arguments.json {
-        true => output::data(&json(arguments, &*scenario, &shrunk, &place))?,
+        true => output::data(&json(arguments, &loaded, &shrunk, &place))?,
         false => {
             output::data(&document)?;
             if let Some(card) = card {
@@ -148,23 +139,13 @@ fn write(mut batch: Batch, place: &Path, document: &str, card: Option<&str>) -> 
     batch.finish()
 }
 
-/// A line that tells how far the search has come; shown on terminals only.
-fn bar() -> ProgressBar {
-    let style = ProgressStyle::with_template("{spinner} {elapsed} {msg}").expect("the template is fixed");
-    ProgressBar::new_spinner().with_style(style)
-}
-
-fn refused(arguments: &Arguments, scenario: &dyn AnyScenario, error: &ShrinkError) -> Failure {
-    let help = match error {
-        ShrinkError::NothingBreaks => format!(
-            "seed {} of class `{}` passes: `{}` can find seeds that fail",
-            scenario.seed(),
-            arguments.class,
-            text::command("sweep", &arguments.file, "")
-        ),
-        ShrinkError::OtherBreaks { .. } => "name one of those with --property, or leave it out".into(),
-    };
-    Failure::input(error.to_string(), help)
+/// A plan in which nothing breaks is named, with the command that looks for another.
+fn with_advice(arguments: &Arguments, plan: &dyn AnyScenario, failure: Failure) -> Failure {
+    let Failure::Shrink(ShrinkError::NothingBreaks) = failure else { return failure };
+    let sweep = text::command("sweep", &arguments.file, "");
+    let help =
+        format!("seed {} of class `{}` passes: `{sweep}` can find seeds that fail", plan.seed(), arguments.class);
+    Failure::input(failure.message(), help)
 }
 
 /// Beside the results of `run`, unless the command names a place.
@@ -229,8 +210,8 @@ fn written_to(place: &Path) -> String {
     format!("Wrote {name}\n{} {}", styled(DIM, "Replay"), text::replay(place, ""))
 }
 
-fn json(arguments: &Arguments, scenario: &dyn AnyScenario, shrunk: &Shrunk, place: &Path) -> String {
-    let mut value = faultlab_api::results::shrink::json(scenario, arguments.class, shrunk);
+fn json(arguments: &Arguments, loaded: &Loaded, shrunk: &Shrunk, place: &Path) -> String {
+    let mut value = faultlab_api::results::shrink::json(loaded, shrunk);
     value["file"] = arguments.file.display().to_string().into();
     value["wrote"] = place.display().to_string().into();
     crate::json::line(&value)

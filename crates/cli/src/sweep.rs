@@ -6,18 +6,16 @@ use super::numbers::{how_many, jobs};
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::sweep_report::{self, Explanation, Shown};
-use super::{Exit, catalogue, files, interrupt, programs};
-use faultlab_check::Verdict;
+use super::{Exit, catalogue, files, interrupt, programs, progress};
+use faultlab_ops::sweep::{self, Swept};
+use faultlab_ops::{Loaded, Progress};
 use faultlab_programs::Scenario;
-use faultlab_scenario::{AnyScenario, Orders};
+use faultlab_scenario::{AnyScenario, Class, Orders};
 use faultlab_search::explore::journal::Header;
 use faultlab_search::explore::mix::Mix;
-use faultlab_search::explore::outcome::Outcome;
-use faultlab_search::explore::sweep::Sweep;
-use faultlab_search::explore::tally::{OurFault, Subject, Tally};
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
-use std::fmt;
-use std::ops::{ControlFlow, Range};
+use faultlab_search::explore::tally::{OurFault, Subject};
+use indicatif::ProgressBar;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -92,11 +90,6 @@ pub(super) struct Arguments {
     verbose: bool,
 }
 
-/// As many threads as were asked for, or as the machine has cores.
-pub(super) fn threads(jobs: Option<u32>) -> usize {
-    jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |jobs| jobs as usize)
-}
-
 /// The seeds from `from` on.
 pub(super) fn seeds(from: u64, count: u64) -> super::Result<Range<u64>> {
     let end = from.checked_add(count).ok_or_else(|| {
@@ -129,28 +122,36 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 
 /// Sweeps the seeds of one scenario or variant.
 fn one(arguments: &Arguments) -> super::Result {
-    let (scenario, text) = files::load_with_text(&arguments.file)?;
-    programs::check_repeatable(&arguments.file, &*scenario, "a sweep")?;
+    let loaded = files::open_plan(&arguments.file, None, Class::Written, arguments.order)?;
+    let scenario = loaded.scenario();
+    programs::check_repeatable(&arguments.file, scenario, "a sweep")?;
     // A program may have changed although its scenario has not, so earlier results say nothing about it.
-    let fresh = arguments.fresh || Scenario::of(&*scenario).is_some();
-    let folder = folder(arguments, &*scenario);
-    let mix = arguments.mix.unwrap_or_else(|| default_mix(&*scenario, &folder, fresh));
-    let header = header(arguments, &*scenario, &text, mix)?;
-    let mut tally = Tally::default();
-    let (mut journal, left) = Journal::open(&folder, &header, &*scenario, fresh, &mut |outcome| tally.add(&outcome))?;
+    let fresh = arguments.fresh || Scenario::of(scenario).is_some();
+    let folder = folder(arguments, scenario);
+    let mix = arguments.mix.unwrap_or_else(|| default_mix(scenario, &folder, fresh));
+    let header = header(arguments, scenario, &loaded.text(), mix)?;
+    let mut options = sweep::Options::default();
+    options.seeds = header.part();
+    options.mix = Some(mix);
+    options.fail_fast = arguments.fail_fast;
+    let (mut journal, left) =
+        Journal::open(&folder, &header, scenario, fresh, &mut |outcome| options.earlier.add(&outcome))?;
     if fresh {
         sweep_report::forget(&folder)?;
     }
-    let done = tally.verdicts().seeds;
+    let done = options.earlier.verdicts().seeds;
+    let all = options.seeds.end - options.seeds.start;
+    assert_eq!(done + (left.end - left.start), all, "a journal has the first seeds of its part, without a gap");
     if done > 0 {
-        let seeds = header.part();
-        output::note(&format!("Continuing {}: {done} of {} seeds are done", folder.display(), seeds.end - seeds.start));
+        output::note(&format!("Continuing {}: {done} of {all} seeds are done", folder.display()));
     }
     interrupt::listen();
     let begun = Instant::now();
-    let sweep = Sweep { scenario: &*scenario, mix, orders: arguments.order, jobs: threads(arguments.jobs) };
-    let ended = work(&sweep, left, arguments, &mut tally, &mut journal)?;
-    finish(arguments, &sweep, &header, &tally, &ended, (tally.verdicts().seeds - done, begun.elapsed()))
+    let bar = progress::seeds(all, done, arguments.quiet);
+    let swept = work(&loaded, &options, arguments.jobs, &bar, &mut journal);
+    bar.finish_and_clear();
+    let swept = swept?;
+    finish(arguments, scenario, mix, &header, &swept, (swept.tally.verdicts().seeds - done, begun.elapsed()))
 }
 
 /// The mix of the pattern, unless a sweep is continued that began with the general one.
@@ -159,14 +160,6 @@ fn one(arguments: &Arguments) -> super::Result {
 fn default_mix(scenario: &dyn AnyScenario, folder: &Path, fresh: bool) -> Mix {
     let general = Mix::default();
     if !fresh && journal::stored_mix(folder) == Some(general) { general } else { catalogue::mix(scenario.pattern()) }
-}
-
-/// How a sweep ended.
-enum Ended {
-    Complete,
-    /// At the first failure, as was asked for.
-    Failed,
-    Interrupted,
 }
 
 fn header(arguments: &Arguments, scenario: &dyn AnyScenario, text: &str, mix: Mix) -> super::Result<Header> {
@@ -188,69 +181,44 @@ fn folder(arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {
     }
 }
 
+/// Runs the seeds that are left, and notes each outcome in the journal.
 fn work(
-    sweep: &Sweep<'_>,
-    left: Range<u64>,
-    arguments: &Arguments,
-    tally: &mut Tally,
+    loaded: &Loaded,
+    options: &sweep::Options,
+    jobs: Option<u32>,
+    bar: &ProgressBar,
     journal: &mut Journal,
-) -> super::Result<Ended> {
-    let stops = |tally: &Tally| arguments.fail_fast && tally.verdicts().failed > 0;
-    if stops(tally) {
-        return Ok(Ended::Failed);
-    }
-    let done = tally.verdicts().seeds;
-    let bar = bar(done + (left.end - left.start), done, arguments.quiet);
-    let mut error = None;
-    let result = sweep.run(left, &interrupt::asked, &mut |outcome: Outcome| {
-        if let Err(refused) = journal.note(&outcome) {
-            error = Some(refused);
-            return ControlFlow::Break(());
+) -> super::Result<Swept> {
+    let mut noted = Ok(());
+    let follow = |progress: Progress<'_>| {
+        // Ctrl-C also reaches the programs of a run, so an outcome that arrives after it is not kept.
+        progress::stop_if(interrupt::asked())?;
+        match progress {
+            Progress::Outcome(outcome) => noted = journal.note(outcome),
+            Progress::Seed { so_far, .. } => {
+                bar.set_position(so_far.seeds);
+                bar.set_message(format!("{} failed", so_far.failed));
+            }
+            _ => {}
         }
-        tally.add(&outcome);
-        bar.inc(1);
-        if outcome.verdict == Verdict::Fail {
-            bar.set_message(format!("{} failed", tally.verdicts().failed));
-        }
-        if stops(tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    });
-    bar.finish_and_clear();
-    if let Some(error) = error {
-        return Err(journal.broke_off(&error));
-    }
-    Ok(match result {
-        true => Ended::Complete,
-        false if stops(tally) => Ended::Failed,
-        false => Ended::Interrupted,
-    })
-}
-
-/// A bar with rate, failures and time left; shown on terminals only.
-pub(super) fn bar(seeds: u64, done: u64, quiet: bool) -> ProgressBar {
-    let template = "{bar:30} {human_pos}/{human_len} seeds  {rate} a second  {msg}  {eta} left";
-    let rate = |state: &ProgressState, out: &mut dyn fmt::Write| {
-        let _ = write!(out, "{:.0}", state.per_sec());
+        progress::stop_if(noted.is_err())
     };
-    let style = ProgressStyle::with_template(template).expect("the template is fixed").with_key("rate", rate);
-    let target = if quiet { ProgressDrawTarget::hidden() } else { ProgressDrawTarget::stderr_with_hz(5) };
-    let bar = ProgressBar::with_draw_target(Some(seeds), target).with_style(style).with_message("0 failed");
-    bar.set_position(done);
-    bar.reset_eta();
-    bar
+    let swept = sweep::sweep(loaded, options, &mut progress::control(jobs).with_progress(follow));
+    noted.map_err(|error| journal.broke_off(&error)).and(swept)
 }
 
 fn finish(
     arguments: &Arguments,
-    sweep: &Sweep<'_>,
+    scenario: &dyn AnyScenario,
+    mix: Mix,
     header: &Header,
-    tally: &Tally,
-    ended: &Ended,
+    swept: &Swept,
     (ran, took): (u64, Duration),
 ) -> super::Result {
-    let scenario = sweep.scenario;
     let subject = Subject::from(header);
-    let complete = matches!(ended, Ended::Complete | Ended::Failed);
-    let explain = || Explanation::of(&arguments.file, scenario, (sweep.mix, sweep.orders), subject.from, tally);
+    let tally = &swept.tally;
+    let complete = !swept.was_interrupted;
+    let explain = || Explanation::of(&arguments.file, scenario, (mix, arguments.order), subject.from, tally);
     let explanation = if complete { explain() } else { Explanation::default() };
     let folder = folder(arguments, scenario);
     let shown = Shown {
@@ -298,9 +266,5 @@ pub(super) fn exit(shown: &Shown<'_>) -> Exit {
         output::note("Please report it together with the command line and the scenario file.");
         return Exit::OurFault;
     }
-    match shown.verdict() {
-        Verdict::Pass => Exit::Passed,
-        Verdict::Fail => Exit::Violated,
-        Verdict::Unknown => Exit::Unknown,
-    }
+    shown.verdict().into()
 }

@@ -52,3 +52,19 @@ pub(super) fn rate(per_thousand_seconds: u64) -> String {
     }
     format!("{whole}.{}/s", format!("{rest:03}").trim_end_matches('0'))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The expected values are those of Go's `time.ParseDuration`.
+    #[test]
+    fn durations_are_read_as_go_reads_them() {
+        for (text, millis) in
+            [("100ms", 100), ("0.25s", 250), ("1m30s", 90_000), ("1.5h", 5_400_000), ("2h45m", 9_900_000)]
+        {
+            assert_eq!(duration(text), Some(Span::from_millis(millis)), "{text}");
+        }
+        assert_eq!(["5", "s", "1x", "1s2"].map(duration), [None; 4]);
+    }
+}

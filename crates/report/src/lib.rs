@@ -23,6 +23,8 @@ pub mod graph;
 #[doc(hidden)]
 pub mod groups;
 pub mod jsonl;
+#[doc(hidden)]
+pub mod lines;
 pub mod states;
 pub mod texts;
 pub mod timeline;

@@ -1,5 +1,6 @@
 //! Records in words, and texts that fit a page.
 
+use crate::lines::broken;
 use faultlab_check::violation::named;
 use faultlab_core::engine::trace::{NodeInfo, Outcome, Record, RecordKind};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -96,16 +97,7 @@ pub fn clip(text: &str, most: usize) -> String {
 /// Breaks a text between words into at most `most` lines that fit the page, each behind an indent.
 pub fn wrap(text: &str, indent: &str, most: usize) -> String {
     let room = WIDTH - indent.chars().count();
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        let line = lines.last_mut().expect("there is a first line");
-        if !line.is_empty() && line.chars().count() + 1 + word.chars().count() > room {
-            lines.push(word.into());
-        } else {
-            line.push_str(if line.is_empty() { "" } else { " " });
-            line.push_str(word);
-        }
-    }
+    let mut lines: Vec<String> = broken(text, "", room).split('\n').map(str::to_owned).collect();
     if lines.len() > most {
         lines.truncate(most);
         let last = lines.last_mut().expect("there is a line");

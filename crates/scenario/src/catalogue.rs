@@ -166,6 +166,11 @@ pub trait AnyScenario: Send + Sync {
     fn with_timetable(&self, _timetable: Timetable) -> Option<Box<dyn AnyScenario>> {
         None
     }
+    /// The pattern that reads the candidates when it is shrunk, if that is stricter than its own.
+    #[doc(hidden)]
+    fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
+        None
+    }
     /// Tries every order of events within the bounds of its `[check]` table. The search goes on while `watch` returns true.
     ///
     /// # Errors

@@ -1,5 +1,7 @@
 //! Results as JSON. The command prints the same with `--json`.
 
+pub mod capacity;
+pub mod impact;
 pub mod judge;
 pub mod run;
 pub mod shrink;

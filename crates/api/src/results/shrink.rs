@@ -1,16 +1,17 @@
 //! The result of shrinking.
 
-use faultlab_scenario::{AnyScenario, Class};
+use faultlab_ops::Loaded;
 use faultlab_search::explore::shrink::{Shrunk, Size};
 use serde_json::{Value, json};
 
-/// What is left of the plan `scenario`, which was drawn in this class.
-pub fn json(scenario: &dyn AnyScenario, class: Class, shrunk: &Shrunk) -> Value {
+/// What is left of the plan of a scenario.
+pub fn json(loaded: &Loaded, shrunk: &Shrunk) -> Value {
+    let plan = loaded.plan();
     let size = |size: &Size| json!({ "faults": size.faults, "operations": size.operations, "settings": size.settings });
     json!({
-        "pattern": scenario.pattern(),
-        "seed": scenario.seed(),
-        "class": class.word(),
+        "pattern": plan.pattern(),
+        "seed": plan.seed(),
+        "class": loaded.source().class.word(),
         "property": shrunk.property,
         "text": shrunk.text,
         "time_ns": shrunk.time.as_nanos(),
@@ -21,4 +22,9 @@ pub fn json(scenario: &dyn AnyScenario, class: Class, shrunk: &Shrunk) -> Value 
         "runs": shrunk.runs,
         "finished": shrunk.finished,
     })
+}
+
+/// The smallest scenario, with a comment that says what it is.
+pub fn text(shrunk: &Shrunk) -> String {
+    shrunk.document.text(&[format!("The smallest scenario found that still breaks `{}`.", shrunk.property)])
 }

@@ -8,10 +8,13 @@ mod source;
 mod studies;
 
 use crate::refusal::{self, Refusal, Result};
+use faultlab_ops::{Control, capacity, shrink};
 use faultlab_scenario::{AnyPattern, Catalogue, LimitsTable, help_for};
 use request::{Action, Request};
+use std::ops::ControlFlow;
 
-/// Receives a line of JSON before each step of a long request, and says whether to go on. What was found until then is the answer.
+/// Receives a line of JSON before each step of a long request, and says whether to go on. A sweep or shrinking then answers with what it
+/// has found, and `impact` and `capacity` with an error.
 pub type Progress<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 /// The most that one request may ask for.
@@ -32,6 +35,19 @@ impl Default for Limits {
     }
 }
 
+impl Limits {
+    /// The same for an operation. It starts no thread and no program.
+    #[doc(hidden)]
+    pub fn of_operations(&self) -> faultlab_ops::Limits {
+        let mut limits = faultlab_ops::Limits::default();
+        limits.threads = 1;
+        limits.bytes = self.bytes;
+        limits.events = self.events;
+        limits.allows_programs = false;
+        limits
+    }
+}
+
 /// Answers requests with some patterns, on the calling thread.
 ///
 /// | `do` | other fields | the answer |
@@ -40,6 +56,8 @@ impl Default for Limits {
 /// | `run` | `source`, `card`, `block`, `trace` | `summary`; if asked for, the failure card, the explorer's block, and the trace without messages |
 /// | `sweep` | `source`, `from`, `seeds`, `fail_fast` | `summary`, and the first `failure` |
 /// | `shrink` | `source`, `property`, `runs` | `summary`, and the `text` of the smallest scenario |
+/// | `impact` | `source`, `for`, `cures` | `summary` |
+/// | `capacity` | `source`, `vary`, `seeds` | `summary` |
 /// | `schema` | `pattern` | its JSON Schema |
 /// | `study` | `name`, `set`, `trials` | what was expected and measured |
 /// | `cap` | `store`, `set` | one store of the CAP laboratory |
@@ -72,21 +90,37 @@ impl<'a> Simulator<'a> {
     fn handle(&self, Request { action, patterns }: Request, progress: Progress<'_>) -> Result {
         let load = |source| self.load(source, &patterns);
         match &action {
-            Action::Load { source } => Ok(load(source)?.describe(source)),
-            Action::Run { source, wanted } => Ok(run::run(&load(source)?, wanted)),
+            Action::Load { source } => Ok(source::describe(&load(source)?, source)),
+            Action::Run { source, wanted } => run::run(&load(source)?, wanted, &mut Control::default()),
             Action::Sweep { source, from, seeds, fail_fast } => {
                 let seeds = u64::from(self.runs("seeds", *seeds, 1_000)?);
-                Ok(search::sweep(&load(source)?, *from..from.saturating_add(seeds), *fail_fast, progress))
+                let seeds = *from..from.saturating_add(seeds);
+                search::sweep(&load(source)?, seeds, *fail_fast, &mut self.control(progress))
             }
             Action::Shrink { source, property, runs } => {
-                let runs = self.runs("runs", *runs, search::candidates())?;
-                search::shrink(&load(source)?, property.as_deref(), runs, progress)
+                let runs = self.runs("runs", *runs, shrink::Options::default().runs)?;
+                search::shrink(&load(source)?, property.clone(), runs, &mut self.control(progress))
+            }
+            Action::Impact { source, lasts, cures } => {
+                search::impact(&load(source)?, lasts.as_deref(), *cures, &mut self.control(progress))
+            }
+            Action::Capacity { source, vary, seeds } => {
+                let seeds = self.runs("seeds", *seeds, capacity::Options::default().seeds)?;
+                search::capacity(&load(source)?, vary.clone(), seeds, &mut self.control(progress))
             }
             Action::Schema { pattern } => Ok(self.pattern(pattern)?.schema().to_value()),
             Action::Study { name, set, trials } => self.study(name, set, *trials),
             Action::Cap { store, set } => self.cap(store, set),
             Action::Challenge { challenge, answer } => self.challenge(challenge, answer.as_deref(), progress),
         }
+    }
+
+    /// Sends the progress of an operation to the caller as JSON.
+    fn control<'p>(&self, progress: Progress<'p>) -> Control<'p> {
+        Control::default().with_limits(self.limits.of_operations()).with_progress(move |now| {
+            let goes_on = search::progress(now).is_none_or(|now| progress(&now.to_string()));
+            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })
     }
 
     fn pattern(&self, name: &str) -> Result<&'static dyn AnyPattern> {

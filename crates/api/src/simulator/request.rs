@@ -36,6 +36,17 @@ pub(super) enum Action {
         property: Option<String>,
         runs: Option<u32>,
     },
+    Impact {
+        source: Source,
+        #[serde(rename = "for")]
+        lasts: Option<String>,
+        cures: Option<usize>,
+    },
+    Capacity {
+        source: Source,
+        vary: Option<String>,
+        seeds: Option<u32>,
+    },
     Schema {
         pattern: String,
     },

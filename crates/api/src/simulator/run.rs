@@ -1,27 +1,30 @@
 //! One run.
 
 use super::request::Wanted;
-use super::source::{Loaded, NAME};
+use super::source::NAME;
+use crate::refusal::Result;
 use crate::results::run::Data;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
+use faultlab_ops::{self as ops, Control, Loaded};
 use faultlab_render::explorer::{self, Extent, Shown};
 use faultlab_report::jsonl;
 use faultlab_scenario::RunOptions;
-use serde_json::{Value, json};
+use serde_json::json;
 
-pub(super) fn run(loaded: &Loaded, wanted: &Wanted) -> Value {
+pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Result {
+    let mut options = ops::run::Options::default();
+    options.trace = wanted.card || wanted.block || wanted.trace;
+    let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
-    let options = RunOptions { seed: None, trace: wanted.card || wanted.block || wanted.trace };
-    let mut report = plan.run_with_graph(&options);
-    let summary = Data::of(&report, loaded.pattern.self_checks());
+    let summary = Data::of(&report, loaded.pattern().self_checks());
     let mut answer = json!({ "summary": summary });
     if let Some(failure) = report.failures.first().filter(|_| wanted.card) {
         answer["card"] = plan.card(failure, &format!("faultlab run {NAME}")).into();
     }
     if let Some(trace) = report.trace.as_ref().filter(|_| wanted.block) {
         let extent = Extent::of(trace, None);
-        let states = &plan.states(&options, extent.states, RecordId(u64::MAX));
+        let states = &plan.states(&RunOptions { seed: None, trace: true }, extent.states, RecordId(u64::MAX));
         let summary = &summary.for_explorer(&report);
         let block = explorer::block(&Shown { trace, states: &states, extent, about: plan.about(), summary });
         answer["block"] = BASE64_STANDARD.encode(block).into();
@@ -29,7 +32,7 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted) -> Value {
     if let Some(trace) = report.trace.take().filter(|_| wanted.trace) {
         answer["trace"] = without_messages(trace).into();
     }
-    answer
+    Ok(answer)
 }
 
 /// The lines of `trace.jsonl` that charts over time need. The last line stays too, since it tells where a cut trace ends.

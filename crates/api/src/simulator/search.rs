@@ -1,78 +1,57 @@
-//! Sweeps and shrinking.
+//! Requests that take many runs.
 
-use super::Progress;
-use super::source::Loaded;
 use crate::refusal::{Refusal, Result};
 use crate::results;
-use faultlab_check::Verdict;
-use faultlab_core::engine::digest::Digest;
-use faultlab_scenario::Orders;
-use faultlab_search::explore::mix::Mix;
-use faultlab_search::explore::outcome::Outcome;
-use faultlab_search::explore::shrink::{self, Budget, ShrinkError};
-use faultlab_search::explore::tally::{Subject, Tally};
+use faultlab_ops::{self as ops, Control, Loaded, Progress};
 use serde_json::{Value, json};
 use std::ops::Range;
 
-pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, progress: Progress<'_>) -> Value {
-    let scenario = &*loaded.written;
-    let (mix, orders) = (Mix::of(loaded.pattern), Orders::default());
-    let mut tally = Tally::default();
-    let mut failure = None;
-    for seed in seeds.clone() {
-        let class = mix.class(seed);
-        let so_far = tally.verdicts();
-        // If this run ends the program, the caller knows its seed.
-        if !progress(
-            &json!({ "seed": seed, "class": class, "done": so_far.seeds, "failed": so_far.failed }).to_string(),
-        ) {
-            break;
+/// The progress that a caller hears of.
+pub(super) fn progress(progress: Progress<'_>) -> Option<Value> {
+    match progress {
+        // If this seed's run ends the program, the caller knows which it was.
+        Progress::Seed { seed, class, so_far, .. } => {
+            Some(json!({ "seed": seed, "class": class, "done": so_far.seeds, "failed": so_far.failed }))
         }
-        let outcome = Outcome::guarded(scenario, class, orders, seed);
-        tally.add(&outcome);
-        if let (None, Some(first)) = (&failure, outcome.first) {
-            failure = Some(json!({ "seed": seed, "class": class, "property": first.property, "seen": first.seen }));
+        Progress::Shrinking(now) => {
+            Some(json!({ "pass": now.pass, "runs": now.runs, "accepted": now.accepted, "faults": now.size.faults }))
         }
-        if fail_fast && failure.is_some() {
-            break;
-        }
+        Progress::Steps { done, planned, .. } => Some(json!({ "done": done, "planned": planned })),
+        _ => None,
     }
-    let subject = Subject {
-        pattern: scenario.pattern().into(),
-        title: scenario.title().into(),
-        file_digest: format!("{:032x}", Digest::of(&scenario.document().text(&[]))),
-        mix: mix.to_string(),
-        order: orders.to_string(),
-        from: seeds.start,
-        seeds: seeds.end - seeds.start,
-    };
-    let mut summary = tally.summary(&subject);
-    if summary.verdict == Verdict::Pass && !summary.complete {
-        summary.verdict = Verdict::Unknown;
-    }
-    json!({ "summary": summary, "failure": failure })
 }
 
-/// How many candidates shrinking tries, unless the request says otherwise.
-pub(super) fn candidates() -> u32 {
-    Budget::default().runs
+pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, control: &mut Control) -> Result {
+    let mut options = ops::sweep::Options::default();
+    options.seeds = seeds;
+    options.fail_fast = fail_fast;
+    let swept = ops::sweep(loaded, &options, control)?;
+    let failure = swept.first_failure().map(|(property, first)| {
+        json!({ "seed": first.seed, "class": first.class, "property": property, "seen": first.seen })
+    });
+    Ok(json!({ "summary": swept.summary(), "failure": failure }))
 }
 
-pub(super) fn shrink(loaded: &Loaded, property: Option<&str>, runs: u32, progress: Progress<'_>) -> Result {
-    let plan = loaded.plan();
-    let mut watch = |now: &shrink::Progress| {
-        let now = json!({ "pass": now.pass, "runs": now.runs, "accepted": now.accepted, "faults": now.size.faults });
-        progress(&now.to_string())
-    };
-    let shrunk = shrink::shrink(loaded.pattern, &*plan, property, Budget { runs }, &mut watch).map_err(|error| {
-        let help = match error {
-            ShrinkError::NothingBreaks => "a sweep can find seeds that fail",
-            ShrinkError::OtherBreaks { .. } => "name one of those as the property, or leave it out",
-        };
-        Refusal::new(error.to_string(), help)
-    })?;
-    let remark = format!("The smallest scenario found that still breaks `{}`.", shrunk.property);
-    Ok(
-        json!({ "summary": results::shrink::json(&*plan, loaded.class, &shrunk), "text": shrunk.document.text(&[remark]) }),
-    )
+pub(super) fn shrink(loaded: &Loaded, property: Option<String>, runs: u32, control: &mut Control) -> Result {
+    let mut options = ops::shrink::Options::default();
+    options.property = property;
+    options.runs = runs;
+    let shrunk = ops::shrink(loaded, &options, control)?;
+    Ok(json!({ "summary": results::shrink::json(loaded, &shrunk), "text": results::shrink::text(&shrunk) }))
+}
+
+pub(super) fn impact(loaded: &Loaded, lasts: Option<&str>, cures: Option<usize>, control: &mut Control) -> Result {
+    let no_time = |_| Refusal::new("`for` is no length of time", "write it as \"10s\"");
+    let mut options = ops::impact::Options::default();
+    options.lasts = lasts.map(str::parse).transpose().map_err(no_time)?;
+    options.cures = cures.unwrap_or(options.cures);
+    let ranking = ops::impact(loaded, &options, control)?;
+    Ok(json!({ "summary": results::impact::json(&ranking, None) }))
+}
+
+pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {
+    let mut options = ops::capacity::Options::default();
+    options.vary = vary;
+    options.seeds = seeds;
+    Ok(json!({ "summary": results::capacity::json(&ops::capacity(loaded, &options, control)?) }))
 }

@@ -7,7 +7,8 @@ mod table;
 use super::files;
 use super::numbers::{how_many, jobs};
 use super::output::{self, Failure};
-use super::sweep::{bar, seeds, threads};
+use super::progress::{self, threads};
+use super::sweep::seeds;
 use super::{Exit, catalogue, interrupt};
 use faultlab_core::engine::trace::RecordKind;
 use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
@@ -167,7 +168,7 @@ fn row(arguments: &Arguments, scenario: &dyn AnyScenario, bug: Option<Bug>, orde
     let enough = if arguments.full || bug.is_none() { u64::MAX } else { ENOUGH };
     let seeds = arguments.from..arguments.from + arguments.seeds;
     let effort = Effort { seeds, enough, jobs: threads(arguments.jobs) };
-    let bar = bar(arguments.seeds, 0, false);
+    let bar = progress::seeds(arguments.seeds, 0, false);
     let begun = Instant::now();
     let name = bug.map_or("nothing planted", |bug| bug.name);
     let row = scoreboard::measure(scenario, bug, (arguments.mix(), orders), &effort, &interrupt::asked, &mut |found| {

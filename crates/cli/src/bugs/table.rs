@@ -1,8 +1,9 @@
 //! The scoreboard as a table.
 
 use super::{Arguments, Line, Shrunk, Story};
+use crate::layout::Columns;
 use crate::numbers::{count, thousands};
-use crate::output::{BAD, BOLD, DIM, GOOD, styled};
+use crate::output::{BAD, DIM, GOOD, styled};
 use crate::sweep_report::percent;
 use faultlab_scenario::AnyPattern;
 use faultlab_search::explore::scoreboard::Row;
@@ -19,12 +20,16 @@ const FEW: usize = 10;
 pub(super) fn table(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> String {
     let head = if arguments.shrink { [&HEAD[..], &SHRUNK].concat() } else { HEAD.to_vec() };
     let of = |line: &Line| if arguments.shrink { [cells(line), sizes(line)].concat() } else { cells(line) };
-    let rows: Vec<Vec<String>> = lines.iter().map(of).collect();
+    let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
+    rows.extend(lines.iter().map(of));
+    let columns = Columns::fit(&rows, 2, &[0, 6]);
     let mut out = format!("{}\n\n", styled(DIM, &facts(arguments, pattern, &arguments.order.to_string())));
-    out.push_str(&aligned(&head, &rows, &[0, 6], &|place| {
-        let row = &lines[place].row;
-        row.bug.is_some() != (row.found().0 > 0)
-    }));
+    out += &columns.with_head(&rows[..1]);
+    for (Line { row, .. }, cells) in lines.iter().zip(&rows[1..]) {
+        let is_wrong = row.bug.is_some() != (row.found().0 > 0);
+        let text = columns.line(cells);
+        let _ = writeln!(out, "{}", if is_wrong { styled(BAD, &text) } else { text });
+    }
     let (found, all) = tell(lines);
     let style = if found == all { GOOD } else { BAD };
     let _ = writeln!(out, "\n{}", styled(style, &format!("{found} of {all} bugs found")));
@@ -38,28 +43,6 @@ pub(super) fn table(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Li
 pub(super) fn facts(arguments: &Arguments, pattern: &dyn AnyPattern, order: &str) -> String {
     let (seeds, mix) = (count(arguments.seeds, "seed"), arguments.mix());
     format!("{}, at most {seeds} each from {}, {mix}, order {order}", pattern.name(), arguments.from)
-}
-
-/// Rows under a head, in columns of which those at the places `left` hold names; `bad` rows stand out.
-pub(super) fn aligned(head: &[&str], rows: &[Vec<String>], left: &[usize], bad: &dyn Fn(usize) -> bool) -> String {
-    let letters = |text: &str| text.chars().count();
-    let cells = |at: usize| rows.iter().map(move |row| letters(&row[at])).chain([letters(head[at])]);
-    let widths: Vec<usize> = (0..head.len()).map(|at| cells(at).max().unwrap_or(0)).collect();
-    let line = |cells: &[&str]| {
-        let mut text = String::new();
-        for (at, cell) in cells.iter().enumerate() {
-            let pad = " ".repeat(widths[at] - letters(cell));
-            let _ = if left.contains(&at) { write!(text, "{cell}{pad}  ") } else { write!(text, "{pad}{cell}  ") };
-        }
-        text.trim_end().to_owned()
-    };
-    let mut out = styled(BOLD, &line(head)) + "\n";
-    for (place, row) in rows.iter().enumerate() {
-        let text = line(&row.iter().map(String::as_str).collect::<Vec<_>>());
-        out += &if bad(place) { styled(BAD, &text) } else { text };
-        out.push('\n');
-    }
-    out
 }
 
 /// How many of the bugs were found.
@@ -90,10 +73,10 @@ fn breaks(row: &Row) -> String {
     let promised = row.bug.map(|bug| bug.caught_by);
     match (row.catcher(), promised) {
         (None, None) => "nothing, as it should be".into(),
-        (None, Some(promised)) => format!("nothing; {promised} was said to"),
+        (None, Some(promised)) => format!("nothing (expected: {promised})"),
         (Some((name, _)), None) => format!("{name}: a false alarm"),
         (Some((name, _)), Some(promised)) if name == promised => name.to_owned(),
-        (Some((name, _)), Some(promised)) => format!("{name} ({promised} was said to)"),
+        (Some((name, _)), Some(promised)) => format!("{name} (expected: {promised})"),
     }
 }
 

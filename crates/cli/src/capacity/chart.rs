@@ -1,24 +1,23 @@
 //! The curve of each objective, from the runs that the searches made.
 
-use super::question::{Answer, Trial};
-use super::setting::Unit;
-use super::{Arguments, Findings, report};
+use super::{Arguments, report};
 use crate::files::Batch;
 use crate::output::Failure;
 use crate::{Result, text};
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_render::charts::{self, Capacity, Format, Objective, Probes};
+use faultlab_ops::capacity::{Answer, Capacity, Trial, Unit};
+use faultlab_render::charts::{self, Format, Objective, Probes};
 use faultlab_scenario::Expectation;
 use std::io::Write as _;
 
 /// Adds the chart, and returns the name of its file. An objective without a number has none.
-pub(super) fn add(batch: &mut Batch, findings: &Findings, arguments: &Arguments) -> Result<Option<&'static str>> {
-    let Findings { setting, written, .. } = findings;
+pub(super) fn add(batch: &mut Batch, findings: &Capacity, arguments: &Arguments) -> Result<Option<&'static str>> {
+    let Capacity { setting, written, .. } = findings;
     if written.expectations.is_empty() {
         return Ok(None);
     }
     let vary = setting.key.as_ref().map(|key| format!(" --vary {key}")).unwrap_or_default();
-    let capacity = Capacity {
+    let capacity = charts::Capacity {
         title: written.title.clone(),
         origin: format!(
             "{}  ·  Faultlab {}",
@@ -27,7 +26,7 @@ pub(super) fn add(batch: &mut Batch, findings: &Findings, arguments: &Arguments)
         ),
         across: format!("{}{}", setting.key.as_deref().unwrap_or("requests"), setting.unit.axis()),
         objectives: written.expectations.iter().map(objective).collect(),
-        searches: findings.answers().map(|(name, answer)| probes(name, answer, setting.unit)).collect(),
+        searches: report::answers(findings).map(|(name, answer)| probes(name, answer, setting.unit)).collect(),
     };
     for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
         let chart = charts::draw_capacity(&capacity, format)
@@ -57,10 +56,10 @@ fn objective(bound: &Expectation) -> Objective {
 fn probes(name: &str, answer: &Answer, unit: Unit) -> Probes {
     let number = |bound: &Expectation| Unit::read(&bound.actual).map(|number| drawn(bound, number));
     let run = |trial: &Trial| (unit.thousandths(trial.value), trial.report.expectations.iter().map(number).collect());
-    let mut runs: Vec<_> = answer.0[0].trials.iter().map(run).collect();
+    let mut runs: Vec<_> = answer.searches()[0].trials.iter().map(run).collect();
     runs.order_by_key(|(value, _)| *value);
     let joined = runs.len();
-    runs.extend(answer.0[1..].iter().flat_map(|search| &search.trials).map(run));
+    runs.extend(answer.searches()[1..].iter().flat_map(|search| &search.trials).map(run));
     Probes {
         name: format!("{name}: {}", report::limit(answer, unit)),
         interval: answer.interval().map(|(least, most)| (unit.thousandths(least), unit.thousandths(most))),

@@ -4,13 +4,10 @@ mod report;
 
 use super::files::{self, Batch};
 use super::numbers::{self, thousands};
-use super::output::{self, Failure};
-use super::{Exit, catalogue, interrupt};
-use faultlab_check::Verdict;
+use super::{catalogue, interrupt, output, progress};
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
 use faultlab_core::engine::{Bytes, Span};
 use faultlab_scenario::Counterexample;
-use indicatif::{ProgressBar, ProgressStyle};
 use report::Checked;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -80,7 +77,7 @@ impl Arguments {
         let mut options = Options::default();
         options.strategy = if self.depth_first { Strategy::DepthFirst } else { Strategy::BreadthFirst };
         options.depth = self.depth;
-        options.jobs = self.jobs.map_or(options.jobs, |jobs| jobs as usize);
+        options.jobs = progress::threads(self.jobs);
         options.reduce = !self.no_reduction;
         options.only = self.property.clone();
         options.raise_bounds = true;
@@ -101,31 +98,39 @@ impl Arguments {
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
     let path = &arguments.file;
-    let scenario = files::load(path)?;
+    let loaded = files::open(path)?;
+    let scenario = loaded.scenario();
     let folder = arguments.out.join(scenario.pattern()).join(files::results_of(path)).join("check");
     if !arguments.no_files {
         // A long search must not end with no place for its result.
         files::keep_inputs(&folder.join(COUNTEREXAMPLE), &[path])?;
         Batch::new(&folder)?;
     }
-    let style = ProgressStyle::with_template("{spinner} {elapsed} {msg}").expect("the template is fixed");
-    let (bar, begun, mut limit) = (ProgressBar::new_spinner().with_style(style), Instant::now(), None);
+    let bar = progress::spinner();
+    let begun = Instant::now();
+    let mut limit = None;
     // Rising bounds use up whatever time they get.
     let time = arguments.time.unwrap_or(Span::from_secs(if scenario.has_check_table() { 600 } else { 60 }));
     interrupt::listen();
-    let report = scenario.check(&arguments.options(), &mut |progress| {
-        bar.set_message(line(progress, begun.elapsed()));
-        limit = arguments.limit(progress, begun.elapsed(), time);
-        limit.is_none()
-    });
+    let follow = |progress: faultlab_ops::Progress<'_>| {
+        if let faultlab_ops::Progress::Checking(progress) = progress {
+            bar.set_message(line(progress, begun.elapsed()));
+            limit = arguments.limit(progress, begun.elapsed(), time);
+        }
+        progress::stop_if(limit.is_some())
+    };
+    let report = faultlab_ops::check(
+        &loaded,
+        &arguments.options(),
+        &mut progress::control(arguments.jobs).with_progress(follow),
+    );
     let took = begun.elapsed();
     bar.finish_and_clear();
-    let report =
-        report.map_err(|error| Failure::input(format!("{}: {}", path.display(), error.message), error.help))?;
+    let report = report?;
     let written =
         report.counterexample.as_ref().filter(|_| !arguments.no_files).map(|found| write(found, path, &folder));
     let files = written.as_ref().and_then(|written| written.as_ref().ok());
-    let checked = Checked { path, scenario: &*scenario, report: &report, limit, files };
+    let checked = Checked { path, scenario, report: &report, limit, files };
     match arguments.json {
         true => output::data(&checked.json())?,
         false => output::result(&checked.text(arguments.verbose))?,
@@ -135,11 +140,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     }
     // What was found is printed even if there is no room to write it down.
     written.transpose()?;
-    Ok(match report.verdict {
-        Verdict::Pass => Exit::Passed,
-        Verdict::Fail => Exit::Violated,
-        Verdict::Unknown => Exit::Unknown,
-    })
+    Ok(report.verdict.into())
 }
 
 /// How far the search has come.
@@ -162,6 +163,6 @@ fn write(found: &Counterexample, path: &Path, folder: &Path) -> super::Result<(P
     let text = found.document.text(&[format!("Found by a check of {}:", path.display()), found.to_string()]);
     files::write(&place, &text)?;
     let scenario = faultlab_scenario::load(catalogue::all(), &place.display().to_string(), &text);
-    let page = super::run::record(&*scenario.map_err(|error| Failure::Scenario(Box::new(error)))?, &place, folder)?;
+    let page = super::run::record(&*scenario?, &place, folder)?;
     Ok((place, page))
 }

@@ -131,15 +131,15 @@ fn page(one: &Side, other: &Side, window: Option<Interval>) -> String {
 
 /// The scenario with some of its settings changed.
 fn load_changed(path: &Path, changes: &[String]) -> super::Result<Box<dyn AnyScenario>> {
-    let (scenario, text) = files::load_with_text(path)?;
+    let loaded = files::open(path)?;
     if changes.is_empty() {
-        return Ok(scenario);
+        return Ok(loaded.into_scenario());
     }
-    let mut table = files::changes::applied(&text, changes)?;
+    let mut table = faultlab_ops::changes::table_of(&loaded.text(), changes)?;
     // Only one run is shown, and a change need not suit the others.
     table.remove("variants");
     tell(&mut table, changes);
-    files::load_table(files::file_of(path), &table, changes).map(|(scenario, _)| scenario)
+    Ok(faultlab_ops::load_table(crate::catalogue::all(), &loaded.source().name, &table, changes)?.0)
 }
 
 /// Says in the title what was changed, so that the runs can be told apart. What breaks as the file stands need not break any more, so it

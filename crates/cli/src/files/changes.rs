@@ -2,12 +2,8 @@
 //!
 //! The changes hold for every scenario that the command reads, and for all its variants. Commands that repeat a run repeat them too.
 
-use crate::output::Failure;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
-use toml::Table;
-
-pub(crate) use faultlab_api::changes::keys;
 
 // The arguments of a command, and `--set`. A doc comment here would replace the help of the command.
 #[derive(clap::Args)]
@@ -54,13 +50,4 @@ pub(super) fn note(file: &Path) {
 /// The changes that a file was read with.
 pub(crate) fn of(file: &Path) -> &'static [String] {
     if changed().iter().any(|known| known == file) { all() } else { &[] }
-}
-
-/// The table of a scenario file, with these changes.
-pub(crate) fn applied(text: &str, changes: &[String]) -> crate::Result<Table> {
-    let file = toml::from_str(text).map_err(|error: toml::de::Error| {
-        Failure::input(format!("--set cannot change this file: {}", error.message()), "edit the file instead")
-    })?;
-    let help = "write it as --set config.pre_vote=true";
-    faultlab_api::changes::applied(file, changes).map_err(|what| Failure::input(format!("--set {what}"), help))
 }

@@ -10,13 +10,14 @@ mod variant;
 pub(super) use batch::{Batch, quit};
 pub(super) use lock::take as lock;
 pub(super) use scratch::Scratch;
-pub(super) use variant::{Sibling, choose, name_of, results_of, siblings, with_variants};
+pub(super) use variant::{Sibling, name_of, results_of, siblings, with_variants};
 
 use super::catalogue;
 use super::judge::bytes;
 use super::output::Failure;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_scenario::{AnyScenario, nearest, sandbox};
+use faultlab_ops::{Limits, Loaded, Source};
+use faultlab_scenario::{AnyScenario, Class, Orders, nearest, sandbox};
 use std::fs;
 use std::io::{self, Read, Write as _};
 use std::path::{Path, PathBuf};
@@ -60,44 +61,49 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// Reads a scenario.
+/// Reads a scenario with the changes of `--set`.
 pub(super) fn load(path: &Path) -> super::Result<Box<dyn AnyScenario>> {
-    load_with_text(path).map(|(scenario, _)| scenario)
+    open(path).map(Loaded::into_scenario)
 }
 
-/// Reads a scenario, and the text that says it: that of its file, or of a variant by itself.
-pub(super) fn load_with_text(path: &Path) -> super::Result<(Box<dyn AnyScenario>, String)> {
+/// The same for an operation.
+pub(super) fn open(path: &Path) -> super::Result<Loaded> {
+    open_with(path, |_| ())
+}
+
+/// The same for one plan of the scenario.
+pub(super) fn open_plan(path: &Path, seed: Option<u64>, class: Class, orders: Orders) -> super::Result<Loaded> {
+    open_with(path, |source| {
+        source.seed = seed;
+        source.class = class;
+        source.orders = orders;
+    })
+}
+
+fn open_with(path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
     let (file, variant) = variant::split(path);
-    let (mut scenario, mut text) = read(file)?;
-    if !changes::all().is_empty() {
+    let mut source = Source::new(name_of_source(file), read_text(file)?);
+    source.variant = variant.map(str::to_owned);
+    source.changes = changes::all().to_vec();
+    adjust(&mut source);
+    if !source.changes.is_empty() {
         changes::note(file);
-        (scenario, text) = load_table(file, &changes::applied(&text, changes::all())?, changes::all())?;
     }
-    let scenario = variant::choose(path, scenario)?;
-    let text = if variant.is_some_and(|name| !name.is_empty()) { scenario.document().text(&[]) } else { text };
-    Ok((scenario, text))
+    load_source(source, &Limits::default())
 }
 
-/// Reads the table that these changes have made of a valid file, and returns its text too.
-pub(super) fn load_table(
-    file: &Path,
-    table: &toml::Table,
-    changes: &[String],
-) -> super::Result<(Box<dyn AnyScenario>, String)> {
-    let text = toml::to_string(table).expect("what was read can be written");
-    // Paths within a scenario begin at the folder of its file, so the name stays that of the file.
-    let name = carried::on_disk(file).display().to_string();
-    let scenario = faultlab_scenario::load(catalogue::all(), &name, &text).map_err(|error| {
-        // The user has never seen this text, so its lines would say nothing.
-        let first = error.problems().next();
-        let message = first.map_or("", |problem| &problem.message);
-        let help = first.and_then(|problem| problem.help.as_deref());
-        Failure::input(
-            format!("{} with --set {}: {message}", file.display(), changes.join(" --set ")),
-            help.unwrap_or("`faultlab explain scenario` lists the settings"),
-        )
-    })?;
-    Ok((scenario, text))
+/// Paths within a scenario begin at the folder of its file. So its name is where the file really is.
+pub(super) fn name_of_source(file: &Path) -> String {
+    carried::on_disk(file).display().to_string()
+}
+
+/// Reads a source with the patterns of this program.
+pub(super) fn load_source(source: Source, limits: &Limits) -> super::Result<Loaded> {
+    let file = PathBuf::from(&source.name);
+    faultlab_ops::load(catalogue::all(), source, limits).map_err(|failure| match failure {
+        Failure::Scenario(_) => importable(&file).unwrap_or(failure),
+        _ => failure,
+    })
 }
 
 /// The file of a variant, or the file itself.
@@ -116,13 +122,7 @@ pub(super) fn table_of(path: &Path) -> toml::Table {
     // A pipe can be read only once.
     let place = carried::on_disk(file_of(path));
     let text = (place.is_file() || !place.exists()).then(|| text_of(path)).flatten();
-    text.and_then(|text| changes::applied(&text, changes::all()).ok()).unwrap_or_default()
-}
-
-/// Reads the scenario of a whole file.
-fn read(path: &Path) -> super::Result<(Box<dyn AnyScenario>, String)> {
-    let text = read_text(path)?;
-    Ok((parse(path, &text)?, text))
+    text.and_then(|text| faultlab_ops::changes::table_of(&text, changes::all()).ok()).unwrap_or_default()
 }
 
 /// Refuses a path that lies outside the folder to which `faultlab mcp` is confined.
@@ -148,13 +148,6 @@ pub(super) fn read_text(path: &Path) -> super::Result<String> {
     }
     faultlab_scenario::text_of(&name, &bytes)
         .map_err(|wrong| importable(path).unwrap_or_else(|| Failure::input(wrong.message, wrong.help)))
-}
-
-/// The scenario in the text of this file.
-pub(super) fn parse(path: &Path, text: &str) -> super::Result<Box<dyn AnyScenario>> {
-    let name = carried::on_disk(path).display().to_string();
-    faultlab_scenario::load(catalogue::all(), &name, text)
-        .map_err(|error| importable(path).unwrap_or_else(|| Failure::Scenario(Box::new(error))))
 }
 
 /// What to say of a file that is no scenario, but can become one.

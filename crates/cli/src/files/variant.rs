@@ -3,10 +3,8 @@
 //! Every command that takes a scenario file takes a variant in the same way, as in `faultlab compare storm.toml 'storm.toml#a short queue'`.
 //! Nothing after the `#` means the file without its variants.
 
-use super::super::output::Failure;
 use super::{carried, changes};
 use faultlab_core::engine::digest::Digest;
-use faultlab_scenario::{AnyScenario, nearest};
 use std::path::{Path, PathBuf};
 
 /// The longest part of a folder's name that is made from a user's text, in letters. File systems allow 255 bytes.
@@ -25,23 +23,6 @@ pub(super) fn split(path: &Path) -> (&Path, Option<&str>) {
 /// The name of the variant that a path names; `None` for a file as it is written.
 pub(crate) fn name_of(path: &Path) -> Option<&str> {
     split(path).1.filter(|name| !name.is_empty())
-}
-
-/// The variant of a scenario that a path names.
-pub(crate) fn choose(path: &Path, scenario: Box<dyn AnyScenario>) -> super::super::Result<Box<dyn AnyScenario>> {
-    let (file, Some(name)) = split(path) else { return Ok(scenario) };
-    if name.is_empty() {
-        return Ok(scenario);
-    }
-    scenario.variant(name).ok_or_else(|| {
-        let known = scenario.variants();
-        let help = match (nearest(name, known.iter().copied()), known.is_empty()) {
-            (Some(near), _) => format!("did you mean `{near}`?"),
-            (None, true) => "it has no variants: write them below [variants]".to_owned(),
-            (None, false) => format!("its variants are: {}", known.join(", ")),
-        };
-        Failure::input(format!("{} has no variant `{name}`", file.display()), help)
-    })
 }
 
 /// Each path, and after each file the variants in it. What cannot be read is reported when it is its turn.

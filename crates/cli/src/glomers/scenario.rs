@@ -3,8 +3,8 @@
 use super::Arguments;
 use super::levels::Level;
 use super::options::Options;
-use crate::judge::our_level;
 use faultlab_core::engine::{Span, SpanRange};
+use faultlab_ops::judge::our_level;
 use faultlab_programs::Kind;
 use faultlab_scenario::Document;
 use std::path::Path;

@@ -1,36 +1,35 @@
 //! The ranking as a page. It needs no script and no other file.
 
-use super::Row;
-use super::experiment::{Experiment, Loss};
 use super::report::{caution, failure, method, outcome, recovery, share, single_points, useless};
-use super::targets::Fault;
 use crate::numbers::{short, thousands};
+use faultlab_ops::impact::{Fault, Loss, Ranking, Row};
 use faultlab_render::export::escaped;
 
-pub(super) fn html(experiment: &Experiment, rows: &[Row]) -> String {
+pub(super) fn html(ranking: &Ranking) -> String {
+    let rows = &ranking.rows;
     let cured: String = rows.iter().filter(|row| !row.cures.is_empty()).map(card).collect();
     format!(
         include_str!("page.html"),
         style = include_str!("../page.css"),
-        title = escaped(&experiment.title),
-        method = escaped(&method(experiment, rows)),
-        points = escaped(&single_points(rows)),
-        faults = Fault::ALL.map(|fault| format!("<th scope=\"col\">{}</th>", fault.name())).concat(),
+        title = escaped(&ranking.title),
+        method = escaped(&method(ranking)),
+        points = escaped(&single_points(ranking)),
+        faults = Fault::ALL.iter().map(|fault| format!("<th scope=\"col\">{}</th>", fault.name())).collect::<String>(),
         rows = rows.iter().map(line).collect::<String>(),
         cures = if cured.is_empty() { "<p>None was tried.</p>" } else { &cured },
-        caution = match caution(experiment, rows) {
+        caution = match caution(ranking) {
             "" => String::new(),
             caution => format!("<p><b>Caution:</b> {}.</p>\n", caution.replace("`share`", "<code>share</code>")),
         },
-        watched = experiment.watched(),
+        watched = ranking.watched,
     )
 }
 
 fn line(row: &Row) -> String {
     let link = format!("<a href=\"{}\">{}</a>", escaped(&row.target.file), escaped(&row.target.label()));
     let mark = if row.is_single_point() { " <mark>single point of failure</mark>" } else { "" };
-    let cells: String = row.losses.iter().map(cell).collect();
-    let class = if row.losses.iter().any(Loss::is_lasting) { " class=\"lasting\"" } else { "" };
+    let cells: String = row.losses().iter().map(cell).collect();
+    let class = if row.losses().iter().any(Loss::is_lasting) { " class=\"lasting\"" } else { "" };
     format!("<tr><th scope=\"row\">{link}{mark}</th>{cells}<td{class}>{}</td></tr>\n", recovery(row))
 }
 

@@ -1,13 +1,14 @@
 //! `faultlab import`: a scenario from traces, metrics, manifests and other files that describe a system.
 
-mod check;
+pub(super) mod report;
 
 use super::judge::bytes;
-use super::layout::{FACT, fact, wrapped};
 use super::output::{self, Failure};
-use super::{Exit, files};
+use super::{Exit, catalogue, files};
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_import::{Imported, Importer, Kind, Refusal};
+use faultlab_import::Kind;
+use faultlab_ops::Control;
+use faultlab_ops::import::{self, File};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -46,6 +47,9 @@ pub(super) struct Arguments {
     no_check: bool,
 }
 
+/// What messages call the file `-`.
+const STDIN: &str = "standard input";
+
 const HELP: &str = "export fewer traces: some thousand requests are enough";
 
 /// The ends of the names of files that are read from a folder.
@@ -56,90 +60,67 @@ fn kinds() -> clap::builder::PossibleValuesParser {
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let (imported, skipped) = import(arguments, None)?;
-    match &arguments.out {
-        Some(place) => files::write(place, &imported.scenario)?,
-        None => output::data(&imported.scenario)?,
+    let found = find(&arguments.files)?;
+    if let Some(out) = &arguments.out {
+        files::keep_inputs(out, &found.iter().map(|found| &found.path).collect::<Vec<_>>())?;
     }
-    output::note(notes(&imported, &skipped).trim_end());
-    output::note(checks(&imported, !arguments.no_check)?.trim_end());
+    let mut options = options();
+    options.kind = Kind::NAMED.iter().find(|(name, _)| Some(*name) == arguments.kind.as_deref()).map(|(_, kind)| *kind);
+    let mut control = Control::default();
+    let import = import::import(found.iter().map(Found::read), &options, &mut control)?;
+    match &arguments.out {
+        Some(place) => files::write(place, &import.imported.scenario)?,
+        None => output::data(&import.imported.scenario)?,
+    }
+    output::note(report::notes(&import).trim_end());
+    let verification = (!arguments.no_check).then(|| import::verify(catalogue::all(), &import.imported, &mut control));
+    output::note(report::checks(&import.imported, verification.transpose()?.as_ref()).trim_end());
     Ok(Exit::Passed)
 }
 
-/// The scenario, and what there is to say about it. If the text of the last file is given, that file is not read.
-pub(super) fn summary(arguments: &Arguments, text: Option<&str>) -> super::Result<(String, String)> {
-    let (imported, skipped) = import(arguments, text)?;
-    let report = notes(&imported, &skipped) + &checks(&imported, !arguments.no_check)?;
-    Ok((imported.scenario, report))
+/// The options with which a compose file finds its other files on the disk.
+pub(super) fn options() -> import::Options<'static> {
+    let mut options = import::Options::default();
+    options.beside = Some(&beside);
+    options
 }
 
-/// What the files describe, and why some in a folder were skipped.
-fn import(arguments: &Arguments, last: Option<&str>) -> super::Result<(Imported, Vec<String>)> {
-    let kind = Kind::NAMED.iter().find(|(name, _)| Some(*name) == arguments.kind.as_deref());
-    let mut importer = Importer::new(kind.map(|(_, kind)| *kind));
-    let mut inputs = arguments.files.clone();
-    let mut skipped = Vec::new();
-    for (place, path) in arguments.files.iter().enumerate() {
-        if let Some(text) = last.filter(|_| place + 1 == arguments.files.len()) {
-            importer.add(&path.display().to_string(), text).map_err(failure)?;
-        } else if path.is_dir() {
-            inputs.extend(add_folder(&mut importer, path, &mut skipped)?);
-        } else {
-            let (name, text) = read(path)?;
-            importer.add(&name, &text).map_err(failure)?;
-        }
-    }
-    if let Some(out) = &arguments.out {
-        files::keep_inputs(out, &inputs)?;
-    }
-    // What comes from a pipe is among no inputs by its name, and has no folder.
-    let compose = inputs.iter().find(|path| Some(&*path.display().to_string()) == importer.first_compose_file());
-    let folder = compose.and_then(|file| file.parent());
-    let imported = importer.import(&|name| beside(folder?, name)).map_err(failure)?;
-    Ok((imported, skipped))
+/// A file that is yet to be read.
+pub(super) struct Found {
+    path: PathBuf,
+    /// The folder that the user named, unless the user named the file.
+    folder: Option<String>,
 }
 
-/// What was read, and what was not.
-fn notes(imported: &Imported, skipped: &[String]) -> String {
-    const SHOWN: usize = 5;
-    let mut lines: Vec<String> = skipped.iter().take(SHOWN).map(|line| wrapped(line, FACT)).collect();
-    lines.extend((skipped.len() > SHOWN).then(|| format!("and {} more", skipped.len() - SHOWN)));
-    check::notes(imported) + &fact("Skipped", &lines.join(&format!("\n{FACT}")))
-}
-
-/// What was guessed, and how well the scenario fits.
-fn checks(imported: &Imported, simulates: bool) -> super::Result<String> {
-    let mut checks = check::guesses(imported, simulates)?;
-    if simulates {
-        checks += &check::comparison(imported)?;
-    }
-    Ok(checks)
-}
-
-/// Adds the files below a folder that can be imported, and returns them. Why the others cannot is added to `skipped`.
-fn add_folder(importer: &mut Importer, folder: &Path, skipped: &mut Vec<String>) -> super::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    collect(folder, &mut paths).map_err(|error| files::unreadable(folder, &error))?;
-    let mut added = Vec::new();
-    let mut refusals = Vec::new();
-    for path in paths {
-        let (name, text) = read(&path)?;
-        match importer.add(&name, &text) {
-            Ok(()) => added.push(path),
-            // A file that is known and broken may have been read in part.
-            Err(refusal) if faultlab_import::recognised(&text).is_some() => return Err(failure(refusal)),
-            Err(refusal) => refusals.push(refusal),
-        }
-    }
-    if added.is_empty() {
-        let nothing = || {
-            let help = format!("the names of files that are read end in .{}", EXTENSIONS.join(", ."));
-            Failure::input(format!("there is no file to import in the folder {}", folder.display()), help)
+impl Found {
+    pub(super) fn read(&self) -> super::Result<File> {
+        let mut file = match self.path == Path::new("-") {
+            true => File::new(STDIN, bytes::text_of(Path::new(STDIN), io::stdin().lock(), HELP)?),
+            false => File::new(self.path.display().to_string(), bytes::text(&self.path, HELP)?),
         };
-        return Err(refusals.into_iter().next().map_or_else(nothing, failure));
+        file.found_in.clone_from(&self.folder);
+        Ok(file)
     }
-    skipped.extend(refusals.iter().map(Refusal::to_string));
-    Ok(added)
+}
+
+/// The files that these paths mean.
+pub(super) fn find(paths: &[PathBuf]) -> super::Result<Vec<Found>> {
+    let mut found = Vec::new();
+    for path in paths {
+        if !path.is_dir() {
+            found.push(Found { path: path.clone(), folder: None });
+            continue;
+        }
+        let mut below = Vec::new();
+        collect(path, &mut below).map_err(|error| files::unreadable(path, &error))?;
+        let folder = path.display().to_string();
+        if below.is_empty() {
+            let help = format!("the names of files that are read end in .{}", EXTENSIONS.join(", ."));
+            return Err(Failure::input(format!("there is no file to import in the folder {folder}"), help));
+        }
+        found.extend(below.into_iter().map(|path| Found { path, folder: Some(folder.clone()) }));
+    }
+    Ok(found)
 }
 
 /// Links to folders are not followed, and hidden folders are not looked into. A Helm chart is only its `Chart.yaml`, which is refused: the
@@ -164,20 +145,8 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 /// The text of a file that a compose file needs; none if there is no such file.
-fn beside(folder: &Path, name: &str) -> Option<String> {
-    let path = folder.join(name);
+fn beside(compose: &str, name: &str) -> Option<String> {
+    // What comes from a pipe has no folder.
+    let path = Path::new(compose).parent().filter(|_| compose != STDIN)?.join(name);
     if path.is_file() { bytes::text(&path, HELP).ok() } else { None }
-}
-
-/// A file as messages name it, and its text.
-fn read(path: &Path) -> super::Result<(String, String)> {
-    if path == Path::new("-") {
-        let name = "standard input";
-        return Ok((name.into(), bytes::text_of(Path::new(name), io::stdin().lock(), HELP)?));
-    }
-    Ok((path.display().to_string(), bytes::text(path, HELP)?))
-}
-
-fn failure(refusal: Refusal) -> Failure {
-    Failure::input(refusal.to_string(), refusal.help)
 }

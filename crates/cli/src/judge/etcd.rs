@@ -1,6 +1,6 @@
 //! The folder that one of etcd's robustness tests leaves: a folder `client-N` for each client, which are judged together.
 
-use super::{bytes, inputs};
+use super::bytes;
 use crate::Result;
 use crate::output::Failure;
 use faultlab_history::history::{BadHistory, Recording, etcd::Reports};
@@ -24,7 +24,7 @@ pub(super) fn read(path: &Path) -> Result<Option<Recording>> {
     if files.is_empty() {
         return Ok(None);
     }
-    let failure = |path: &Path, bad: BadHistory| inputs::failure(path, "", bad.into());
+    let failure = |path: &Path, bad: BadHistory| Failure::History(path.display().to_string(), bad);
     let mut reports = Reports::default();
     for file in &files {
         reports.add(&bytes::read(file)?).map_err(|bad| failure(file, bad))?;

@@ -1,10 +1,9 @@
 //! What is judged: a file as it is, or the history in the folder of a run.
 
-use super::{bytes, run_folder};
+use super::{bytes, etcd, run_folder};
 use crate::Result;
 use crate::output::Failure;
-use faultlab_history::history::{BadHistory, History};
-use faultlab_history::judgement::{self, MODELS, NotJudged};
+use faultlab_ops::judge::Input;
 use std::path::{Path, PathBuf};
 
 /// The largest history, unpacked. An operation takes some 200 bytes of text, and as much again while it is judged.
@@ -25,9 +24,24 @@ pub(super) fn find(path: &Path) -> Result<PathBuf> {
     })
 }
 
-/// The text of a history.
-pub(super) fn read(path: &Path) -> Result<String> {
-    bytes::read(path).map_err(|failure| or_beside(path, failure))
+/// The history in a file or a folder, with what the files beside it say about its test.
+pub(crate) fn read(path: &Path) -> Result<Input> {
+    if let Some(recording) = etcd::read(path)? {
+        return Ok(Input::of_recording(path.display().to_string(), recording));
+    }
+    let file = find(path)?;
+    let text = bytes::read(&file).map_err(|failure| or_beside(&file, failure))?;
+    let mut input = Input::new(file.display().to_string(), text);
+    input.jepsen = run_folder::jepsen_files(file.parent().unwrap_or(Path::new("")));
+    Ok(input)
+}
+
+/// If a history cannot be read, the user may have named the wrong file of a run.
+pub(crate) fn with_advice(failure: Failure) -> Failure {
+    match &failure {
+        Failure::History(file, _) => or_beside(&PathBuf::from(file), failure),
+        _ => failure,
+    }
 }
 
 /// A failure, with the history beside a file that is none.
@@ -35,29 +49,5 @@ fn or_beside(path: &Path, failure: Failure) -> Failure {
     match run_folder::beside(path) {
         Some(history) => failure.or(&format!("judge {}, which is beside it", history.display())),
         None => failure,
-    }
-}
-
-/// Why a history got no judgement, and what to do.
-pub(super) fn failure(path: &Path, text: &str, reason: NotJudged) -> Failure {
-    let known = || MODELS.iter().map(|subject| subject.name).collect::<Vec<_>>().join(", ");
-    let shown = path.display();
-    match reason {
-        NotJudged::Bad(BadHistory { line, message, help }) => {
-            let place = if line == 0 { String::new() } else { format!(":{line}") };
-            or_beside(path, Failure::input(format!("{shown}{place}: {message}"), help))
-        }
-        NotJudged::NoModel => {
-            let fitting = History::read(text, None).map_or_else(|_| Vec::new(), |history| judgement::fitting(&history));
-            let help = match fitting.as_slice() {
-                [] => format!("name it with --model; the models are {}", known()),
-                _ => format!("name it with --model; its operations fit {}", fitting.join(", ")),
-            };
-            Failure::input(format!("{shown}: the file does not say what it is a history of"), help)
-        }
-        NotJudged::UnknownModel(name) => {
-            let help = format!("choose one with --model; the models are {}", known());
-            Failure::input(format!("{shown}: there is no model `{name}`"), help)
-        }
     }
 }

@@ -3,19 +3,18 @@
 pub(super) mod bytes;
 mod etcd;
 pub(super) mod inputs;
-mod print;
+pub(super) mod print;
 mod report;
 mod run_folder;
 
-pub(super) use run_folder::our_level;
-
 use super::files::{self, Batch};
-use super::output::{self, BOLD, Failure, styled};
+use super::output::{self, BOLD, Failure, Report as _, styled};
 use super::{Exit, Result};
-use faultlab_check::Verdict;
 use faultlab_history::history::{BadHistory, Datum, Format};
-use faultlab_history::judgement::{self, Assessment, Consistency, Criterion, Keys, MODELS, Request, Subject};
+use faultlab_history::judgement::{Assessment, Consistency, Keys, MODELS, Request, Subject};
 use faultlab_history::transactions::{Level, Visibility};
+use faultlab_ops::Control;
+use faultlab_ops::judge::{Options, Ruling, judge};
 use faultlab_render::charts;
 use print::Row;
 use report::Report;
@@ -79,16 +78,17 @@ pub(super) struct Arguments {
 }
 
 impl Arguments {
-    /// What the options ask.
-    fn request(&self) -> Request {
-        let consistency = self.consistency.as_deref().and_then(|name| named(&Consistency::ALL, name));
-        let at_level = self.isolation.as_deref().and_then(|name| Request::default().with_level(name));
-        let mut request = at_level.unwrap_or_default().consistency(consistency.unwrap_or_default());
-        request.budget = self.budget;
-        request.initial = self.initial.clone();
-        request.keys = self.keys.as_deref().and_then(|name| named(&Keys::ALL, name)).unwrap_or_default();
-        request.history = self.report.is_some();
-        request
+    fn options(&self) -> Options {
+        let mut options = Options::default();
+        options.model.clone_from(&self.model);
+        options.format = self.format.as_deref().and_then(|name| named(&Format::ALL, name));
+        options.consistency = self.consistency.as_deref().and_then(|name| named(&Consistency::ALL, name));
+        options.isolation.clone_from(&self.isolation);
+        options.initial.clone_from(&self.initial);
+        options.keys = self.keys.as_deref().and_then(|name| named(&Keys::ALL, name)).unwrap_or_default();
+        options.budget = self.budget;
+        options.keeps_history = self.report.is_some();
+        options
     }
 }
 
@@ -121,11 +121,11 @@ fn isolation_help() -> String {
     )
 }
 
-fn value(text: &str) -> std::result::Result<Datum, String> {
+pub(super) fn value(text: &str) -> std::result::Result<Datum, String> {
     text.parse().map_err(|mistake: BadHistory| mistake.message)
 }
 
-fn named<T: Copy>(all: &[(&'static str, T)], name: &str) -> Option<T> {
+pub(super) fn named<T: Copy>(all: &[(&'static str, T)], name: &str) -> Option<T> {
     all.iter().find(|(other, _)| *other == name).map(|(_, value)| *value)
 }
 
@@ -135,18 +135,19 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     let mut drawn = false;
     let mut report = arguments.report.as_deref().map(Report::new);
     for path in &arguments.files {
-        let mut outcome = judge(path, None, arguments).map_err(|failure| failure.report());
-        if let Ok((assessment, request)) = &outcome {
+        let ruling = inputs::read(path).and_then(|input| judge(input, &arguments.options(), &mut Control::default()));
+        let mut outcome = ruling.map_err(|failure| inputs::with_advice(failure).report());
+        if let Ok(Ruling { assessment, request, .. }) = &outcome {
             match arguments.json {
                 true => output::data(&print::json(path, assessment, request))?,
                 false => output::result(&print::summary(path, assessment))?,
             }
             drawn |= !drawn && draw(assessment, arguments)?;
         }
-        if let (Some(report), Ok((assessment, request))) = (&mut report, &mut outcome) {
+        if let (Some(report), Ok(Ruling { assessment, request, .. })) = (&mut report, &mut outcome) {
             report.consider(path, assessment, request);
         }
-        rows.push(Row { path, outcome: outcome.map(|(assessment, _)| assessment.judged) });
+        rows.push(Row { path, outcome: outcome.map(|ruling| ruling.assessment.judged) });
     }
     if rows.len() > 1 && !arguments.json {
         output::result(&print::table(&rows))?;
@@ -158,12 +159,6 @@ pub(super) fn run(arguments: &Arguments) -> Result {
         report.write()?;
     }
     Ok(exit(&rows))
-}
-
-/// The verdict on the first file, with its reasons. If its text is given, the file is not read.
-pub(super) fn summary(arguments: &Arguments, text: Option<&str>) -> Result<String> {
-    let path = &arguments.files[0];
-    Ok(print::summary(path, &judge(path, text, arguments)?.0))
 }
 
 /// Refuses results that would replace a history, or each other. Of a folder the history in it counts.
@@ -182,94 +177,10 @@ fn keep_inputs(arguments: &Arguments) -> Result<()> {
 
 fn exit(rows: &[Row]) -> Exit {
     let exit = |row: &Row| match &row.outcome {
-        Ok(judged) => match judged.judgement.verdict {
-            Verdict::Pass => Exit::Passed,
-            Verdict::Fail => Exit::Violated,
-            Verdict::Unknown => Exit::Unknown,
-        },
+        Ok(judged) => judged.judgement.verdict.into(),
         Err(exit) => *exit,
     };
     rows.iter().map(exit).max().unwrap_or(Exit::Passed)
-}
-
-/// The assessment of a file, and what was asked about it: the files beside it may say more than the options.
-fn judge(path: &Path, text: Option<&str>, arguments: &Arguments) -> Result<(Assessment, Request)> {
-    let (assessment, request) = match (etcd::read(path)?, text) {
-        (_, Some(text)) => judge_file(path, text, arguments)?,
-        (Some(recording), None) => {
-            let request = arguments.request();
-            let assessment = judgement::assess_recording(recording, arguments.model.as_deref(), &request);
-            (assessment.map_err(|reason| inputs::failure(path, "", reason))?, request)
-        }
-        (None, None) => {
-            let file = inputs::find(path)?;
-            judge_file(&file, &inputs::read(&file)?, arguments)?
-        }
-    };
-    let model = assessment.judged.model;
-    let criterion = Subject::named(model).map(|subject| subject.criterion);
-    let (message, help) = match criterion {
-        Some(Criterion::Isolation) if arguments.consistency.is_some() => {
-            ("transactions have no --consistency".to_owned(), "say with --isolation what they are held against")
-        }
-        Some(Criterion::Consistency) if arguments.isolation.is_some() => (
-            format!("`{model}` is no model of transactions, so it has no --isolation"),
-            "say with --consistency what it is held against",
-        ),
-        Some(Criterion::Fixed) if arguments.consistency.is_some() || arguments.isolation.is_some() => (
-            format!("`{model}` has one criterion, so neither --consistency nor --isolation applies to it"),
-            "leave the option out",
-        ),
-        _ => return Ok((assessment, request)),
-    };
-    Err(Failure::input(format!("{}: {message}", path.display()), help))
-}
-
-/// Judges a file by the options, and by what the files of its run say where there is no option.
-fn judge_file(path: &Path, text: &str, arguments: &Arguments) -> Result<(Assessment, Request)> {
-    let format = arguments.format.as_deref().and_then(|name| named(&Format::ALL, name));
-    let folder = path.parent().unwrap_or(Path::new(""));
-    let mut request = arguments.request();
-    let mut model = arguments.model.as_deref();
-    if model.is_none() {
-        let told = run_folder::told(folder);
-        model = told.model;
-        request.initial = request.initial.or(told.initial);
-    }
-    let assess = |request: Request| match judgement::assess(text, format, model, &request) {
-        Ok(assessment) => Ok((assessment, request)),
-        Err(reason) => Err(inputs::failure(path, text, reason)),
-    };
-    let levels = if arguments.isolation.is_none() { run_folder::levels(folder) } else { Vec::new() };
-    let at_level = |name: &String| request.clone().with_level(name);
-    let mut requests = levels.iter().filter_map(at_level);
-    let mut worst = assess(requests.next().unwrap_or_else(|| request.clone()))?;
-    let criterion = Subject::named(worst.0.judged.model).map(|subject| subject.criterion);
-    let of_transactions = criterion == Some(Criterion::Isolation);
-    if of_transactions {
-        if let Some(unknown) = levels.iter().find(|name| at_level(name).is_none()) {
-            let message =
-                format!("{}: the run names the level `{unknown}`, which Faultlab does not check", path.display());
-            let help = format!("choose one with --isolation: {}", Request::levels().collect::<Vec<_>>().join(", "));
-            return Err(Failure::input(message, help));
-        }
-        for request in requests {
-            let next = assess(request)?;
-            if print::rank(&next.0.judged) > print::rank(&worst.0.judged) {
-                worst = next;
-            }
-        }
-    }
-    let (assessment, request) = &mut worst;
-    if assessment.judged.judgement.verdict == Verdict::Fail && run_folder::has_passed(folder) {
-        let criterion = match criterion {
-            Some(Criterion::Isolation) if levels.is_empty() => Some((request.level(), "--isolation")),
-            Some(Criterion::Consistency) => Some((request.consistency.name(), "--consistency")),
-            _ => None,
-        };
-        print::add_disagreement(&mut assessment.judged, criterion);
-    }
-    Ok(worst)
 }
 
 fn draw(assessment: &Assessment, arguments: &Arguments) -> Result<bool> {

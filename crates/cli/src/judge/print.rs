@@ -1,7 +1,8 @@
 //! What `faultlab judge` prints: a verdict and its reasons for each file, a table for several, or lines of JSON.
 
 use crate::Exit;
-use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
+use crate::layout::Columns;
+use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::Verdict;
 use faultlab_history::judgement::{Assessment, Criterion, Judged, Request, Subject};
 use std::fmt::Write as _;
@@ -13,19 +14,19 @@ pub(super) struct Row<'a> {
     pub(super) outcome: Result<Judged, Exit>,
 }
 
-fn verdict(verdict: Verdict) -> (String, usize) {
+fn verdict(verdict: Verdict) -> String {
     let (style, word) = match verdict {
         Verdict::Pass => (GOOD, "PASS"),
         Verdict::Fail => (BAD, "VIOLATION"),
         Verdict::Unknown => (DOUBTFUL, "UNKNOWN"),
     };
-    (styled(style, word), word.len())
+    styled(style, word)
 }
 
 /// The verdict of a file and its reasons.
-pub(super) fn summary(path: &Path, assessment: &Assessment) -> String {
+pub(crate) fn summary(path: &Path, assessment: &Assessment) -> String {
     let Judged { model, operations, judgement } = &assessment.judged;
-    let (verdict, _) = verdict(judgement.verdict);
+    let verdict = verdict(judgement.verdict);
     let of_transactions = Subject::named(model).is_some_and(|subject| subject.criterion == Criterion::Isolation);
     let unit = if of_transactions { "transactions" } else { "operations" };
     let keys = assessment.keys.filter(|keys| *keys > 1).map_or(String::new(), |keys| format!(" on {keys} keys"));
@@ -50,22 +51,17 @@ pub(super) fn json(path: &Path, assessment: &Assessment, request: &Request) -> S
 
 /// The verdicts of several files.
 pub(super) fn table(rows: &[Row]) -> String {
-    let width = rows.iter().map(|row| row.path.display().to_string().chars().count()).max().unwrap_or(0);
-    let head = format!("{:11}{:width$}{:>14}{:>12}", "Verdict", "History", "model", "operations");
-    let mut out = format!("\n{}\n", styled(BOLD, &head));
+    let mut table = vec![["Verdict", "History", "model", "operations"].map(str::to_owned).to_vec()];
     for Row { path, outcome } in rows {
         let path = path.display().to_string();
-        match outcome {
-            Err(_) => {
-                let _ = writeln!(out, "{}      {path}", styled(BAD, "ERROR"));
-            }
+        table.push(match outcome {
+            Err(_) => vec![styled(BAD, "ERROR"), path],
             Ok(Judged { model, operations, judgement }) => {
-                let (word, letters) = verdict(judgement.verdict);
-                let pad = " ".repeat(11 - letters);
-                let _ = writeln!(out, "{word}{pad}{path:width$}{model:>14}{operations:>12}");
+                vec![verdict(judgement.verdict), path, model.to_string(), operations.to_string()]
             }
-        }
+        });
     }
+    let mut out = format!("\n{}", Columns::fit(&table, 2, &[0, 1]).at_least(&[9, 0, 12]).with_head(&table));
     let count = |wanted: Verdict| {
         let is = |row: &&Row| row.outcome.as_ref().is_ok_and(|judged| judged.judgement.verdict == wanted);
         rows.iter().filter(is).count()
@@ -79,30 +75,4 @@ pub(super) fn table(rows: &[Row]) -> String {
         count(Verdict::Unknown)
     );
     out
-}
-
-/// How bad a verdict is.
-pub(super) fn rank(judged: &Judged) -> u8 {
-    match judged.judgement.verdict {
-        Verdict::Pass => 0,
-        Verdict::Unknown => 1,
-        Verdict::Fail => 2,
-    }
-}
-
-/// Says that the run's own checker passed this violation, unless the judgement explains that already. `criterion` is what the
-/// history was held against and its option, if the run did not name it.
-pub(super) fn add_disagreement(judged: &mut Judged, criterion: Option<(&str, &str)>) {
-    let Judged { model, judgement, .. } = judged;
-    if !judgement.detail["jepsen"].is_null() {
-        return;
-    }
-    let (level, option) =
-        criterion.map_or_else(Default::default, |(name, option)| (format!(" at `{name}`"), format!(" or {option}")));
-    let why = format!(
-        "results.edn says that Jepsen passed this run. Faultlab judged it as `{model}`{level}. If the test promised something else, \
-         say so with --model{option}."
-    );
-    judgement.text = format!("{}\n\n{why}\n", judgement.text.trim_end());
-    judgement.detail["jepsen"] = why.into();
 }

@@ -1,10 +1,10 @@
 //! `--report`: the page of a history.
 
-use super::print::rank;
 use super::{Result, write};
 use crate::output;
 use faultlab_history::history::{History, Incident};
 use faultlab_history::judgement::{Assessment, Judged, Request, Subject};
+use faultlab_ops::judge::severity;
 use faultlab_render::history_page::{self, MOST_OPERATIONS, Shown};
 use std::path::Path;
 
@@ -31,7 +31,7 @@ impl<'a> Report<'a> {
 
     /// Takes over the history of an assessment if it is the one to be shown.
     pub(super) fn consider(&mut self, path: &'a Path, assessment: &mut Assessment, request: &Request) {
-        let is_better = self.found.as_ref().is_none_or(|found| rank(&assessment.judged) > rank(&found.judged));
+        let is_better = self.found.as_ref().is_none_or(|found| severity(&assessment.judged) > severity(&found.judged));
         let history = assessment.history.take_if(|history| is_better && !history.operations.is_empty());
         if let Some(history) = history {
             let nemesis = std::mem::take(&mut assessment.nemesis);

@@ -2,7 +2,7 @@
 
 use crate::Result;
 use crate::layout::{clipped, fact};
-use crate::output::{Failure, plain};
+use crate::output::{Failure, Report as _, plain};
 
 /// The most bytes of a text as JSON writes it. The rest of a reply has less than 500.
 const MOST_BYTES: usize = 7_400;

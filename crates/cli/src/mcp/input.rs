@@ -103,7 +103,18 @@ impl Input {
         self.get(name) == true
     }
 
-    /// Those of these arguments that were given, as options of the command line.
+    /// A string that says a value, which `parse` reads.
+    pub(super) fn parsed<T>(
+        &self,
+        name: &str,
+        parse: impl FnOnce(&str) -> std::result::Result<T, String>,
+    ) -> Result<Option<T>> {
+        let Some(text) = self.text(name) else { return Ok(None) };
+        let message = |why| format!("`{name}` cannot be `{}`: {why}", clipped(text, 80));
+        parse(text).map(Some).map_err(|why| Failure::input(message(why), "correct the argument, or leave it out"))
+    }
+
+    /// Those of these arguments that were given, as options in the command that an answer shows.
     pub(super) fn options(&self, names: &[&str]) -> Vec<String> {
         let option = |name: &&str| {
             let option = format!("--{}", name.replace('_', "-"));
@@ -115,17 +126,6 @@ impl Input {
         };
         names.iter().filter_map(option).collect()
     }
-}
-
-/// The arguments of a subcommand from its options and its operands, such as files. So a tool checks them as the command does.
-pub(super) fn parsed<A: clap::Args>(options: &[String], operands: &[String]) -> Result<A> {
-    let command = A::augment_args(clap::Command::new("faultlab").no_binary_name(true));
-    let words = options.iter().map(String::as_str).chain(["--"]).chain(operands.iter().map(String::as_str));
-    command.try_get_matches_from(words).and_then(|matches| A::from_arg_matches(&matches)).map_err(|error| {
-        let said = error.to_string();
-        let first = said.trim_start_matches("error: ").split("\n\n").next().unwrap_or_default();
-        Failure::input(first, "correct the argument of that name, or leave it out")
-    })
 }
 
 /// Words as they follow a command in a shell.

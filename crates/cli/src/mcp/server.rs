@@ -1,7 +1,7 @@
 //! The loop of the server. It only waits for events and writes replies, so it answers at once whatever the calls do.
 //!
-//! Simulations take turns: they use all cores, and the signal that stops one holds for the whole process. Lookups have a queue of their
-//! own, so they never wait for a simulation.
+//! Simulations take turns: each uses all cores, and the limit of memory holds for the whole process. Lookups have a queue of their
+//! own, so they never wait for a simulation. Each call has its own token, which stops it when it is cancelled or reaches a limit.
 
 use super::Settings;
 use super::answer::Answer;
@@ -12,7 +12,7 @@ use super::tools::{Call, Tool};
 use crate::output::{self, Failure};
 use crate::{Result, check};
 use faultlab_core::sim::panic_text;
-use faultlab_scenario::sandbox;
+use faultlab_ops::Cancellation;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -91,6 +91,7 @@ struct Running {
     open: Option<Open>,
     since: Instant,
     most_memory: u64,
+    cancellation: Cancellation,
 }
 
 #[derive(Default)]
@@ -109,6 +110,10 @@ impl Queue {
 const LOOKUPS: usize = 0;
 const SIMULATIONS: usize = 1;
 
+/// A client leaves by closing the input, and so does a script that has written its last request. The calls of each queue may go on for
+/// this long, so that the script gets the answers that are quick.
+const GRACE: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(1)];
+
 struct Server {
     settings: Settings,
     session: Session,
@@ -116,7 +121,7 @@ struct Server {
     events: SyncSender<Event>,
 }
 
-/// Serves until the input has ended and every request has its reply.
+/// Serves until the input has ended and every request has its reply, which is an error if its time of [`GRACE`] is over.
 pub(super) fn serve(settings: Settings) -> Result<()> {
     // With little room here, a client that writes without pause has to wait.
     let (events, received) = mpsc::sync_channel(1);
@@ -129,16 +134,20 @@ pub(super) fn serve(settings: Settings) -> Result<()> {
         let _ = reader.send(Event::Closed);
     })?;
     let mut server = Server { settings, session: Session::default(), queues: Default::default(), events };
-    let mut is_closed = false;
-    while !is_closed || server.open().next().is_some() {
+    let has_client = !is_reading_a_file();
+    let mut closed: Option<Instant> = None;
+    while closed.is_none() || server.open().next().is_some() {
         let is_idle = server.open().next().is_none();
         match if is_idle { received.recv().ok() } else { received.recv_timeout(GLANCE).ok() } {
             Some(Event::Line(line)) => server.read(line),
-            Some(Event::Closed) => is_closed = true,
+            Some(Event::Closed) => closed = Some(Instant::now()),
             Some(Event::Done { queue, answer }) => server.finish(queue, answer),
             None => {}
         }
         for queue in [LOOKUPS, SIMULATIONS] {
+            if has_client && closed.is_some_and(|closed| closed.elapsed() > GRACE[queue]) {
+                server.abandon(queue);
+            }
             server.enforce_limits(queue);
             server.start_next(queue);
         }
@@ -195,10 +204,18 @@ impl Server {
 
     /// Stops the running call, and returns its request.
     fn stop(&mut self, queue: usize) -> Option<Open> {
-        if queue == SIMULATIONS {
-            sandbox::set_stopped(true);
+        let running = self.queues[queue].running.as_mut()?;
+        running.cancellation.cancel();
+        running.open.take()
+    }
+
+    /// Stops all calls of a queue because the client has left. A script that still reads learns why it gets no result.
+    fn abandon(&mut self, queue: usize) {
+        let running = self.stop(queue);
+        for open in running.into_iter().chain(self.queues[queue].waiting.drain(..).map(|waiting| waiting.open)) {
+            let message = "the call was stopped, because the server's standard input was closed";
+            open.close(Err(Failure::input(message, "keep it open until the answer has arrived")));
         }
-        self.queues[queue].running.as_mut()?.open.take()
     }
 
     fn finish(&mut self, queue: usize, answer: Result<Answer>) {
@@ -234,13 +251,12 @@ impl Server {
             return;
         }
         let Some(Waiting { open, tool, input, .. }) = waiting.pop_front() else { return };
-        if queue == SIMULATIONS {
-            sandbox::set_stopped(false);
-        }
+        let cancellation = Cancellation::default();
         let since = Instant::now();
         let most_memory = self.settings.memory.max(check::resident().unwrap_or(0) + LEAST_MEMORY);
         // A search ends early enough to report what it has found.
-        let call = Call { input, site: self.settings.site.clone(), search_until: since + self.settings.time * 2 / 3 };
+        let search_until = since + self.settings.time * 2 / 3;
+        let call = Call { input, site: self.settings.site.clone(), search_until, cancellation: cancellation.clone() };
         let events = self.events.clone();
         let started = spawn(move || {
             let answer = panic::catch_unwind(AssertUnwindSafe(|| tool.call(&call)));
@@ -248,10 +264,15 @@ impl Server {
             let _ = events.send(Event::Done { queue, answer });
         });
         match started {
-            Ok(()) => *running = Some(Running { open: Some(open), since, most_memory }),
+            Ok(()) => *running = Some(Running { open: Some(open), since, most_memory, cancellation }),
             Err(failure) => open.close(Err(failure)),
         }
     }
+}
+
+/// Whether the requests come from a file, as in `faultlab mcp < requests.jsonl`. Its end does not mean that a client has left.
+fn is_reading_a_file() -> bool {
+    std::fs::metadata("/dev/stdin").is_ok_and(|input| input.is_file())
 }
 
 fn spawn(work: impl FnOnce() + Send + 'static) -> Result<()> {

@@ -6,7 +6,7 @@ mod charts;
 mod sheet;
 
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::{Exit, cap, catalogue, sweep};
+use super::{Exit, cap, catalogue, progress};
 use crate::layout::wrapped;
 use crate::numbers::jobs;
 use faultlab_api::results::study::Sheet;
@@ -109,7 +109,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         }
         return Ok(Exit::Passed);
     };
-    let jobs = sweep::threads(arguments.jobs);
+    let jobs = progress::threads(arguments.jobs);
     let sheet = match find(name, arguments.changes().next().is_some())? {
         Known::Study(study) => Sheet::of_study(study, arguments.trials, jobs),
         Known::Model(model) => {

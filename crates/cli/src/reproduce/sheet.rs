@@ -1,6 +1,6 @@
 //! What was expected and what was measured, as a table.
 
-use crate::layout::wrapped;
+use crate::layout::{Columns, wrapped};
 use crate::numbers::count;
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_api::results::study::{Part, Sheet, word};
@@ -61,7 +61,9 @@ pub(super) fn table(sheet: &Sheet) -> String {
     for part in &sheet.parts {
         let trials = format!("({})", count(part.measured.trials.into(), "trial"));
         let _ = writeln!(out, "\n{} {}", styled(BOLD, &part.measured.case), styled(DIM, &trials));
-        out.push_str(&aligned(&rows(part)));
+        let rows = rows(part);
+        let columns = Columns::fit(&rows, 2, &[0, 1, 2, 3, 4, 5]);
+        out.extend(rows.iter().map(|row| format!("  {}\n", columns.line(row))));
         if !part.remark().is_empty() {
             let _ = writeln!(out, "    {}", styled(DIM, &wrapped(part.remark(), "    ")));
         }
@@ -79,22 +81,6 @@ fn parameters(values: &Values) -> String {
         let (least, most) = (parameter.write(parameter.least), parameter.write(parameter.most));
         let about = wrapped(&format!("{}, from {least} to {most}", parameter.about), &" ".repeat(width + 4));
         let _ = writeln!(out, "  {text}{}  {about}", " ".repeat(width - text.chars().count()));
-    }
-    out
-}
-
-fn aligned(rows: &[[String; 6]]) -> String {
-    let widths: Vec<usize> =
-        (0..5).map(|at| rows.iter().map(|row| row[at].chars().count()).max().unwrap_or(0)).collect();
-    let mut out = String::new();
-    for row in rows {
-        let _ = write!(out, " ");
-        for (at, cell) in row.iter().enumerate() {
-            let pad = widths.get(at).map_or(0, |width| width - cell.chars().count());
-            let _ = write!(out, " {cell}{} ", " ".repeat(pad));
-        }
-        out.truncate(out.trim_end().len());
-        out.push('\n');
     }
     out
 }

@@ -3,7 +3,7 @@
 //! Both say what did not come out as the scenario expects. The file has no times, so the same runs give the same bytes.
 
 use crate::files;
-use crate::output::{self, Failure};
+use crate::output::{self, Failure, Report as _};
 use crate::text;
 use faultlab_render::export::escaped;
 use faultlab_scenario::RunReport;

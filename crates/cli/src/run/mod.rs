@@ -7,17 +7,18 @@ pub(super) use results::CARDS;
 
 use super::explorer::{self, Ready};
 use super::files::{self, Sibling};
-use super::layout::fact;
-use super::output::{self, BOLD, Failure, styled};
+use super::layout::{FACT, fact, wrapped};
+use super::output::{self, BOLD, Failure, Report as _, styled};
 use super::text::{Run, Table};
 use super::{Exit, programs, text, verify};
-use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordKind};
+use faultlab_ops::{self as ops, Control};
 use faultlab_report::timeline::{self, Interval};
 use faultlab_report::words;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Run scenarios, check their properties, and write a page, a trace and charts
@@ -213,11 +214,7 @@ fn end(table: &mut Table<'_>, rows: &[Row], arguments: &Arguments) -> String {
 
 fn exit(rows: &[Row]) -> Exit {
     let exit = |row: &Row| match &row.outcome {
-        Ok(report) => match report.verdict {
-            Verdict::Pass => Exit::Passed,
-            Verdict::Fail => Exit::Violated,
-            Verdict::Unknown => Exit::Unknown,
-        },
+        Ok(report) => report.verdict.into(),
         Err(exit) => *exit,
     };
     rows.iter().map(|row| exit(row).max(row.verified)).max().unwrap_or(Exit::Passed)
@@ -225,7 +222,7 @@ fn exit(rows: &[Row]) -> Exit {
 
 /// A run, how long it took, where its files are, and the record of its first violation.
 struct Done {
-    scenario: Box<dyn AnyScenario>,
+    scenario: Arc<dyn AnyScenario>,
     report: RunReport,
     took: Duration,
     folder: Option<PathBuf>,
@@ -242,8 +239,8 @@ fn simulate(
     arguments: &Arguments,
     names: &mut OrderedSet<PathBuf>,
 ) -> super::Result<Done> {
-    let written = files::load(path)?;
-    let scenario = written.draw(arguments.class, arguments.order, arguments.seed.unwrap_or(written.seed()));
+    let loaded = files::open_plan(path, arguments.seed, arguments.class, arguments.order)?;
+    let scenario = loaded.plan();
     explorer::check_window(arguments.window, &*scenario)?;
     match &arguments.tape {
         Some(tape) => programs::replay(&*scenario, tape)?,
@@ -255,7 +252,9 @@ fn simulate(
         let shown = !arguments.no_files && !arguments.no_page;
         let states = shown.then(|| scope.spawn(|| explorer::states(&*scenario, &options, arguments.window)));
         let begun = Instant::now();
-        let mut report = programs::with_progress(&*scenario, || scenario.run_with_graph(&options));
+        let mut wanted = ops::run::Options::default();
+        wanted.trace = options.trace;
+        let mut report = programs::with_progress(&*scenario, || ops::run(&loaded, &wanted, &mut Control::default()))?;
         let took = begun.elapsed();
         if let Some(place) = &arguments.write_explicit {
             write_explicit(place, path, arguments, &*scenario, &report)?;
@@ -352,15 +351,14 @@ fn print(path: &Path, arguments: &Arguments, done: &Done, first: bool) -> super:
     });
     let options = replay(arguments);
     if !arguments.verbose {
-        let blame = text::first_blame(&**scenario, report);
-        return output::result(&text::brief(
-            path,
-            report,
-            &options,
-            details.as_deref(),
-            cut.as_deref(),
-            blame.as_deref(),
-        ));
+        let pointers = [
+            ("Details", details.unwrap_or_default()),
+            ("Trace", wrapped(cut.as_deref().unwrap_or_default(), FACT)),
+            ("Replay", text::replay(path, &options)),
+        ];
+        let pointers: String = pointers.iter().map(|(name, text)| fact(name, text)).collect();
+        let brief = text::brief(&**scenario, report);
+        return output::result(&format!("{brief}{pointers}\n{}\n", text::conclusion(report)));
     }
     let gap = if first { "" } else { "\n" };
     output::result(&format!("{gap}{}", text::full(path, &**scenario, report, &options)))?;

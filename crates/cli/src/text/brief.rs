@@ -2,7 +2,7 @@
 //! the command ends.
 
 use super::{
-    found, head, mark, percent, purpose, quantile, reason, remark, replay, services, throughput, uptime, verdict,
+    first_blame, found, head, mark, percent, purpose, quantile, reason, remark, services, throughput, uptime, verdict,
 };
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
@@ -11,22 +11,13 @@ use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::KindCounts;
-use faultlab_scenario::{PropertyReport, Purpose, RunReport, Status};
+use faultlab_scenario::{AnyScenario, PropertyReport, Purpose, RunReport, Status};
 use std::fmt::Write as _;
-use std::path::Path;
 
-/// The summary; `options` are those that replay the run, `details` is the page or folder that shows more, `trace` says where its trace is cut, and
-/// `blame` says what it means that a self-check broke.
-pub(crate) fn brief(
-    path: &Path,
-    report: &RunReport,
-    options: &str,
-    details: Option<&str>,
-    trace: Option<&str>,
-    blame: Option<&str>,
-) -> String {
+/// All that comes before the commands and the verdict.
+pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
     let mut out = head(report, "") + "\n";
-    properties(&mut out, report, blame);
+    properties(&mut out, report, first_blame(scenario, report).as_deref());
     expectations(&mut out, report);
     out.push('\n');
     if let Some(graph) = report.graph() {
@@ -39,17 +30,15 @@ pub(crate) fn brief(
         ("Machines", indented(machines(report))),
         ("Counters", indented(counters(report))),
         ("Faults", indented(faults(report))),
-        ("Details", details.unwrap_or_default().to_owned()),
-        ("Trace", indented(trace.unwrap_or_default().to_owned())),
-        ("Replay", replay(path, options)),
     ];
-    let (measured, after) = facts.split_at(4);
-    let write = |out: &mut String, (name, text): &(&str, String)| out.push_str(&fact(name, text));
-    measured.iter().for_each(|fact| write(&mut out, fact));
-    report.stats.remarks().iter().for_each(|remark| write(&mut out, &(remark.about, indented(remark.text.clone()))));
-    after.iter().for_each(|fact| write(&mut out, fact));
-    let _ = writeln!(out, "\n{}{}", verdict(report.verdict), reason(report));
+    out.extend(facts.iter().map(|(name, text)| fact(name, text)));
+    out.extend(report.stats.remarks().iter().map(|remark| fact(remark.about, &wrapped(&remark.text, FACT))));
     out
+}
+
+/// The verdict with its reason.
+pub(crate) fn conclusion(report: &RunReport) -> String {
+    verdict(report.verdict) + &reason(report)
 }
 
 /// What broke, then what is unknown, each with its first example; then the guarantees that hold. Other properties that hold are no news.

@@ -12,7 +12,7 @@ mod setting;
 mod table;
 
 pub(super) use blame::{blame, card};
-pub(super) use brief::brief;
+pub(super) use brief::{brief, conclusion};
 pub(super) use faultlab_api::results::run::Data;
 pub(super) use full::{full, speed};
 pub(super) use table::{Run, Table, line};

@@ -3,7 +3,7 @@
 use super::columns::{Column, columns, fit};
 use super::{causes, setting, verdict};
 use crate::files;
-use crate::layout::{self, clipped, one_line, wrapped};
+use crate::layout::{self, Columns, clipped, one_line, wrapped};
 use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::{PropertyStatus, Verdict};
@@ -122,15 +122,11 @@ impl<'a> Table<'a> {
     }
 
     /// All but the first column.
-    fn cells<'c>(&self, name: &str, columns: &'c [Column], cell: impl Fn(&'c Column) -> &'c str) -> String {
-        let mut out = match self.width.checked_sub(layout::columns(name)) {
-            Some(gap) => format!("{name}{}", " ".repeat(gap)),
-            None => format!("{name}\n{INDENT}{}", " ".repeat(self.width)),
-        };
-        for column in columns {
-            let _ = write!(out, "{:>1$}", cell(column), column.width());
-        }
-        out
+    fn cells<'c>(&self, name: &'c str, columns: &'c [Column], cell: impl Fn(&'c Column) -> &'c str) -> String {
+        let widths = [self.width].into_iter().chain(columns.iter().map(Column::width));
+        let aligned = Columns::new(widths.collect(), 0, &[0]);
+        let line = |name| aligned.line(&[name].into_iter().chain(columns.iter().map(&cell)).collect::<Vec<_>>());
+        if layout::columns(name) <= self.width { line(name) } else { format!("{name}\n{INDENT}{}", line("")) }
     }
 
     /// What stands below a row: what its variant changes, what broke, and what it cures.

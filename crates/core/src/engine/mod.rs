@@ -4,6 +4,8 @@
 //! number, it never fails, and it never asks the machine for anything: the same calls give the same answers on every
 //! machine. The layers above give it meaning.
 
+#[doc(hidden)]
+pub mod cancel;
 pub mod clock;
 pub mod digest;
 pub mod disk;

@@ -21,6 +21,7 @@ use super::settle::Settled;
 use crate::history::Datum;
 use crate::models::Model;
 use crate::models::collection::Access;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// What an operation does to a queue. Values are numbered.
@@ -137,13 +138,15 @@ impl<'a> Search<'a> {
     }
 
     fn run(&mut self, budget: &Budget) -> Settled {
+        let cancellation = Cancellation::current();
         let (mut clocks, mut number) = (Clocks::default(), 0);
         let mut steps = Vec::new();
         while self.takes.left > 0 {
             steps.clear();
             self.possible(clocks, &mut steps);
             self.steps += 1 + steps.len() as u64;
-            if self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full() {
+            let is_spent = self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full();
+            if is_spent || cancellation.is_cancelled() {
                 return Settled::Exhausted;
             }
             let next = (number..)

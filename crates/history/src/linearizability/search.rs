@@ -25,6 +25,7 @@ use super::pending::{Choice, Pending};
 use super::twins::Twins;
 use crate::history::Datum;
 use crate::models::Model;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use std::hash::{Hash, Hasher};
 
@@ -161,6 +162,7 @@ impl<'a, T: Object> Search<'a, T> {
     }
 
     fn run(&mut self, budget: &Budget) -> Found {
+        let cancellation = Cancellation::current();
         let initial = self.object.initial();
         self.settle(&initial, 0);
         let mut position = self.remember(initial).expect("nothing is known yet");
@@ -187,7 +189,8 @@ impl<'a, T: Object> Search<'a, T> {
                 Choice::Open(entry) => self.after_placing_open(self.memo.state(position), entry, &mut tried),
             };
             self.steps += tried;
-            if self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full() {
+            let is_spent = self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full();
+            if is_spent || cancellation.is_cancelled() {
                 return Found::Exhausted;
             }
             match next.and_then(|state| self.place(choice, state, position)) {

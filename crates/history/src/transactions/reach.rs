@@ -15,6 +15,7 @@ use super::history::Txn;
 use super::inference::Edge;
 use super::versions::{INITIAL, Premise, Registers};
 use super::web::OutOfBudget;
+use faultlab_core::engine::cancel::Cancellation;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -196,8 +197,12 @@ pub(super) fn pairs(
         seeded: vec![false; line.nodes.len()],
         found: Vec::new(),
     };
+    let cancellation = Cancellation::current();
     for rule in rules(premise.shape) {
         for block in 0..sequence.versions.len().div_ceil(BITS) {
+            if cancellation.is_cancelled() {
+                return Err(OutOfBudget);
+            }
             flow.run(block * BITS, *rule, budget)?;
         }
     }

@@ -5,6 +5,7 @@
 
 use super::inference::Edge;
 use super::pattern::{Pattern, STATES};
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedSet;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
@@ -85,7 +86,11 @@ impl Web {
         const ENOUGH: usize = 100;
         let mut best: Option<Vec<Edge>> = None;
         let mut successes = 0;
+        let cancellation = Cancellation::current();
         for start in starts {
+            if cancellation.is_cancelled() {
+                return Err(OutOfBudget);
+            }
             let limit = best.as_ref().map_or(usize::MAX, |best| best.len() - 1);
             if limit < 2 || successes == ENOUGH {
                 break;

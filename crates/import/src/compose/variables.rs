@@ -134,3 +134,33 @@ fn closing(text: &str) -> usize {
     }
     text.len()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The forms of the Compose Specification, which are those of a POSIX shell. The expected values are what `sh` prints.
+    #[test]
+    fn interpolation_is_that_of_a_shell() {
+        let variables = Variables::read("SET=a\nEMPTY=\nexport LATER=\"$SET b\" # remark\nRAW='$SET'\n");
+        let expected = [
+            ("${SET:-x} ${EMPTY:-x} ${UNSET:-x}", "a x x"),
+            ("${SET-x} ${EMPTY-x} ${UNSET-x}", "a  x"),
+            ("${SET:+x} ${EMPTY:+x} ${UNSET:+x}", "x  "),
+            ("${SET+x} ${EMPTY+x} ${UNSET+x}", "x x "),
+            ("${UNSET:-${EMPTY:-$SET}}/$SET.$UNSET", "a/a."),
+            ("$LATER $RAW", "a b $SET"),
+        ];
+        for (text, value) in expected {
+            assert_eq!(variables.fill(text), value, "{text}");
+        }
+    }
+
+    #[test]
+    fn variables_that_double_each_other_are_cut() {
+        let doubling: String = (1..64).map(|number| format!("V{number}=$V{0}$V{0}$V{0}\n", number - 1)).collect();
+        let variables = Variables::read(&format!("V0=xx\n{doubling}"));
+        assert!(variables.were_cut.get());
+        assert!(variables.fill("$V63").len() <= LONGEST);
+    }
+}

@@ -89,3 +89,20 @@ fn asks(name: &str) -> bool {
     let has_word = ADDRESSES.iter().any(|word| name.contains(word)) || last == "SERVICE";
     has_word && (is_host_name || !NAMES.contains(&last))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_a_host_only_where_a_host_stands() {
+        assert_eq!(hosts("DSN", "postgres://shop:1234@db:5432/orders"), ["db"]);
+        assert_eq!(hosts("CONNECTION", "Host=db;Username=postgres"), ["db"]);
+        assert_eq!(hosts("REDIS_HOST", "cache"), ["cache"]);
+        for (name, value) in
+            [("DB_USER", "postgres"), ("CORS_URL", "http://web"), ("OTEL_ENDPOINT", "http://jaeger:4317")]
+        {
+            assert!(hosts(name, value).is_empty(), "{name}");
+        }
+    }
+}

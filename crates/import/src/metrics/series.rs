@@ -119,3 +119,28 @@ fn queried(mut series: Queried<'_>) -> Option<Series> {
     };
     Some(Series { name, labels: series.metric, value, is_rate })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn all(text: &str) -> Result<Vec<Series>, Refusal> {
+        let mut all = Vec::new();
+        read(text, &mut |series| all.push(series)).map(|()| all)
+    }
+
+    #[test]
+    fn a_label_may_hold_braces_and_quotes_and_a_line_may_end_with_a_timestamp() {
+        let series = all("# TYPE up gauge\nup{path=\"/a},\\\"b\",code=\"200\",} 1.5e3 1700000000\n").unwrap();
+        assert_eq!((series[0].label(&["code"]), series[0].value), (Some("200"), 1_500.0));
+        assert_eq!(all("up 1\nup{code=\"2").err().map(|refusal| refusal.line), Some(2));
+    }
+
+    #[test]
+    fn a_counter_that_falls_has_begun_again() {
+        let range =
+            r#"{"data": {"result": [{"metric": {"__name__": "n"}, "values": [[0, "100"], [10, "130"], [20, "10"]]}]}}"#;
+        let series = all(range).unwrap();
+        assert_eq!((series[0].value, series[0].is_rate), ((30.0 + 10.0) / 20.0, true));
+    }
+}

@@ -1,7 +1,6 @@
 //! Text for a terminal: in the reader's language, and in lines that fit.
 
 mod dictionary;
-mod lines;
 
 pub use dictionary::{Dictionary, Locale};
-pub use lines::broken;
+pub use faultlab_report::lines::broken;

@@ -1,13 +1,11 @@
-//! Bounds for a process that runs scenarios from a source that it does not trust: which files are read, and how long a run goes on.
+//! The folder to which a process is confined that runs scenarios from a source which it does not trust.
 //!
-//! They hold for all threads, since sweeps and shrinking start their own. A process that sets none is not affected.
+//! A process that sets none reads any file.
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 static FOLDER: OnceLock<PathBuf> = OnceLock::new();
-static IS_STOPPED: AtomicBool = AtomicBool::new(false);
 
 /// From now on, only files below this folder are read. Its path must be canonical.
 pub fn confine(folder: PathBuf) {
@@ -26,28 +24,4 @@ pub fn refusal(path: &Path) -> Option<(&'static str, &'static str)> {
         Some(real) if !real.is_file() && !real.is_dir() => Some(("it is no regular file", "name a regular file")),
         Some(_) => None,
     }
-}
-
-/// Stops all runs of the process, or allows runs again. A run that is stopped unwinds, so it leaves no result that could mislead.
-pub fn set_stopped(is_stopped: bool) {
-    IS_STOPPED.store(is_stopped, Ordering::Relaxed);
-}
-
-/// Whether runs are stopped.
-#[inline]
-pub fn is_stopped() -> bool {
-    IS_STOPPED.load(Ordering::Relaxed)
-}
-
-/// A run calls this after each event.
-#[inline]
-pub(crate) fn checkpoint() {
-    if is_stopped() {
-        unwind();
-    }
-}
-
-#[cold]
-fn unwind() -> ! {
-    std::panic::resume_unwind(Box::new("the run was stopped"))
 }

@@ -14,11 +14,12 @@ use crate::pattern::settings::{Mistake, NoSettings, SettingProblem, Settings};
 use crate::pattern::tradeoff::Tradeoff;
 use crate::pattern::{Pattern, Tolerance};
 use crate::reading::findings::Findings;
-use crate::reading::{reader, sandbox};
+use crate::reading::reader;
 use faultlab_check::exhaustive::replay::Replay;
 use faultlab_check::exhaustive::subject::{Subject, Typed};
 use faultlab_check::violation::{Scene, events_of};
 use faultlab_check::{Judge, Judged, Monitor, Progress, Property, Settling, properties_of};
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, RecordKind, Recorder, Sink, Track};
@@ -289,10 +290,11 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         let mut observer = if graph { P::graph_observer(&self.config, &self.load, &world) } else { None };
         let mut painter = records.and_then(|_| P::drawing(&self.config, &self.load, &world));
         let mut cutoff = Time::MAX;
+        let cancellation = Cancellation::current();
         while let Some(step) = world.step()
             && step.time <= cutoff
+            && !cancellation.is_cancelled()
         {
-            sandbox::checkpoint();
             if let Some(painter) = &mut painter {
                 painter.step(&world);
             }
@@ -329,7 +331,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         let graph = observer.map(|observer| observer.finish(&world));
         let drawing = painter.map(|painter| painter.finish(&world).until(world.until()));
         let mut ran = Ran {
-            // Only a cutoff leaves a world that has not ended.
+            // Only a cutoff or a cancellation leaves a world that has not ended.
             end: world.end().unwrap_or(End::EventLimit),
             ended: world.now(),
             judged,

@@ -1,41 +1,64 @@
 //! `import` and `judge`: tools for files that are no scenarios.
 
 use super::Call;
+use crate::import::{self, Found, report};
+use crate::judge::{self, inputs, print};
 use crate::mcp::answer::Answer;
-use crate::mcp::input::{parsed, typed};
-use crate::mcp::source::Source;
+use crate::mcp::input::typed;
+use crate::mcp::source;
 use crate::output::Failure;
-use crate::{Result, catalogue, files, import, judge};
-use std::path::Path;
+use crate::{Result, catalogue, files};
+use faultlab_history::judgement::Consistency;
+use faultlab_ops::import::{File, verify};
+use faultlab_ops::judge::{Input, Options};
+use std::path::{Path, PathBuf};
+
+/// What the command in an answer calls a text that came with the call.
+const SYSTEM: &str = "system.txt";
+const HISTORY: &str = "history.txt";
 
 pub(super) fn import(call: &Call) -> Result<Answer> {
     let text = call.input.text("text");
     let mut paths = permitted(call.input.words("files"))?;
-    paths.extend(text.map(|_| "system.txt".to_owned()));
-    if paths.is_empty() {
+    if paths.is_empty() && text.is_none() {
         return Err(Failure::input("there is nothing to import", "give `files` or `text`"));
     }
-    let options = call.input.options(&["no_check"]);
-    let (scenario, report) = import::summary(&parsed(&options, &paths)?, text)?;
-    let loaded = Source::kept("imported", &scenario)?.load()?;
-    let name = &loaded.source.file;
-    let command = format!("{} import{}{} --out={name}", catalogue::program(), typed(&paths), typed(&options));
-    let answer = Answer::new(&format!("{report}\n```toml\n{scenario}```")).with("Command", &command);
+    let found = import::find(&paths.iter().map(PathBuf::from).collect::<Vec<_>>())?;
+    let files = found.iter().map(Found::read).chain(text.map(|text| Ok(File::new(SYSTEM, text))));
+    let import = faultlab_ops::import(files, &import::options(), &mut call.control())?;
+    let imported = &import.imported;
+    let verification = (!call.input.flag("no_check")).then(|| verify(catalogue::all(), imported, &mut call.control()));
+    let report = report::notes(&import) + &report::checks(imported, verification.transpose()?.as_ref());
+    let loaded = source::load(source::in_memory("imported", &imported.scenario)?)?;
+    paths.extend(text.map(|_| SYSTEM.to_owned()));
+    let options = typed(&call.input.options(&["no_check"]));
+    let command = format!("{} import{}{options} --out={}", catalogue::program(), typed(&paths), loaded.source().name);
+    let answer = Answer::new(&format!("{report}\n```toml\n{}```", imported.scenario)).with("Command", &command);
     // At the load of a real system a whole run could take all the time of the call, so there is no digest.
-    Ok(loaded.attest(answer, &call.site, None))
+    Ok(source::attest(&loaded, answer, &call.site, None))
 }
 
 pub(super) fn judge(call: &Call) -> Result<Answer> {
-    let text = call.input.text("text");
-    let paths = match (call.input.text("file"), text) {
-        (Some(file), None) => permitted(vec![file.to_owned()])?,
-        (None, Some(_)) => vec!["history.txt".to_owned()],
+    let choices = || format!("choose one of {}", Consistency::ALL.map(|(name, _)| name).join(", "));
+    let mut options = Options::default();
+    options.model = call.input.text("model").map(str::to_owned);
+    options.consistency =
+        call.input.parsed("consistency", |name| judge::named(&Consistency::ALL, name).ok_or_else(choices))?;
+    options.isolation = call.input.text("isolation").map(str::to_owned);
+    options.initial = call.input.parsed("initial", judge::value)?;
+    let (path, input) = match (call.input.text("file"), call.input.text("text")) {
+        (Some(file), None) => {
+            let path = permitted(vec![file.to_owned()])?.remove(0);
+            let input = inputs::read(Path::new(&path))?;
+            (path, input)
+        }
+        (None, Some(text)) => (HISTORY.to_owned(), Input::new(HISTORY, text)),
         _ => return Err(Failure::input("give either `file` or `text`", "`file` is a path, and `text` a history")),
     };
+    let ruling = faultlab_ops::judge(input, &options, &mut call.control()).map_err(inputs::with_advice)?;
+    let answer = Answer::new(&print::summary(Path::new(&path), &ruling.assessment));
     let options = call.input.options(&["model", "consistency", "isolation", "initial"]);
-    let verdict = judge::summary(&parsed(&options, &paths)?, text)?;
-    let command = format!("{} judge{}{}", catalogue::program(), typed(&paths), typed(&options));
-    Ok(Answer::new(&verdict).with("Command", &command))
+    Ok(answer.with("Command", &format!("{} judge{}{}", catalogue::program(), typed(&[path]), typed(&options))))
 }
 
 /// Paths within the folder, as a command takes them. There `-` would be standard input, and `-x` an option.

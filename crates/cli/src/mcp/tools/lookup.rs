@@ -5,8 +5,8 @@ use crate::explain::search::{self, Kind};
 use crate::files::{self, carried};
 use crate::layout::fact;
 use crate::mcp::answer::Answer;
-use crate::mcp::input::{parsed, typed};
-use crate::mcp::source::{self, Source, link_to};
+use crate::mcp::input::typed;
+use crate::mcp::source::{self, link_to};
 use crate::{Result, catalogue, explain, text};
 use faultlab_core::engine::ordered::Sorting;
 use std::fmt::Write as _;
@@ -59,20 +59,21 @@ pub(super) fn explain(call: &Call) -> Result<Answer> {
     }
     let names = Vec::from_iter(call.input.text("name").map(str::to_owned));
     let options = call.input.options(&["full"]);
-    let text = explain::text(&parsed(&options, &names)?).map_err(|unknown| unknown.or("use `search`"))?;
+    let text = explain::text(&explain::Arguments::about(name, call.input.flag("full")));
+    let text = text.map_err(|unknown| unknown.or("use `search`"))?;
     let command = format!("{} explain{}{}", catalogue::program(), typed(&names), typed(&options));
     Ok(Answer::page(&text, page)?.with("Command", &command))
 }
 
 /// The text of a scenario. Other files of the folder are none of the assistant's business, so it must be a valid one.
 fn show(call: &Call, name: &str, page: u64) -> Result<Answer> {
-    let loaded = Source::named(name)?.load()?;
-    let text = source::read(&loaded.source.file)?;
-    let text: String = text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema")).collect();
-    let answer = Answer::page(&text, page)?.with("Command", &loaded.command("run", &[]));
+    let loaded = source::load(source::named(name)?)?;
+    let text: String =
+        loaded.source().text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema")).collect();
+    let answer = Answer::page(&text, page)?.with("Command", &source::command(&loaded, "run", &[]));
     // The link of a long text would leave no room for its page.
-    Ok(if carried::text(Path::new(&loaded.source.file)).is_some() {
-        loaded.attest(answer, &call.site, None)
+    Ok(if carried::text(Path::new(&loaded.source().name)).is_some() {
+        source::attest(&loaded, answer, &call.site, None)
     } else {
         answer
     })

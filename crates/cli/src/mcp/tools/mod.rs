@@ -7,8 +7,9 @@ mod what_if;
 
 use super::answer::Answer;
 use super::input::{Input, Kind, Parameter};
-use crate::Result;
-use faultlab_scenario::sandbox;
+use super::source::limits;
+use crate::{Result, progress};
+use faultlab_ops::{Cancellation, Control};
 use serde_json::{Map, Value, json};
 use std::time::Instant;
 
@@ -27,12 +28,19 @@ pub(super) struct Call {
     /// The address of the site, with a slash at its end.
     pub(super) site: String,
     pub(super) search_until: Instant,
+    /// Stops this call, and no other.
+    pub(super) cancellation: Cancellation,
 }
 
 impl Call {
-    /// Whether a search may go on.
-    fn has_time(&self) -> bool {
-        Instant::now() < self.search_until && !sandbox::is_stopped()
+    /// The control of an operation that has no result before its end.
+    fn control(&self) -> Control<'_> {
+        Control::default().with_limits(limits()).with_cancellation(self.cancellation.clone())
+    }
+
+    /// The same for a search, which ends in time to report what it has found.
+    fn search_control(&self) -> Control<'_> {
+        self.control().with_progress(|_| progress::stop_if(Instant::now() >= self.search_until))
     }
 }
 

@@ -2,32 +2,37 @@
 
 use super::Call;
 use super::runs::with_run;
+use crate::Result;
 use crate::mcp::answer::Answer;
-use crate::mcp::input::parsed;
-use crate::mcp::source::Source;
-use crate::{Result, capacity, impact};
+use crate::mcp::source;
+use faultlab_core::engine::Span;
+use faultlab_ops as ops;
 
 pub(super) fn impact(call: &Call) -> Result<Answer> {
-    let loaded = Source::of(&call.input)?.load()?;
-    let options = call.input.options(&["for", "cures"]);
-    let arguments = parsed(&options, std::slice::from_ref(&loaded.source.file))?;
-    let (text, worst) = impact::summary(&loaded.subject()?, &*loaded.written, &arguments)?;
-    let answer = Answer::new(&text).with("Command", &loaded.command("impact", &options));
-    Ok(match worst {
-        Some(worst) => with_run(answer, call, "Worst case", &Source::kept("worst", &worst)?.load()?),
-        None => with_run(answer, call, "As written", &loaded),
-    })
+    let loaded = source::of(&call.input)?;
+    let mut options = ops::impact::Options::default();
+    options.lasts = call.input.parsed("for", |text| text.parse::<Span>().map_err(|error| error.to_string()))?;
+    options.cures = call.input.number("cures").map_or(options.cures, |cures| cures.try_into().unwrap_or(usize::MAX));
+    let ranking = ops::impact(&loaded, &options, &mut call.control())?;
+    let command = source::command(&loaded, "impact", &call.input.options(&["for", "cures"]));
+    let answer = Answer::new(&crate::impact::report::text(&ranking, None, false)).with("Command", &command);
+    let Some(worst) = ranking.rows.first() else { return with_run(answer, call, "As written", &loaded) };
+    let mut document = ranking.worst_case(worst)?;
+    document.0.insert("title".into(), crate::impact::report::failure(worst).into());
+    with_run(answer, call, "Worst case", &source::load(source::in_memory("worst", &document.text(&[]))?)?)
 }
 
 pub(super) fn capacity(call: &Call) -> Result<Answer> {
-    let loaded = Source::of(&call.input)?.load()?;
-    let options = call.input.options(&["vary", "seeds"]);
-    let arguments = parsed(&options, std::slice::from_ref(&loaded.source.file))?;
-    let (text, failure) = capacity::summary(loaded.subject()?, &*loaded.written, &arguments)?;
-    let answer = Answer::new(&text).with("Command", &loaded.command("capacity", &options));
-    let Some((changes, seed)) = failure else { return Ok(with_run(answer, call, "As written", &loaded)) };
-    let mut beyond = loaded.source;
-    beyond.set.extend(changes);
+    let loaded = source::of(&call.input)?;
+    let mut options = ops::capacity::Options::default();
+    options.vary = call.input.text("vary").map(str::to_owned);
+    options.seeds = call.input.number("seeds").map_or(options.seeds, |seeds| seeds.try_into().unwrap_or(u32::MAX));
+    let findings = ops::capacity(&loaded, &options, &mut call.control())?;
+    let command = source::command(&loaded, "capacity", &call.input.options(&["vary", "seeds"]));
+    let answer = Answer::new(&crate::capacity::report::text(&findings, None, None)).with("Command", &command);
+    let Some((changes, seed)) = findings.first_failure() else { return with_run(answer, call, "As written", &loaded) };
+    let mut beyond = loaded.source().clone();
+    beyond.changes.extend(changes);
     beyond.seed = Some(seed);
-    Ok(with_run(answer, call, "Failure", &beyond.load()?))
+    with_run(answer, call, "Failure", &source::load(beyond)?)
 }

@@ -27,6 +27,7 @@ mod seeds;
 mod settings;
 mod trials;
 
+use super::parallel::cores;
 use draft::Draft;
 use faultlab_check::{PropertyStatus, former};
 use faultlab_core::engine::Time;
@@ -203,11 +204,6 @@ pub(crate) fn shrink_to(
         finished: !search.stopped,
     };
     Ok((shrunk, search.cost))
-}
-
-/// How many threads can run at once. In WebAssembly that is one.
-pub(crate) fn cores() -> usize {
-    std::thread::available_parallelism().map_or(1, usize::from)
 }
 
 /// A property that broke.

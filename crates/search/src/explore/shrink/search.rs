@@ -1,8 +1,9 @@
 //! A search under way: the best candidate so far, and the ways in which a pass proposes better ones.
 
 use super::draft::{self, Draft};
-use super::trials::{self, Trial};
+use super::trials::{Trial, Tried};
 use super::{Budget, Cost, Found, Progress, Size, end};
+use crate::explore::parallel;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_scenario::{Document, RunOptions, RunReport};
 use std::ops::{ControlFlow, Range};
@@ -94,19 +95,21 @@ impl<'a> Search<'a> {
         let (trial, best) = (self.trial, self.best.clone());
         let before = std::mem::take(&mut self.tried);
         let attempt = |place| {
-            let candidate = change(place, &best);
+            let candidate = change(place as usize, &best);
             let digest = candidate.digest();
             if before.contains(&digest) { None } else { trial.run(candidate, digest) }
         };
         let mut now = OrderedSet::new();
         let mut taken = None;
-        trials::in_order(places, self.jobs, &attempt, &mut |place, tried| {
+        let is_accepted = |tried: &Option<Tried>| tried.as_ref().is_some_and(|tried| tried.accepted.is_some());
+        let places = places.start as u64..places.end as u64;
+        parallel::until_hit(places, self.jobs, &attempt, is_accepted, &mut |place, tried| {
             let Some(tried) = tried.filter(|tried| now.insert(tried.digest)) else { return ControlFlow::Continue(()) };
             if let Some((draft, found)) = tried.accepted {
                 self.best = draft;
                 self.found = found;
                 self.accepted += 1;
-                taken = Some(place);
+                taken = Some(place as usize);
             }
             self.count(tried.events);
             work = work.saturating_sub(SETUP + tried.events);

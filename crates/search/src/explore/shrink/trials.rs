@@ -5,13 +5,7 @@
 
 use super::draft::{self, Draft};
 use super::{Found, broken};
-use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_scenario::{AnyPattern, Awaited, Cutoff};
-use std::ops::{ControlFlow, Range};
-use std::panic::{self, AssertUnwindSafe};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc;
-use std::thread;
 
 /// What candidates are held against.
 #[derive(Clone, Copy)]
@@ -47,57 +41,4 @@ impl Trial<'_> {
         let accepted = broken.map(|broken| (candidate, Found::new(broken, &report)));
         Some(Tried { digest, events: report.stats.events, accepted })
     }
-}
-
-/// Tries the candidates at these places, and tells `hear` of them in order until it breaks. It must break at an accepted one.
-pub(super) fn in_order(
-    places: Range<usize>,
-    jobs: usize,
-    attempt: &(dyn Fn(usize) -> Option<Tried> + Sync),
-    hear: &mut dyn FnMut(usize, Option<Tried>) -> ControlFlow<()>,
-) {
-    let jobs = jobs.min(places.len());
-    if jobs <= 1 {
-        for place in places {
-            if hear(place, attempt(place)).is_break() {
-                break;
-            }
-        }
-        return;
-    }
-    let next = AtomicUsize::new(places.start);
-    let attempt_next = || {
-        let place = Some(next.fetch_add(1, Ordering::Relaxed)).filter(|place| *place < places.end)?;
-        // A panic counts only if one thread would have come to this candidate too.
-        let tried = panic::catch_unwind(AssertUnwindSafe(|| attempt(place)));
-        if matches!(tried, Ok(Some(Tried { accepted: Some(_), .. }))) {
-            next.fetch_max(places.end, Ordering::Relaxed);
-        }
-        Some((place, tried))
-    };
-    thread::scope(|scope| {
-        // The other threads stop when the receiver is dropped.
-        let (sender, receiver) = mpsc::channel();
-        let mut done = OrderedMap::new();
-        let mut threads = 1;
-        for (refused, place) in places.clone().enumerate() {
-            // The more candidates were refused in a row, the likelier it is that the next ones are needed.
-            if threads < jobs.min(refused + 2) {
-                let sender = sender.clone();
-                scope.spawn(move || std::iter::from_fn(attempt_next).try_for_each(|tried| sender.send(tried).ok()));
-                threads += 1;
-            }
-            let tried = loop {
-                if let Some(tried) = done.remove(&place) {
-                    break tried;
-                }
-                let ready = receiver.try_recv().ok().or_else(attempt_next);
-                let (place, tried) = ready.unwrap_or_else(|| receiver.recv().expect("this thread has a sender"));
-                done.insert(place, tried);
-            };
-            if hear(place, tried.unwrap_or_else(|panic| panic::resume_unwind(panic))).is_break() {
-                return;
-            }
-        }
-    });
 }

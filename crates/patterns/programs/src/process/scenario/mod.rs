@@ -139,6 +139,10 @@ impl AnyScenario for Scenario {
         if self.tape.stop().is_some() { without_bounds(report) } else { report }
     }
 
+    fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
+        Some(Box::new(pattern::Candidates(&self.file)))
+    }
+
     /// A run that is cut off leaves a part of a tape, so it gets a tape of its own.
     fn run_until(&self, seed: u64, cutoff: Cutoff) -> RunReport {
         self.reseeded(seed).inner.run_until(seed, cutoff)

@@ -61,7 +61,7 @@ fn load(name: &str, text: &str) -> Result<Scenario, ScenarioError> {
 
 /// Reads only scenarios that ask no more of the same program than this file does. With another environment, a stricter isolation
 /// level or no time to converge, a correct program would fail too.
-struct Candidates<'a>(&'a File);
+pub(super) struct Candidates<'a>(pub(super) &'a File);
 
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
@@ -72,13 +72,5 @@ impl AnyPattern for Candidates<'_> {
             return Ok(Box::new(scenario));
         }
         Err(ScenarioError::new(name, text, vec![Problem::new(0..0, "the candidate asks more of the program", None)]))
-    }
-}
-
-impl Scenario {
-    /// The pattern with which to shrink this scenario.
-    #[doc(hidden)]
-    pub fn candidates(&self) -> impl AnyPattern {
-        Candidates(&self.file)
     }
 }

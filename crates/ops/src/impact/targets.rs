@@ -1,7 +1,7 @@
 //! What can fail in an architecture, and in which ways.
 
 use super::cures::Cure;
-use crate::what_if::get;
+use crate::changes::get;
 use faultlab_core::sim::names;
 use faultlab_scenario::AnyScenario;
 use toml::{Table, Value};
@@ -9,18 +9,26 @@ use toml::{Table, Value};
 /// The proxies of a mesh that all services share. They are a service that the file does not list.
 const SHARED_PROXY: &str = "mesh-proxy";
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fault {
+/// How a target fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Fault {
+    /// Its work takes many times as long.
     Slow,
+    /// It answers every request with an error.
     Errors,
+    /// It crashes, and starts again.
     Crash,
+    /// No message reaches it or leaves it.
     CutOff,
 }
 
 impl Fault {
-    pub(super) const ALL: [Self; 4] = [Self::Slow, Self::Errors, Self::Crash, Self::CutOff];
+    /// The faults that each target gets.
+    pub const ALL: &[Self] = &[Self::Slow, Self::Errors, Self::Crash, Self::CutOff];
 
-    pub(super) fn name(self) -> &'static str {
+    /// Its name in tables and in JSON.
+    pub fn name(self) -> &'static str {
         match self {
             Self::Slow => "slow",
             Self::Errors => "errors",
@@ -30,7 +38,7 @@ impl Fault {
     }
 
     /// What happens to a target, to follow its name.
-    pub(super) fn verb(self) -> &'static str {
+    pub fn verb(self) -> &'static str {
         match self {
             Self::Slow => "is slow",
             Self::Errors => "returns errors",
@@ -51,38 +59,67 @@ impl Fault {
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scope {
-    /// One of so many instances of a service.
+/// How much of the system a target is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Scope {
+    /// One instance of a service.
     Instance {
+        /// How many instances the service has.
         of: usize,
     },
     /// All instances of a service at once.
     Service {
+        /// How many there are.
         of: usize,
     },
+    /// The instances of all services in one zone.
     Zone,
 }
 
+impl Scope {
+    /// `instance`, `service` or `zone`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Instance { .. } => "instance",
+            Self::Service { .. } => "service",
+            Self::Zone => "zone",
+        }
+    }
+
+    /// How many instances the service has, unless this is a zone.
+    pub fn instances(self) -> Option<usize> {
+        match self {
+            Self::Instance { of } | Self::Service { of } => Some(of),
+            Self::Zone => None,
+        }
+    }
+}
+
 /// Nodes that fail together.
-#[derive(Clone)]
-pub(super) struct Target {
-    pub(super) name: String,
-    pub(super) scope: Scope,
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Target {
+    /// The name of the instance, the service or the zone.
+    pub name: String,
+    /// Which of these it is.
+    pub scope: Scope,
     /// The services that are affected, each with the number of its instances.
     pub(super) services: Vec<(String, usize)>,
     /// The nodes, as a selector names them.
     pub(super) nodes: Vec<String>,
-    /// The name of its scenario file.
-    pub(super) file: String,
+    /// A name for its scenario file, which no other target has.
+    pub file: String,
 }
 
 impl Target {
-    pub(super) fn is_service(&self) -> bool {
+    /// Whether it is a whole service.
+    pub fn is_service(&self) -> bool {
         matches!(self.scope, Scope::Service { .. })
     }
 
-    pub(super) fn label(&self) -> String {
+    /// Its name with its scope, such as `shop-1 (1 of 3)`.
+    pub fn label(&self) -> String {
         let name = &self.name;
         match self.scope {
             Scope::Instance { of: 1 } => format!("{name} (only instance)"),
@@ -165,4 +202,23 @@ fn services(file: &Table, all: &[String]) -> Vec<Service> {
         Service { name: name.to_owned(), running: running.map_or(nodes.len(), |running| running as usize), nodes }
     };
     named.into_iter().map(service).filter(|service| !service.nodes.is_empty()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_service_has_its_own_nodes_and_not_those_of_a_longer_name() {
+        let file = toml::toml! {
+            [config.services]
+            db = { instances = 2 }
+            db2 = {}
+        };
+        // An autoscaler may start the third instance.
+        let found = services(&file, &["db-1", "db-2", "db-3", "db2", "users"].map(str::to_owned));
+        let found: Vec<_> =
+            found.iter().map(|service| (&*service.name, service.running, service.nodes.join(" "))).collect();
+        assert_eq!(found, [("db", 2, "db-1 db-2 db-3".to_owned()), ("db2", 1, "db2".to_owned())]);
+    }
 }

@@ -2,14 +2,14 @@
 //!
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
-use super::Arguments;
+use super::Options;
 use super::targets::{Fault, Target};
-use crate::Result;
-use crate::output::Failure;
-use crate::what_if::{Normal, Subject, get};
+use crate::changes::get;
+use crate::what_if::{Normal, Subject};
+use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span, SpanRange};
 use faultlab_core::sim::{End, Stats};
-use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
+use faultlab_scenario::{RunOptions, RunReport};
 use std::sync::OnceLock;
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
@@ -25,8 +25,8 @@ const LONGEST: Span = Span::from_secs(24 * 3_600);
 /// For how many lengths of the fault a system is watched that does not recover at once.
 const WATCHED: u64 = 6;
 
+#[derive(Debug)]
 pub(super) struct Experiment {
-    pub(super) title: String,
     /// The file without faults, and with a steady load.
     pub(super) subject: Subject,
     /// The rate at the peak of the file's curve, if it has one.
@@ -40,25 +40,27 @@ pub(super) struct Experiment {
 }
 
 /// What a failure cost.
-#[derive(Clone, Copy)]
-pub(super) struct Loss {
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Loss {
     /// Requests that would have succeeded without it.
-    pub(super) lost: u64,
+    pub lost: u64,
     /// How many requests succeed in the time of the fault if the system is healthy.
     of: u64,
     /// How long after the fault clients saw a healthy system again; `None` if they did not.
-    pub(super) recovery: Option<Span>,
-    pub(super) p99: Option<Span>,
+    pub recovery: Option<Span>,
+    /// The 99th percentile of the latency of the requests that succeeded.
+    pub p99: Option<Span>,
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
     /// False if the run was stopped at its limit of events.
-    pub(super) is_complete: bool,
+    pub is_complete: bool,
 }
 
 impl Loss {
-    /// The share of the requests during the fault. It is above the whole if the outage outlasts the fault.
-    pub(super) fn per_mille(&self) -> u64 {
+    /// The lost requests, in thousandths of those during the fault. It is above the whole if the outage outlasts the fault.
+    pub fn per_mille(&self) -> u64 {
         (self.lost * 1_000).div_ceil(self.of.max(1))
     }
 
@@ -66,7 +68,8 @@ impl Loss {
         self.lost * 1_000_000 > self.of * u64::from(share.as_ppm())
     }
 
-    pub(super) fn is_lasting(&self) -> bool {
+    /// Whether the system had not recovered when the run ended.
+    pub fn is_lasting(&self) -> bool {
         self.is_complete && self.recovery.is_none()
     }
 
@@ -78,19 +81,24 @@ impl Loss {
         (self.is_lasting(), self.lost)
     }
 
-    pub(super) fn is_better_than(&self, other: &Self) -> bool {
+    /// Whether it ends an outage that lasts in the other, or saves at least a fifth of its lost requests.
+    pub fn is_better_than(&self, other: &Self) -> bool {
         let saves = self.is_lasting() == other.is_lasting() && self.lost * 5 <= other.lost * 4 && other.lost > 0;
         self.is_complete && (saves || other.is_lasting() && !self.is_lasting())
     }
 }
 
 impl Experiment {
-    pub(super) fn new(subject: &Subject, scenario: &dyn AnyScenario, arguments: &Arguments) -> Result<Self> {
+    pub(super) fn new(subject: &Subject, options: &Options) -> Result<Self> {
         let peak = subject.curve().into_iter().map(|(_, rate)| rate).max();
         let subject = subject.without(LEFT_OUT).with(&peak.map_or(Vec::new(), |peak| subject.at_rate(peak)))?;
-        let mut lasts = arguments.lasts.unwrap_or(USUAL);
+        let mut lasts = options.lasts.unwrap_or(USUAL);
         if !(Span::from_millis(100)..=LONGEST).contains(&lasts) {
-            return Err(Failure::input(format!("a fault cannot last {lasts}"), "choose --for from 100ms to 24h"));
+            return Err(Error::input(format!("a fault cannot last {lasts}"), "choose --for from 100ms to 24h"));
+        }
+        if !(2..=1_000).contains(&options.slow) {
+            let message = format!("an instance cannot be {} times slower", options.slow);
+            return Err(Error::input(message, "choose --slow from 2 to 1000"));
         }
         let run = |lasts: Span| {
             let scenario = subject.read(&[duration(lasts.times(2))]);
@@ -98,32 +106,22 @@ impl Experiment {
         };
         let mut healthy = run(lasts)?;
         let arrive = healthy.stats.invoked / 2;
-        if arguments.lasts.is_none() && arrive < FEWEST {
+        if options.lasts.is_none() && arrive < FEWEST {
             lasts = lasts.times(FEWEST.div_ceil(arrive.max(1)));
             healthy = run(lasts)?;
         }
-        let file = arguments.file.display();
+        let file = &subject.name;
         if healthy.end == End::EventLimit {
             let help = "lower the rate or --for, or raise the limit: --set limits.events=100000000";
-            return Err(Failure::input(format!("{file}: even a run without faults reaches its limit of events"), help));
+            return Err(Error::input(format!("{file}: even a run without faults reaches its limit of events"), help));
         }
         if healthy.stats.ok * 2 <= healthy.stats.invoked {
             let Stats { ok, invoked, .. } = healthy.stats;
             let message = format!("{file}: only {ok} of {invoked} requests succeed without any fault");
-            return Err(Failure::input(message, "mend that first: `faultlab run` names the service that fails"));
+            return Err(Error::input(message, "mend that first: `faultlab run` names the service that fails"));
         }
-        let title = scenario.title().to_owned();
         let normal = Normal::of(&healthy);
-        Ok(Self {
-            title,
-            subject,
-            peak,
-            lasts,
-            slow: arguments.slow,
-            healthy,
-            healthy_for_long: OnceLock::new(),
-            normal,
-        })
+        Ok(Self { subject, peak, lasts, slow: options.slow, healthy, healthy_for_long: OnceLock::new(), normal })
     }
 
     /// When the fault begins.
@@ -196,4 +194,25 @@ impl Experiment {
 
 pub(super) fn duration(length: Span) -> String {
     format!("duration=\"{length}\"")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn loss(lost: u64, recovers: bool) -> Loss {
+        let recovery = recovers.then_some(Span::ZERO);
+        Loss { lost, of: 1_000, recovery, p99: None, retries: 0, duration: USUAL, is_complete: true }
+    }
+
+    #[test]
+    fn a_cure_helps_if_it_brings_recovery_or_saves_a_fifth() {
+        assert!(loss(80, true).is_better_than(&loss(100, true)));
+        assert!(!loss(81, true).is_better_than(&loss(100, true)));
+        assert!(loss(900, true).is_better_than(&loss(100, false)));
+        assert!(!loss(1, false).is_better_than(&loss(100, true)));
+        assert!(!loss(0, true).is_better_than(&loss(0, true)));
+        // A run that was stopped early has lost little, and shows nothing.
+        assert!(!Loss { is_complete: false, ..loss(0, true) }.is_better_than(&loss(100, true)));
+    }
 }

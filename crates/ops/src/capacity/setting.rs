@@ -1,27 +1,42 @@
 //! The setting that a search changes, as a whole number.
 
 use super::search::rounded;
-use crate::Result;
-use crate::files::changes;
-use crate::numbers::thousands;
-use crate::output::Failure;
-use crate::what_if::{Subject, get};
+use crate::changes::{self, get};
+use crate::what_if::Subject;
+use crate::{Error, Result};
+use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_scenario::{Limit, RunReport};
 use toml::Value;
 
 /// What a number counts.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unit {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Unit {
+    /// Things, such as instances.
     Count,
+    /// A rate, in thousandths of a request a second.
     Millihertz,
+    /// A length of time.
     Nanoseconds,
+    /// A share.
     PartsPerMillion,
 }
 
 impl Unit {
+    /// Its name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Count => "count",
+            Self::Millihertz => "millihertz",
+            Self::Nanoseconds => "ns",
+            Self::PartsPerMillion => "ppm",
+        }
+    }
+
     /// Reads a number with its unit.
-    pub(super) fn read(text: &str) -> Option<(Self, u64)> {
+    #[doc(hidden)]
+    pub fn read(text: &str) -> Option<(Self, u64)> {
         let count = || text.parse().ok().map(|count| (Self::Count, count));
         let rate = || text.parse().ok().map(|rate: Rate| (Self::Millihertz, rate.as_millihertz()));
         let time = || text.parse().ok().map(|time: Span| (Self::Nanoseconds, time.as_nanos()));
@@ -29,7 +44,8 @@ impl Unit {
         count().or_else(rate).or_else(time).or_else(share)
     }
 
-    pub(super) fn of(limit: Limit) -> (Self, u64) {
+    #[doc(hidden)]
+    pub fn of(limit: Limit) -> (Self, u64) {
         match limit {
             Limit::Count(count) => (Self::Count, count),
             Limit::Time(time) => (Self::Nanoseconds, time.as_nanos()),
@@ -38,7 +54,7 @@ impl Unit {
     }
 
     /// A number as a scenario file says it.
-    pub(super) fn write(self, value: u64) -> String {
+    pub fn write(self, value: u64) -> String {
         match self {
             Self::Count => value.to_string(),
             Self::Millihertz => rate(value).to_string(),
@@ -47,12 +63,14 @@ impl Unit {
         }
     }
 
-    pub(super) fn show(self, value: u64) -> String {
+    /// The same for a reader: a count has separators.
+    pub fn show(self, value: u64) -> String {
         if self == Self::Count { thousands(value) } else { self.write(value) }
     }
 
     /// The unit of a chart's axis.
-    pub(super) fn axis(self) -> &'static str {
+    #[doc(hidden)]
+    pub fn axis(self) -> &'static str {
         match self {
             Self::Count => "",
             Self::Millihertz => " a second",
@@ -62,7 +80,8 @@ impl Unit {
     }
 
     /// A number in thousandths of that unit.
-    pub(super) fn thousandths(self, value: u64) -> u64 {
+    #[doc(hidden)]
+    pub fn thousandths(self, value: u64) -> u64 {
         match self {
             Self::Count => value.saturating_mul(1_000),
             Self::Millihertz => value,
@@ -76,12 +95,16 @@ pub(super) fn rate(millihertz: u64) -> Rate {
     format!("{}.{:03}/s", millihertz / 1_000, millihertz % 1_000).parse().unwrap_or(Rate::per_second(0))
 }
 
-pub(super) struct Setting {
+/// The setting that a search changes.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Setting {
     /// Its key, or `None` for the rate of requests.
-    pub(super) key: Option<String>,
-    pub(super) unit: Unit,
+    pub key: Option<String>,
+    /// What its values count.
+    pub unit: Unit,
     /// Its value in the file.
-    pub(super) start: u64,
+    pub start: u64,
 }
 
 impl Setting {
@@ -101,11 +124,11 @@ impl Setting {
             let help = format!(
                 "name a setting as in config.services.shop.instances, and give it a first value: --set {key}=1"
             );
-            return Err(Failure::input(format!("--vary {key}: the file does not have this setting"), help));
+            return Err(Error::input(format!("--vary {key}: the file does not have this setting"), help));
         };
         let Some((unit, start)) = read(value) else {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
-            return Err(Failure::input(message, "name one number; a key within a table follows a dot"));
+            return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
         Ok(Self { key: Some(key.to_owned()), unit, start })
     }
@@ -136,5 +159,19 @@ fn read(value: &Value) -> Option<(Unit, u64)> {
         Value::Integer(count) => Some((Unit::Count, u64::try_from(*count).ok()?)),
         Value::String(text) => Unit::read(text),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_value_reads_back_as_it_was_written() {
+        for unit in [Unit::Count, Unit::Millihertz, Unit::Nanoseconds, Unit::PartsPerMillion] {
+            for value in [1, 999, 1_500, 123_000, 1_000_000] {
+                assert_eq!(Unit::read(&unit.write(value)), Some((unit, value)));
+            }
+        }
     }
 }

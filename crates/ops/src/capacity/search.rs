@@ -1,17 +1,26 @@
 //! Finds the value at which a condition stops holding: first in growing steps, then by bisection.
 
 /// Which values a condition holds for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Side {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Side {
+    /// Those up to a limit, as with a rate.
     Below,
+    /// Those from a limit on, as with a number of instances.
     Above,
 }
 
 /// What a search found.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Edge {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Edge {
     /// The condition holds at one value, and fails at the next one that was tried.
-    Between { holds: u64, fails: u64 },
+    Between {
+        /// The limit.
+        holds: u64,
+        /// The nearest value beyond it.
+        fails: u64,
+    },
     /// It holds at all values that were tried, and this was the last.
     Always(u64),
     /// It holds at none.
@@ -19,14 +28,16 @@ pub(super) enum Edge {
 }
 
 impl Edge {
-    pub(super) fn holds(self) -> Option<u64> {
+    /// The limit, if there is one.
+    pub fn holds(self) -> Option<u64> {
         match self {
             Self::Between { holds, .. } => Some(holds),
             Self::Always(_) | Self::Never(_) => None,
         }
     }
 
-    pub(super) fn side(self) -> Option<Side> {
+    /// On which side of the limit the condition holds.
+    pub fn side(self) -> Option<Side> {
         match self {
             Self::Between { holds, fails } => Some(if holds < fails { Side::Below } else { Side::Above }),
             Self::Always(_) | Self::Never(_) => None,
@@ -94,4 +105,32 @@ fn bisect(mut holds: u64, mut fails: u64, probe: Probe) -> Edge {
 pub(super) fn rounded(value: u64) -> u64 {
     let unit = 10_u64.pow(value.checked_ilog10().unwrap_or(0).saturating_sub(2));
     value.saturating_add(unit / 2) / unit * unit
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The law of a search: the true limit lies between its two values, and these are close together.
+    #[test]
+    fn the_edge_encloses_the_true_limit_from_any_start() {
+        for limit in [1, 7, 99, 100, 1_234, 56_789] {
+            for start in [limit / 50 + 1, limit, limit * 50] {
+                for side in [None, Some(Side::Below)] {
+                    let found = edge(start, 100, side, &mut |value| Some(value <= limit));
+                    let Some(Edge::Between { holds, fails }) = found else { panic!("{limit} from {start}: {found:?}") };
+                    assert!(holds <= limit && limit < fails, "{limit} from {start}: {found:?}");
+                    assert!(fails - holds <= (holds / PRECISION).max(1), "{limit} from {start}: {found:?}");
+                }
+            }
+        }
+        assert_eq!(edge(2, 100, None, &mut |value| Some(value >= 5)), Some(Edge::Between { holds: 5, fails: 4 }));
+    }
+
+    #[test]
+    fn a_search_that_meets_no_edge_claims_no_limit() {
+        assert_eq!(edge(8, 100, Some(Side::Below), &mut |value| (value <= 40).then_some(true)), Some(Edge::Always(32)));
+        assert_eq!(edge(8, 100, Some(Side::Below), &mut |_| Some(false)), Some(Edge::Never(0)));
+        assert_eq!(edge(8, 100, None, &mut |_| None), None);
+    }
 }

@@ -8,7 +8,7 @@ use faultlab_scenario::RunReport;
 const SAMPLE: u64 = 50;
 
 /// How a healthy run went. A *good* request is one that succeeded and was not slow.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Normal {
     /// Twice the 99th percentile of the latency: a request that takes longer is slow.
     slow: Span,

@@ -2,15 +2,19 @@
 
 use super::experiment::{Experiment, Loss};
 use super::targets::{Scope, Target};
-use crate::what_if::get;
+use crate::changes::get;
 use faultlab_core::engine::Span;
 use faultlab_scenario::Document;
 use toml::{Table, Value};
 
-pub(super) struct Cure {
-    pub(super) name: &'static str,
+/// A change of the system that may help against a failure.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Cure {
+    /// What it is, such as `a breaker`.
+    pub name: &'static str,
     /// Lines of TOML, which `--set` takes too.
-    pub(super) changes: Vec<String>,
+    pub changes: Vec<String>,
     /// The services that get another instance.
     pub(super) enlarged: Vec<String>,
 }
@@ -163,4 +167,26 @@ fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
 /// Whether a name such as `orders/pay` is the service or one of its endpoints.
 fn belongs(name: &str, service: &str) -> bool {
     name.split('/').next() == Some(service)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cure_changes_the_calls_to_a_service_and_its_endpoints_and_no_others() {
+        let file = toml::toml! {
+            [config.services]
+            shop = { calls = ["db2", ["db/read", { to = "db", retries = 2 }]] }
+            mail = { calls = ["db2"] }
+        };
+        let changes = in_services(&file, "db", &[("breaker", 5.into())]);
+        let expected = toml::toml! {
+            [config.services]
+            shop = { calls = ["db2", [{ to = "db/read", breaker = 5 }, { to = "db", retries = 2, breaker = 5 }]] }
+            mail = { calls = ["db2"] }
+        };
+        assert_eq!(changes.len(), 1);
+        assert_eq!(crate::changes::applied(file, &changes), Ok(expected));
+    }
 }

@@ -1,60 +1,17 @@
 //! The questions that are answered by a search, each under several seeds.
 
-use super::search::{self, Edge, Side};
+use super::answer::{Answer, Search, Trial};
+use super::search::{self, Side};
 use super::setting::{self, Setting};
 use crate::what_if::{Normal, Subject};
+use crate::{Control, Result};
 use faultlab_check::{PROGRESS, SETTLING};
-use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Rate, Span};
 use faultlab_core::sim::End;
-use faultlab_scenario::{RunOptions, RunReport, Status};
-use faultlab_search::explore::parallel;
-use indicatif::ProgressBar;
+use faultlab_scenario::{PropertyReport, RunOptions, RunReport, Status};
 
 /// A search does not lower the rate to fewer requests than this in a run. So few could meet an objective by chance.
 const FEWEST: u64 = 100;
-
-/// A run of a search.
-pub(super) struct Trial {
-    pub(super) value: u64,
-    pub(super) report: RunReport,
-}
-
-/// The search of one seed.
-pub(super) struct Search {
-    pub(super) seed: u64,
-    /// `None` if not even the first run could be judged.
-    pub(super) edge: Option<Edge>,
-    pub(super) trials: Vec<Trial>,
-}
-
-impl Search {
-    pub(super) fn run_at(&self, value: u64) -> Option<&RunReport> {
-        self.trials.iter().find(|trial| trial.value == value).map(|trial| &trial.report)
-    }
-}
-
-/// The searches of all seeds.
-pub(super) struct Answer(pub(super) Vec<Search>);
-
-impl Answer {
-    /// The last value at which the condition held, for each seed that has one, in ascending order.
-    pub(super) fn limits(&self) -> Vec<(u64, &Search)> {
-        let mut limits: Vec<_> = self.0.iter().filter_map(|search| Some((search.edge?.holds()?, search))).collect();
-        limits.order_by_key(|(limit, _)| *limit);
-        limits
-    }
-
-    pub(super) fn median(&self) -> Option<(u64, &Search)> {
-        let limits = self.limits();
-        limits.get(limits.len().saturating_sub(1) / 2).copied()
-    }
-
-    pub(super) fn interval(&self) -> Option<(u64, u64)> {
-        let limits = self.limits();
-        Some((limits.first()?.0, limits.last()?.0))
-    }
-}
 
 /// Runs a value with a seed, and tells whether the condition held.
 type Try<'t> = &'t (dyn Fn(u64, u64) -> Option<(bool, RunReport)> + Sync);
@@ -66,55 +23,69 @@ pub(super) struct Question<'q> {
     pub(super) attempt: Try<'q>,
 }
 
-pub(super) struct Searcher<'s> {
+pub(super) struct Searcher<'s, 'c> {
     pub(super) seeds: Vec<u64>,
-    pub(super) jobs: usize,
-    pub(super) bar: &'s ProgressBar,
+    /// How many runs all searches have made so far.
+    pub(super) runs: usize,
+    pub(super) control: &'s mut Control<'c>,
 }
 
-impl Searcher<'_> {
+impl Searcher<'_, '_> {
     /// The first seed doubles its way to the edge. The others begin there with small steps, which saves half of their runs.
-    pub(super) fn answer(&self, questions: &[Question]) -> Vec<Answer> {
+    pub(super) fn answer(&mut self, questions: &[Question]) -> Result<Vec<Answer>> {
+        let seeds = self.seeds.clone();
         let first = |number: usize| {
             let Question { start, side, attempt } = questions[number];
-            self.search(self.seeds[0], (start, 100), side, attempt)
+            search(seeds[0], (start, 100), side, attempt)
         };
-        let firsts = parallel::map(questions.len(), self.jobs, first);
-        let others = self.seeds.len() - 1;
+        let firsts = self.search_all(questions.len(), &first)?;
+        let mut others = Vec::new();
+        for (question, first) in firsts.iter().enumerate() {
+            let Some((limit, side)) = first.edge.and_then(|edge| Some((edge.holds()?, edge.side()))) else { continue };
+            others.extend(seeds[1..].iter().map(|seed| (question, *seed, limit, side)));
+        }
         let other = |number: usize| {
-            let edge = firsts[number / others].edge?;
-            let seed = self.seeds[1 + number % others];
-            Some(self.search(seed, (edge.holds()?, 2), edge.side(), questions[number / others].attempt))
+            let (question, seed, limit, side) = others[number];
+            search(seed, (limit, 2), side, questions[question].attempt)
         };
-        let mut rest = parallel::map(questions.len() * others, self.jobs, other).into_iter();
-        firsts
-            .into_iter()
-            .map(|first| Answer([first].into_iter().chain(rest.by_ref().take(others).flatten()).collect()))
-            .collect()
+        let mut answers: Vec<Answer> = firsts.into_iter().map(|first| Answer(vec![first])).collect();
+        for (search, (question, ..)) in self.search_all(others.len(), &other)?.into_iter().zip(&others) {
+            answers[*question].0.push(search);
+        }
+        Ok(answers)
     }
 
-    fn search(&self, seed: u64, (start, step): (u64, u64), side: Option<Side>, attempt: Try) -> Search {
-        let mut trials = Vec::new();
-        let edge = search::edge(start, step, side, &mut |value| {
-            self.bar.inc(1);
-            let (holds, report) = attempt(value, seed)?;
-            trials.push(Trial { value, report });
-            Some(holds)
-        });
-        Search { seed, edge, trials }
+    fn search_all(&mut self, count: usize, search: &(dyn Fn(usize) -> Search + Sync)) -> Result<Vec<Search>> {
+        let mut searches = Vec::new();
+        self.control.each(count, search, &mut |control, search| {
+            self.runs += search.trials.len();
+            searches.push(search);
+            control.step(self.runs, None)
+        })?;
+        Ok(searches)
     }
+}
+
+fn search(seed: u64, (start, step): (u64, u64), side: Option<Side>, attempt: Try) -> Search {
+    let mut trials = Vec::new();
+    let edge = search::edge(start, step, side, &mut |value| {
+        let (holds, report) = attempt(value, seed)?;
+        trials.push(Trial { value, report });
+        Some(holds)
+    });
+    Search { seed, edge, trials }
 }
 
 /// What of `[expect]` a run does not meet.
 pub(super) fn unmet(run: &RunReport) -> impl Iterator<Item = &str> {
     let bounds = run.expectations.iter().filter(|bound| bound.status == Status::Unmet).map(|bound| &*bound.name);
-    let properties = run.properties.iter().filter(|property| property.status == Status::Unmet);
-    bounds.chain(properties.map(|property| property.judged.claim.name).filter(|name| is_expected(name)))
+    let properties = expected_properties(run).filter(|property| property.status == Status::Unmet);
+    bounds.chain(properties.map(|property| property.judged.claim.name))
 }
 
-/// Whether `[expect]` has asked for this property, by `settles_within` or `settle`.
-pub(super) fn is_expected(property: &str) -> bool {
-    [PROGRESS.name, SETTLING.name].contains(&property)
+/// The properties that `[expect]` has asked for, by `settles_within` or `settle`.
+pub(super) fn expected_properties(run: &RunReport) -> impl Iterator<Item = &PropertyReport> {
+    run.properties.iter().filter(|property| [PROGRESS.name, SETTLING.name].contains(&property.judged.claim.name))
 }
 
 /// Whether `[expect]` holds with this value of the setting.
@@ -127,12 +98,17 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
 }
 
 /// An overload for the first quarter of a run, and a lower rate after it.
-pub(super) struct Overload {
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Overload {
     subject: Subject,
     normal: Normal,
-    pub(super) peak: Rate,
-    pub(super) lasts: Span,
-    pub(super) watched: Span,
+    /// The rate of the overload.
+    pub peak: Rate,
+    /// How long it lasts.
+    pub lasts: Span,
+    /// How long the system then has to recover.
+    pub watched: Span,
 }
 
 impl Overload {

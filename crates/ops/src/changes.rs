@@ -1,6 +1,15 @@
 //! Changes to the settings of a scenario file, written as `KEY=VALUE`.
 
+use crate::Error;
 use toml::{Table, Value};
+
+/// The table of a scenario's text, with these changes.
+pub fn table_of(text: &str, changes: &[String]) -> Result<Table, Error> {
+    let file = toml::from_str(text).map_err(|error: toml::de::Error| {
+        Error::input(format!("--set cannot change this file: {}", error.message()), "edit the file instead")
+    })?;
+    applied(file, changes).map_err(Error::BadChange)
+}
 
 /// The file with these changes, or the first change that cannot be made and the reason.
 pub fn applied(file: Table, changes: &[String]) -> Result<Table, String> {
@@ -49,7 +58,16 @@ pub fn keys(key: &str) -> Option<Vec<String>> {
     Some(keys)
 }
 
-/// The value under these keys. A number is a place in a list, from 0 on.
+/// The value under these keys. A number is an index into a list, from 0 on.
+pub(crate) fn get<'t>(table: &'t Table, keys: &[&str]) -> Option<&'t Value> {
+    let (first, rest) = keys.split_first()?;
+    rest.iter().try_fold(table.get(*first)?, |value, key| match value {
+        Value::Array(list) => list.get(key.parse::<usize>().ok()?),
+        _ => value.get(key),
+    })
+}
+
+/// The same to change it.
 fn find<'v>(value: &'v mut Value, keys: &[String]) -> Option<&'v mut Value> {
     keys.iter().try_fold(value, |value, key| match value {
         Value::Table(table) => table.get_mut(key),

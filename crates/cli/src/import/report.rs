@@ -1,0 +1,113 @@
+//! What the user is told about an import: what was left out, what was guessed, and how well the scenario fits.
+
+use crate::layout::{FACT, fact, wrapped};
+use crate::numbers::{count, short};
+use crate::output::{DOUBTFUL, styled};
+use faultlab_core::engine::Span;
+use faultlab_import::Imported;
+use faultlab_ops::import::{Comparison, Effect, Import, Measure, Trials, Verification};
+use std::fmt::Write as _;
+
+/// With fewer recorded requests, the p99 is that of a single one.
+const FEW: u64 = 100;
+
+/// How many notes and skipped files are shown. The scenario has all notes.
+const NOTES: usize = 12;
+const SKIPPED: usize = 5;
+
+/// What was read, and what was not.
+pub(crate) fn notes(Import { imported, skipped, .. }: &Import) -> String {
+    let notes = imported.notes();
+    let mut noted: Vec<String> = notes.iter().take(NOTES).map(|note| wrapped(note, FACT)).collect();
+    noted.extend((notes.len() > NOTES).then(|| format!("The scenario has {} more as comments.", notes.len() - NOTES)));
+    let mut refused: Vec<String> = skipped.iter().take(SKIPPED).map(|file| wrapped(&file.to_string(), FACT)).collect();
+    refused.extend((skipped.len() > SKIPPED).then(|| format!("and {} more", skipped.len() - SKIPPED)));
+    let between = format!("\n{FACT}");
+    [
+        fact("Imported", &count(imported.services() as u64, "service")),
+        fact("Notes", &noted.join(&between)),
+        fact("Skipped", &refused.join(&between)),
+    ]
+    .concat()
+}
+
+/// What was guessed and, if the scenario was verified, how well it fits.
+pub(crate) fn checks(imported: &Imported, verification: Option<&Verification>) -> String {
+    let Some(Verification { trials, comparison, .. }) = verification else { return guesses(imported, "") };
+    let guessed = match trials {
+        Some(trials) => tried(imported, trials),
+        None => guesses(imported, " At this load it takes too long to try which of them matters."),
+    };
+    let checked = match comparison {
+        Some(comparison) => compared(comparison),
+        None if imported.recorded().is_none() => String::new(),
+        None => fact("Not checked", "At this load it takes too long to compare the scenario with the recording."),
+    };
+    guessed + &checked
+}
+
+fn guesses(imported: &Imported, remark: &str) -> String {
+    let assumed: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
+    fact("Guessed", &wrapped(&format!("{}.{remark}", assumed.join("; ")), FACT))
+}
+
+/// How much each guess changes what happens when a service is slow.
+fn tried(imported: &Imported, trials: &Trials) -> String {
+    let mut table = format!("if {} is 20 times slower for 10 of 15 seconds:", imported.slowed());
+    let mut row = |assumed: &str, otherwise: &str, failed: &str, p99: &str| {
+        let _ = write!(table, "\n{FACT}{assumed:35}{otherwise:21}{failed:>7}{p99:>9}");
+    };
+    row("guess", "tried instead", "failed", "p99");
+    row("all as imported", "", &percent(trials.usual.errors), &time(trials.usual.p99));
+    for (guess, seen) in &trials.guesses {
+        row(&guess.assumed, guess.otherwise, &percent(seen.errors), &time(seen.p99));
+    }
+    let sentence = match trials.most_important() {
+        Some((guess, effect)) => {
+            let what = if effect == Effect::Errors { "how many requests fail" } else { "the p99" };
+            format!("Check this guess first, because it changes {what} most: {}.", guess.assumed)
+        }
+        None => "None of these changes the answer by itself.".to_owned(),
+    };
+    fact("Guessed", &format!("{table}\n{FACT}{}", wrapped(&sentence, FACT)))
+}
+
+/// What was recorded beside what the scenario does.
+fn compared(comparison: &Comparison) -> String {
+    let Comparison { recorded, simulated, .. } = comparison;
+    let rate = |rate: f64| if rate < 100.0 { format!("{rate:.1}/s") } else { format!("{rate:.0}/s") };
+    let rows = [
+        (Measure::Rate, "rate", recorded.rate.map_or("-".to_owned(), rate), rate(simulated.rate)),
+        (Measure::Errors, "errors", percent(recorded.errors), percent(simulated.errors)),
+        (Measure::P50, "p50", time(recorded.p50), time(simulated.p50)),
+        (Measure::P99, "p99", time(recorded.p99), time(simulated.p99)),
+    ];
+    let mut table = format!("{:8}{:>10}{:>11}", "", "recorded", "simulated");
+    let mut differing = Vec::new();
+    for (measure, name, recorded, simulated) in rows {
+        let differs = comparison.differs(measure);
+        let mark = if differs { format!("  {}", styled(DOUBTFUL, "differs")) } else { String::new() };
+        let _ = write!(table, "\n{FACT}{name:8}{recorded:>10}{simulated:>11}{mark}");
+        differing.extend(differs.then_some(name));
+    }
+    let mut text = fact("Checked", &table);
+    if !differing.is_empty() {
+        let cure = match recorded.requests {
+            Some(requests) if requests < FEW => {
+                format!("It rests on only {}: import some hundred.", count(requests, "request"))
+            }
+            _ => "Correct the scenario before you trust its answers.".to_owned(),
+        };
+        let warning = format!("the scenario differs from the recording in {}. {cure}", differing.join(", "));
+        let _ = writeln!(text, "{}: {}", styled(DOUBTFUL, "warning"), wrapped(&warning, "         "));
+    }
+    text
+}
+
+fn time(span: Option<Span>) -> String {
+    span.map_or("-".to_owned(), short)
+}
+
+fn percent(share: f64) -> String {
+    format!("{:.1}%", share * 100.0)
+}

@@ -1,0 +1,92 @@
+//! What the searches for one limit found.
+
+use super::Edge;
+use super::question::unmet;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_report::graph::Service;
+use faultlab_scenario::RunReport;
+
+/// A run of a search.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Trial {
+    /// The value of the setting.
+    pub value: u64,
+    /// What came of it.
+    pub report: RunReport,
+}
+
+impl Trial {
+    /// The names of the bounds and properties in `[expect]` that it does not meet.
+    pub fn unmet(&self) -> impl Iterator<Item = &str> {
+        unmet(&self.report)
+    }
+
+    /// The service that limits the run, if the scenario is one of services.
+    pub fn bottleneck(&self) -> Option<&Service> {
+        self.report.graph()?.bottleneck()
+    }
+}
+
+/// The search of one seed.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Search {
+    /// The seed of all its runs.
+    pub seed: u64,
+    /// `None` if not even the first run could be judged.
+    pub edge: Option<Edge>,
+    /// Its runs, in the order in which they were made.
+    pub trials: Vec<Trial>,
+}
+
+impl Search {
+    pub(super) fn trial_at(&self, value: u64) -> Option<&Trial> {
+        self.trials.iter().find(|trial| trial.value == value)
+    }
+}
+
+/// The searches for one limit.
+#[derive(Debug)]
+pub struct Answer(pub(super) Vec<Search>);
+
+impl Answer {
+    /// One search for each seed. If the first finds no limit, it is the only one.
+    pub fn searches(&self) -> &[Search] {
+        &self.0
+    }
+
+    /// What the first search found.
+    pub fn edge(&self) -> Option<Edge> {
+        self.0[0].edge
+    }
+
+    /// The last value at which the condition held, for each seed that has one, in ascending order.
+    pub fn limits(&self) -> Vec<(u64, &Search)> {
+        let mut limits: Vec<_> = self.0.iter().filter_map(|search| Some((search.edge?.holds()?, search))).collect();
+        limits.order_by_key(|(limit, _)| *limit);
+        limits
+    }
+
+    /// The median of the [`limits`](Self::limits), which is the answer in one number.
+    pub fn median(&self) -> Option<(u64, &Search)> {
+        let limits = self.limits();
+        limits.get(limits.len().saturating_sub(1) / 2).copied()
+    }
+
+    /// The lowest and the highest of the [`limits`](Self::limits).
+    pub fn interval(&self) -> Option<(u64, u64)> {
+        let limits = self.limits();
+        Some((limits.first()?.0, limits.last()?.0))
+    }
+
+    /// The first run beyond the limit, or the file's own if no value meets the objective.
+    pub fn failing(&self) -> Option<&Trial> {
+        let search = self.median().map_or(&self.0[0], |(_, search)| search);
+        match search.edge? {
+            Edge::Between { fails, .. } => search.trial_at(fails),
+            Edge::Never(_) => search.trials.first(),
+            Edge::Always(_) => None,
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! The highest rate at which a scenario meets its objective.
+//!
+//! A `search` changes one `setting` until `[expect]` stops holding. Each `question` is such a search under several seeds: without faults,
+//! with the faults of the file, and after an overload. Each has an `answer`.
+
+mod answer;
+mod question;
+mod search;
+mod setting;
+
+pub use answer::{Answer, Search, Trial};
+pub use question::Overload;
+pub use search::{Edge, Side};
+pub use setting::{Setting, Unit};
+
+use crate::what_if::{SERVICES, Subject};
+use crate::{Control, Error, Loaded, Result};
+use faultlab_check::Verdict;
+use faultlab_core::sim::End;
+use faultlab_scenario::RunReport;
+use question::{Question, Searcher};
+
+/// The tables of a file that disturb the system.
+const FAULTS: &[&str] = &["fault", "nemesis"];
+
+/// What is searched.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// A setting to search in place of the rate, such as `config.services.shop.instances`.
+    pub vary: Option<String>,
+    /// With how many seeds each search is made, from 1 to 1,000. The default is 3.
+    pub seeds: u32,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { vary: None, seeds: 3 }
+    }
+}
+
+/// Up to which value of a setting the objective holds.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Capacity {
+    /// The setting that was searched. All values are in its unit.
+    pub setting: Setting,
+    /// The run of the file as it is, but without faults.
+    pub written: RunReport,
+    /// The limit without faults.
+    pub healthy: Answer,
+    /// The limit with the faults of the file, if it has any.
+    pub faulty: Option<Answer>,
+    /// For the rate of `services`: an overload, and the rate to which the load must fall before the system recovers from it.
+    pub recovery: Option<(Overload, Answer)>,
+    subject: Subject,
+}
+
+impl Capacity {
+    /// An objective that no value meets is violated.
+    pub fn verdict(&self) -> Verdict {
+        let edges: Vec<_> = self.faulty.iter().chain([&self.healthy]).map(Answer::edge).collect();
+        match edges.iter().any(|edge| matches!(edge, Some(Edge::Never(_)))) {
+            true => Verdict::Fail,
+            false if edges.contains(&None) => Verdict::Unknown,
+            false => Verdict::Pass,
+        }
+    }
+
+    /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file.
+    pub fn first_failure(&self) -> Option<(Vec<String>, u64)> {
+        let trial = self.faulty.as_ref().unwrap_or(&self.healthy).failing()?;
+        Some((self.setting.changes(&self.subject, trial.value)?, trial.report.seed))
+    }
+
+    /// The properties that belong to the objective, beside the bounds in the `expectations` of [`written`](Self::written).
+    pub fn expected_properties(&self) -> impl Iterator<Item = &'static str> {
+        question::expected_properties(&self.written).map(|property| property.judged.claim.name)
+    }
+}
+
+/// Searches the rate of requests, or another setting, for the value at which the scenario stops meeting its `[expect]`.
+///
+/// # Errors
+/// If the scenario has no objective, the setting is no number, an option is out of range, or the caller stops the operation.
+pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Capacity> {
+    control.perform_on(loaded, |loaded, control| {
+        if !(1..=1_000).contains(&options.seeds) {
+            let message = format!("a search cannot have {} seeds", options.seeds);
+            return Err(Error::input(message, "choose --seeds from 1 to 1000"));
+        }
+        control.step(0, None)?;
+        let faulty = Subject::of(loaded)?;
+        let healthy = faulty.without(FAULTS);
+        let written = healthy.run(&[], None)?;
+        check_objective(&faulty.name, &written)?;
+        let setting = match &options.vary {
+            Some(key) => Setting::named(&faulty, key)?,
+            None => Setting::rate(&faulty, &written),
+        };
+        // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
+        faulty.read(&setting.changes(&faulty, setting.start).unwrap_or_default())?;
+
+        let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
+        let mut searcher = Searcher { seeds, runs: 0, control };
+        let has_faults = FAULTS.iter().any(|table| faulty.written.contains_key(*table));
+        let side = setting.key.is_none().then_some(Side::Below);
+        let without = |value, seed| question::objective(&healthy, &setting, value, seed);
+        let with = |value, seed| question::objective(&faulty, &setting, value, seed);
+        let mut questions = vec![Question { start: setting.start, side, attempt: &without }];
+        questions.extend(has_faults.then_some(Question { start: setting.start, side, attempt: &with }));
+        let mut answers = searcher.answer(&questions)?.into_iter();
+        let first = answers.next().expect("there is a first question");
+        let is_load = setting.key.is_none() && written.pattern == SERVICES;
+        let recovery = if is_load { recovery(&healthy, &first, &mut searcher)? } else { None };
+        Ok(Capacity { setting, written, healthy: first, faulty: answers.next(), recovery, subject: faulty })
+    })
+}
+
+/// Refuses a file that gives a search nothing to go by.
+fn check_objective(file: &str, written: &RunReport) -> Result<()> {
+    if written.expectations.is_empty() && question::expected_properties(written).next().is_none() {
+        let help = "add [expect] with success_rate = \">= 99.9%\" and latency_p99 = \"<= 300ms\", or give a bound with \
+                    --set 'expect.success_rate=>= 99.9%'";
+        return Err(Error::input(format!("{file} has no objective, so it has no capacity"), help));
+    }
+    if written.end == End::EventLimit {
+        let help = "shorten its duration, or raise the limit: --set limits.events=100000000";
+        return Err(Error::input(format!("{file}: the run reaches its limit of events"), help));
+    }
+    Ok(())
+}
+
+/// The rate to which the load must fall. Above the capacity the question has no meaning, so the search ends there.
+fn recovery(healthy: &Subject, answer: &Answer, searcher: &mut Searcher) -> Result<Option<(Overload, Answer)>> {
+    let Some((capacity, search)) = answer.median() else { return Ok(None) };
+    let overload = search.trial_at(capacity).and_then(|trial| Overload::new(healthy, capacity, &trial.report));
+    let Some(overload) = overload else { return Ok(None) };
+    let recovers = |rate, seed| (rate <= capacity).then(|| overload.recovers(rate, seed)).flatten();
+    let answer = searcher.answer(&[Question { start: capacity, side: Some(Side::Below), attempt: &recovers }])?.pop();
+    Ok(answer.map(|answer| (overload, answer)))
+}

@@ -1,0 +1,25 @@
+//! One run of a scenario.
+
+use crate::{Control, Loaded, Result};
+use faultlab_scenario::{RunOptions, RunReport};
+
+/// What a run keeps.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Options {
+    /// Whether the report has the trace, which failure cards, charts and the run explorer need.
+    pub trace: bool,
+}
+
+/// Runs the [plan](Loaded::plan) of a scenario, and measures its call graph if its pattern has one.
+///
+/// # Errors
+/// If the limits forbid the scenario, or the caller stops the run.
+pub fn run(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<RunReport> {
+    control.perform_on(loaded, |loaded, control| {
+        control.step(0, Some(1))?;
+        let report = loaded.plan().run_with_graph(&RunOptions { seed: None, trace: options.trace });
+        control.step(1, Some(1))?;
+        Ok(report)
+    })
+}

@@ -1,0 +1,37 @@
+//! The smallest scenario that still breaks the same property.
+
+use crate::{Control, Error, Loaded, Progress, Result};
+use faultlab_search::explore::shrink::{self, Budget, Shrunk};
+
+/// What must still break, and what the search may cost.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// The property that must still break: by default the one that breaks first.
+    pub property: Option<String>,
+    /// The most candidates that are run.
+    pub runs: u32,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { property: None, runs: Budget::default().runs }
+    }
+}
+
+/// Removes settings, faults, operations and nodes from the [plan](Loaded::plan) of a scenario for as long as it still fails.
+///
+/// # Errors
+/// If the plan does not break the property, the limits forbid the scenario, or the token is cancelled.
+pub fn shrink(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Shrunk> {
+    control.perform_on(loaded, |loaded, control| {
+        let plan = loaded.plan();
+        let stricter = plan.shrinking_pattern();
+        let pattern = stricter.as_deref().unwrap_or(loaded.pattern());
+        let threads = control.limits.threads;
+        let budget = Budget { runs: options.runs };
+        let mut watch = |progress: &shrink::Progress| control.report(Progress::Shrinking(progress)).is_continue();
+        let found = shrink::shrink_on(threads, pattern, &*plan, options.property.as_deref(), budget, &mut watch);
+        found.map(|(shrunk, _)| shrunk).map_err(Error::Shrink)
+    })
+}

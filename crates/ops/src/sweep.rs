@@ -1,0 +1,107 @@
+//! Many seeds of a scenario, each with settings and faults of its own.
+
+use crate::{Control, Loaded, Progress, Result};
+use faultlab_check::Verdict;
+use faultlab_core::engine::digest::Digest;
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::sweep::Sweep;
+use faultlab_search::explore::tally::{Example, Subject, Summary, Tally};
+use std::ops::{ControlFlow, Range};
+
+/// Which seeds are run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// All seeds of the sweep: by default the first thousand.
+    pub seeds: Range<u64>,
+    /// The shares of the classes of plans, in place of the pattern's own.
+    pub mix: Option<Mix>,
+    /// Whether the sweep ends at its first failure.
+    pub fail_fast: bool,
+    /// To continue a sweep: what its first seeds came to. Those are not run again.
+    pub earlier: Tally,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { seeds: 0..1_000, mix: None, fail_fast: false, earlier: Tally::default() }
+    }
+}
+
+/// What a sweep found.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Swept {
+    /// What broke and how often, and what was measured.
+    pub tally: Tally,
+    /// Whether the callback ended the sweep before its last seed or, with `fail_fast`, before its first failure.
+    pub was_interrupted: bool,
+    subject: Subject,
+}
+
+impl Swept {
+    /// The verdict. It is no pass unless seeds were run, and none was left out.
+    pub fn verdict(&self) -> Verdict {
+        match self.tally.verdict() {
+            Verdict::Pass if self.was_interrupted || self.tally.verdicts().seeds == 0 => Verdict::Unknown,
+            verdict => verdict,
+        }
+    }
+
+    /// The failure with the lowest seed, and the property that broke first in it.
+    pub fn first_failure(&self) -> Option<(&str, &Example)> {
+        let properties = self.tally.properties().iter();
+        let examples = properties.filter_map(|(name, property)| Some((name.as_str(), property.first.as_ref()?)));
+        examples.min_by_key(|(_, example)| example.seed)
+    }
+
+    /// All numbers, with confidence intervals.
+    pub fn summary(&self) -> Summary {
+        Summary { verdict: self.verdict(), ..self.tally.summary(&self.subject) }
+    }
+}
+
+/// Draws a plan for each seed and runs it. The seed and the class of the source play no part.
+///
+/// A sweep checks properties only, because bounds in `[expect]` apply to the unchanged file.
+///
+/// # Errors
+/// If the limits forbid the scenario, or the token is cancelled.
+pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Swept> {
+    control.perform_on(loaded, |loaded, control| {
+        let Options { seeds, fail_fast, .. } = options;
+        let scenario = loaded.scenario();
+        let mix = options.mix.unwrap_or_else(|| Mix::of(loaded.pattern()));
+        let orders = loaded.source().orders;
+        let sweep = Sweep { scenario, mix, orders, jobs: control.limits.threads };
+        let next_seed = |tally: &Tally| seeds.start.saturating_add(tally.verdicts().seeds);
+        let is_over = |tally: &Tally| next_seed(tally) >= seeds.end || (*fail_fast && tally.verdicts().failed > 0);
+        let announce = |tally: &Tally, control: &mut Control| {
+            if is_over(tally) {
+                return ControlFlow::Break(());
+            }
+            let seed = next_seed(tally);
+            control.report(Progress::Seed { seed, class: mix.class(seed), so_far: tally.verdicts() })
+        };
+
+        let mut tally = options.earlier.clone();
+        if announce(&tally, control).is_continue() {
+            sweep.run(next_seed(&tally)..seeds.end, &|| false, &mut |outcome| {
+                control.report(Progress::Outcome(&outcome))?;
+                tally.add(&outcome);
+                announce(&tally, control)
+            });
+        }
+
+        let subject = Subject {
+            pattern: scenario.pattern().into(),
+            title: scenario.title().into(),
+            file_digest: format!("{:032x}", Digest::of(&scenario.document().text(&[]))),
+            mix: mix.to_string(),
+            order: orders.to_string(),
+            from: seeds.start,
+            seeds: seeds.end.saturating_sub(seeds.start),
+        };
+        Ok(Swept { was_interrupted: !is_over(&tally), tally, subject })
+    })
+}

@@ -1,0 +1,86 @@
+//! What `impact` and `capacity` share: they run a user's scenario many times, each time with other settings.
+//!
+//! A change is written as for `--set`. So the user can repeat every run, and paste every change into the file.
+
+mod normal;
+
+pub(super) use normal::Normal;
+
+use crate::changes::{self, get};
+use crate::{Cancellation, Error, Loaded, Result, load_table};
+use faultlab_core::engine::{Rate, Span};
+use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
+use std::fmt;
+use toml::{Table, Value};
+
+/// The pattern that describes architectures.
+pub(super) const SERVICES: &str = "services";
+
+/// A scenario that is run with changes.
+#[derive(Clone)]
+pub(super) struct Subject {
+    /// The name of its file.
+    pub(super) name: String,
+    pattern: &'static dyn AnyPattern,
+    /// The file in the user's own words, without its variants.
+    pub(super) written: Table,
+    /// The same as Faultlab writes it: with the defaults of each service, and with the points of a curve in place of its file.
+    pub(super) complete: Table,
+}
+
+impl fmt::Debug for Subject {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+impl Subject {
+    pub(super) fn of(loaded: &Loaded) -> Result<Self> {
+        let source = loaded.source();
+        let mut written =
+            changes::table_of(&loaded.text(), &Vec::from_iter(source.seed.map(|seed| format!("seed={seed}"))))?;
+        written.remove("variants");
+        let complete = loaded.scenario().document().0;
+        Ok(Self { name: source.name.clone(), pattern: loaded.pattern(), written, complete })
+    }
+
+    /// The same without these tables.
+    pub(super) fn without(&self, tables: &[&str]) -> Self {
+        let mut subject = self.clone();
+        subject.written.retain(|name, _| !tables.contains(&name));
+        subject
+    }
+
+    pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
+        let written = changes::table_of(&Document(self.written.clone()).text(&[]), changes)?;
+        Ok(Self { written, ..self.clone() })
+    }
+
+    pub(super) fn read(&self, changes: &[String]) -> Result<Box<dyn AnyScenario>> {
+        // Reading can take longer than the run, so a search that is cancelled must not go on with it.
+        if Cancellation::current().is_cancelled() {
+            return Err(Error::Cancelled);
+        }
+        Ok(load_table(&[self.pattern], &self.name, &self.with(changes)?.written, changes)?.0)
+    }
+
+    pub(super) fn run(&self, changes: &[String], seed: Option<u64>) -> Result<RunReport> {
+        Ok(self.read(changes)?.run(&RunOptions { seed, trace: false }))
+    }
+
+    /// The points of the load's curve; none if the load is steady.
+    pub(super) fn curve(&self) -> Vec<(Span, Rate)> {
+        let points = get(&self.complete, &["workload", "curve"]).and_then(Value::as_table);
+        let point = |(time, rate): (&String, &Value)| Some((time.parse().ok()?, rate.as_str()?.parse().ok()?));
+        points.into_iter().flatten().filter_map(point).collect()
+    }
+
+    /// The changes that make clients ask at a steady rate.
+    pub(super) fn at_rate(&self, rate: Rate) -> Vec<String> {
+        let said = |keys: &[&str]| get(&self.written, keys).is_some();
+        let mut changes = vec![format!("workload.pace.rate={rate}")];
+        changes.extend(said(&["workload", "pace", "think"]).then(|| "workload.pace.think=".to_owned()));
+        changes.extend(said(&["workload", "curve"]).then(|| "workload.curve=".to_owned()));
+        changes
+    }
+}

@@ -1,0 +1,143 @@
+//! The operations as a program calls them: their results, limits, progress and cancellation.
+
+use faultlab::check::Verdict;
+use faultlab::check::exhaustive;
+use faultlab::engine::Span;
+use faultlab::ops::{self, Cancellation, Control, Error, Limits, Loaded, Progress, Source};
+use faultlab::patterns;
+use faultlab::sim::End;
+use faultlab_api::Simulator;
+use serde_json::{Value, json};
+use std::ops::ControlFlow;
+use std::sync::mpsc;
+
+// ANCHOR: impact
+#[test]
+fn the_database_is_the_only_single_point_of_failure() -> ops::Result<()> {
+    let shop = r#"
+        title = "A shop"
+        pattern = "services"
+        [config.services]
+        shop = { instances = 2, time = "2ms", calls = ["db"] }
+        db = { time = "1ms" }
+        [workload]
+        pace = { rate = "50/s" }
+    "#;
+    let loaded = ops::load(patterns::ALL, Source::new("shop.toml", shop), &Limits::default())?;
+    let mut options = ops::impact::Options::default();
+    options.lasts = Some(Span::from_secs(2));
+    options.cures = 0;
+    let ranking = ops::impact(&loaded, &options, &mut Control::default())?;
+    assert_eq!(ranking.single_points(), ["db"]);
+    Ok(())
+}
+// ANCHOR_END: impact
+
+/// One worker that needs 10 ms can answer 100 requests a second.
+const SHOP: &str = r#"
+title = "One worker"
+pattern = "services"
+duration = "4s"
+[config.services]
+shop = { workers = 1, time = "10ms" }
+[workload]
+pace = { rate = "40/s" }
+[expect]
+latency_p99 = "<= 100ms"
+"#;
+
+const LOSSY: &str =
+    "title = 'Lossy'\npattern = 'echo'\nduration = '2s'\nconfig.delivery = 'at-least-once'\nnetwork.loss = '30%'\n";
+
+fn load(text: &str, changes: &[&str]) -> Loaded {
+    let mut source = Source::new("test.toml", text);
+    source.changes = changes.iter().map(|change| change.to_string()).collect();
+    ops::load(patterns::ALL, source, &Limits::default()).unwrap()
+}
+
+fn limited(change: impl FnOnce(&mut Limits)) -> Control<'static> {
+    let mut limits = Limits::default();
+    change(&mut limits);
+    Control::default().with_limits(limits)
+}
+
+#[test]
+fn a_capacity_is_below_the_bottleneck_and_the_browser_gets_the_same() {
+    let mut options = ops::capacity::Options::default();
+    options.seeds = 2;
+    let found = ops::capacity(&load(SHOP, &[]), &options, &mut limited(|limits| limits.threads = 3)).unwrap();
+    let (millihertz, _) = found.healthy.median().unwrap();
+    assert!((40_000..=105_000).contains(&millihertz), "{millihertz}");
+
+    let ask =
+        |request: Value| Simulator::new(patterns::ALL).answer(&request.to_string(), &mut |_| true).parse::<Value>();
+    let answer = ask(json!({ "do": "capacity", "source": { "text": SHOP }, "seeds": 2 })).unwrap();
+    assert_eq!(answer["summary"]["without_faults"]["limit"], millihertz);
+    let answer = ask(json!({ "do": "impact", "source": { "text": SHOP }, "for": "1s", "cures": 0 })).unwrap();
+    assert_eq!(answer["summary"]["single_points_of_failure"], json!(["shop"]));
+}
+
+#[test]
+fn a_sweep_that_is_interrupted_and_continued_finds_what_a_whole_one_does() {
+    let lossy = load(LOSSY, &[]);
+    let mut options = ops::sweep::Options::default();
+    options.seeds = 5..25;
+    let whole = ops::sweep(&lossy, &options, &mut limited(|limits| limits.threads = 1)).unwrap();
+    let mut until_seed_12 = Control::default().with_progress(|progress| match progress {
+        Progress::Outcome(outcome) if outcome.seed == 12 => ControlFlow::Break(()),
+        _ => ControlFlow::Continue(()),
+    });
+    let part = ops::sweep(&lossy, &options, &mut until_seed_12).unwrap();
+    assert_eq!((part.was_interrupted, part.tally.verdicts().seeds), (true, 7));
+    options.earlier = part.tally;
+    let rest = ops::sweep(&lossy, &options, &mut limited(|limits| limits.threads = 3)).unwrap();
+    assert_eq!((rest.was_interrupted, rest.summary()), (false, whole.summary()));
+    assert_eq!(whole.verdict(), Verdict::Fail);
+}
+
+#[test]
+fn limits_hold_for_a_scenario_that_was_loaded_without_them() {
+    let shop = load(SHOP, &[]);
+    let run = |mut control| ops::run(&shop, &ops::run::Options::default(), &mut control);
+    let report = run(limited(|limits| limits.events = 100)).unwrap();
+    assert_eq!((report.end, report.verdict, report.stats.events), (End::EventLimit, Verdict::Unknown, 100));
+    assert!(matches!(run(limited(|limits| limits.bytes = 10)), Err(Error::TooLarge(10))));
+    assert_eq!(run(Control::default()).unwrap().verdict, Verdict::Pass);
+}
+
+/// Each of these would take hours.
+#[test]
+fn a_token_stops_its_own_operation_and_no_other() {
+    let endless = load(SHOP, &["duration=10000h", "limits.events=1000000000000"]);
+    let raft = load("title = 'Raft'\npattern = 'raft'\n", &[]);
+    let mut rising = exhaustive::Options::default();
+    rising.raise_bounds = true;
+    let mut long_faults = ops::impact::Options::default();
+    long_faults.lasts = Some(Span::from_secs(24 * 3_600));
+    type Operation<'a> = &'a (dyn Fn(&mut Control) -> Option<Error> + Sync);
+    let operations: [Operation; 6] = [
+        &|control| ops::run(&endless, &Default::default(), control).err(),
+        &|control| ops::sweep(&endless, &Default::default(), control).err(),
+        &|control| ops::shrink(&endless, &Default::default(), control).err(),
+        &|control| ops::check(&raft, &rising, control).err(),
+        &|control| ops::impact(&endless, &long_faults, control).err(),
+        &|control| ops::capacity(&endless, &Default::default(), control).err(),
+    ];
+    let short = || ops::run(&load(SHOP, &[]), &Default::default(), &mut Control::default()).unwrap().digest;
+    let digest = short();
+    for operation in operations {
+        let token = Cancellation::default();
+        let (begun, has_begun) = mpsc::channel();
+        std::thread::scope(|scope| {
+            let running = scope.spawn(|| {
+                begun.send(()).unwrap();
+                operation(&mut Control::default().with_cancellation(token.clone()))
+            });
+            has_begun.recv().unwrap();
+            let before = short();
+            token.cancel();
+            assert_eq!([before, short()], [digest; 2]);
+            assert!(matches!(running.join().unwrap(), Some(Error::Cancelled)));
+        });
+    }
+}
