@@ -69,7 +69,9 @@ struct Ledger(Vec<(Property, Option<PropertyStatus>)>);
 #[doc(hidden)]
 pub fn properties_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Property> {
     let mut claims = Vec::new();
-    monitors.iter().for_each(|monitor| claims.append(&mut monitor.claims()));
+    for monitor in monitors {
+        claims.append(&mut monitor.claims());
+    }
     claims
 }
 
@@ -85,13 +87,11 @@ pub const NO_PANIC: Property = Property {
 impl<P: Protocol> Judge<P> {
     /// A judge with these monitors.
     pub fn new(monitors: Vec<Box<dyn Monitor<P>>>) -> Self {
-        let watch = |monitor: Box<dyn Monitor<P>>| Watch {
-            claims: Ledger::new(monitor.claims()),
-            interest: monitor.interest(),
-            monitor,
-        };
-        let monitors = monitors.into_iter().map(watch).collect();
-        Self { monitors, constant: Vec::new(), awaited: Interest::ALL, findings: Findings::default() }
+        let mut watches = Vec::with_capacity(monitors.len());
+        for monitor in monitors {
+            watches.push(Watch { claims: Ledger::new(monitor.claims()), interest: monitor.interest(), monitor });
+        }
+        Self { monitors: watches, constant: Vec::new(), awaited: Interest::ALL, findings: Findings::default() }
     }
 
     /// Looks at the world after an event. Returns the properties that broke just now, with what was seen.

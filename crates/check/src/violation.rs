@@ -5,8 +5,8 @@
 //! to the event in question and looked at there. A run without violations, or one that need not be explained, has no
 //! extra cost.
 
-use faultlab_core::actor::Protocol;
 use faultlab_core::actor::line::{self, Line};
+use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
@@ -61,28 +61,79 @@ pub struct OpenOperation {
 
 /// Which handled event left each of these records, by its number.
 pub fn events_of<P: Protocol>(mut world: World<P>, records: &BTreeSet<RecordId>) -> BTreeMap<RecordId, u64> {
+    map_records(records, &mut |record| {
+        while world.last_record() < record && world.step().is_some() {}
+        world.stats().events
+    })
+}
+
+/// The part of [`events_of`] that is compiled once.
+fn map_records(records: &BTreeSet<RecordId>, event_of: &mut dyn FnMut(RecordId) -> u64) -> BTreeMap<RecordId, u64> {
     let mut events = BTreeMap::new();
     for record in records {
-        while world.last_record() < *record && world.step().is_some() {}
-        events.insert(*record, world.stats().events);
+        events.insert(*record, event_of(*record));
     }
     events
+}
+
+/// A world that runs once more. Behind this trait, the code that makes scenes is compiled once for all protocols.
+trait Replayed {
+    /// Goes on until it has handled so many events, or to its end.
+    fn run_to(&mut self, events: u64);
+    fn nodes(&self) -> usize;
+    fn name(&self, node: NodeId) -> &str;
+    fn role(&self, node: NodeId) -> &'static str;
+    fn is_up(&self, node: NodeId) -> bool;
+    fn state(&self, node: NodeId) -> line::State;
+    fn open_ops(&self) -> Vec<(NodeId, OpId)>;
+}
+
+impl<P: Protocol> Replayed for World<P> {
+    fn run_to(&mut self, events: u64) {
+        while self.stats().events < events && self.step().is_some() {}
+    }
+
+    fn nodes(&self) -> usize {
+        self.len()
+    }
+
+    fn name(&self, node: NodeId) -> &str {
+        &self.info(node).name
+    }
+
+    fn role(&self, node: NodeId) -> &'static str {
+        self.node(node).role()
+    }
+
+    fn is_up(&self, node: NodeId) -> bool {
+        World::is_up(self, node)
+    }
+
+    fn state(&self, node: NodeId) -> line::State {
+        let node = self.node(node);
+        line::State::of(node.actor(), node.disk())
+    }
+
+    fn open_ops(&self) -> Vec<(NodeId, OpId)> {
+        World::open_ops(self).collect()
+    }
 }
 
 impl Scene {
     /// The scenes at the given numbers of handled events, ascending, of a run that `world` is the beginning of. A number
     /// beyond the last event stands for the end of the run, where no event made a difference.
     pub fn replay<P: Protocol>(mut world: World<P>, events: &[u64]) -> Vec<Self> {
+        Self::at_events(&mut world, events)
+    }
+
+    fn at_events(world: &mut dyn Replayed, events: &[u64]) -> Vec<Self> {
         let mut scenes = Vec::with_capacity(events.len());
-        let states = |world: &World<P>| world.ids().map(|id| State::of(world, id)).collect::<Vec<_>>();
-        let begin = states(&world);
+        let begin = State::of_all(world);
         for &event in events {
-            while world.stats().events < event - 1 && world.step().is_some() {}
-            let before = states(&world);
-            if world.stats().events < event {
-                world.step();
-            }
-            scenes.push(Self::of(&world, &begin, &before));
+            world.run_to(event - 1);
+            let before = State::of_all(world);
+            world.run_to(event);
+            scenes.push(Self::of(world, &begin, &before));
         }
         scenes
     }
@@ -93,24 +144,21 @@ impl Scene {
         changed.map(|node| (node.name.clone(), node.changes.clone())).collect()
     }
 
-    fn of<P: Protocol>(world: &World<P>, begin: &[State], before: &[State]) -> Self {
+    fn of(world: &dyn Replayed, begin: &[State], before: &[State]) -> Self {
         let node = |((id, begin), before): ((NodeId, &State), &State)| {
             let now = State::of(world, id);
             NodeScene {
-                name: world.info(id).name.clone(),
-                role: world.node(id).role(),
+                name: world.name(id).to_owned(),
+                role: world.role(id),
                 up: world.is_up(id),
                 changes: now.changes_since(before),
                 state: now.worth_telling(begin),
             }
         };
-        let open = |(client, op): (NodeId, faultlab_core::actor::OpId)| OpenOperation {
-            op: op.0,
-            client: world.info(client).name.clone(),
-        };
+        let open = |(client, op): (NodeId, OpId)| OpenOperation { op: op.0, client: world.name(client).to_owned() };
         Self {
-            nodes: world.ids().zip(begin).zip(before).map(node).collect(),
-            open: world.open_ops().map(open).collect(),
+            nodes: (0..).map(NodeId).zip(begin).zip(before).map(node).collect(),
+            open: world.open_ops().into_iter().map(open).collect(),
         }
     }
 }
@@ -123,10 +171,13 @@ struct State {
 }
 
 impl State {
-    fn of<P: Protocol>(world: &World<P>, id: NodeId) -> Self {
-        let node = world.node(id);
-        let line::State { mut lines, chosen } = line::State::of(node.actor(), node.disk());
-        let name = |id: NodeId| world.ids().nth(id.index()).map(|id| world.info(id).name.clone());
+    fn of_all(world: &dyn Replayed) -> Vec<Self> {
+        (0..world.nodes() as u32).map(|id| Self::of(world, NodeId(id))).collect()
+    }
+
+    fn of(world: &dyn Replayed, id: NodeId) -> Self {
+        let line::State { mut lines, chosen } = world.state(id);
+        let name = |id: NodeId| (id.index() < world.nodes()).then(|| world.name(id).to_owned());
         for line in &mut lines {
             line.label = named(&line.label, name).into();
             line.value = named(&line.value, name);

@@ -159,11 +159,27 @@ pub fn problem<T: PartialOrd + Display>(
 ) -> Option<SettingProblem> {
     let (floor, least, most) = (floor.first(), least.first(), most.first());
     if let Some(floor) = floor.filter(|floor| value <= floor) {
-        let message = format!("`{}` is {value}, and must be more than {floor}", path[1]);
-        return Some(SettingProblem { path: path.to_vec(), message, help: format!("choose more than {floor}") });
+        return Some(not_above(path, value, floor));
     }
     let is_low = least.is_some_and(|least| value < least);
     let is_high = most.is_some_and(|most| value > most);
+    if !is_low && !is_high {
+        return None;
+    }
+    out_of_range(path, value, least.map(|least| least as _), most.map(|most| most as _))
+}
+
+fn not_above(path: [&'static str; 2], value: &dyn Display, floor: &dyn Display) -> SettingProblem {
+    let message = format!("`{}` is {value}, and must be more than {floor}", path[1]);
+    SettingProblem { path: path.to_vec(), message, help: format!("choose more than {floor}") }
+}
+
+fn out_of_range(
+    path: [&'static str; 2],
+    value: &dyn Display,
+    least: Option<&dyn Display>,
+    most: Option<&dyn Display>,
+) -> Option<SettingProblem> {
     let (wrong, help) = match (least, most) {
         (Some(least), Some(most)) => (format!("not between {least} and {most}"), format!("choose {least} to {most}")),
         (Some(least), None) => (format!("less than {least}"), format!("choose at least {least}")),
@@ -171,7 +187,7 @@ pub fn problem<T: PartialOrd + Display>(
         (None, None) => return None,
     };
     let message = format!("`{}` is {value}, which is {wrong}", path[1]);
-    (is_low || is_high).then(|| SettingProblem { path: path.to_vec(), message, help })
+    Some(SettingProblem { path: path.to_vec(), message, help })
 }
 
 /// Draws one of the values for a plan that varies settings.

@@ -32,14 +32,10 @@ impl Deadline {
         self.look_at = world.now() + self.give_up / 2;
         let known = std::mem::take(&mut self.open);
         let bound = (self.give_up + world.slowest()).times(2);
-        let can_answer = |client| !world.is_paused(client) && world.waiting(client) == 0 && world.unsynced(client) == 0;
-        // A client that carries out one operation at a time lets the others wait. Their deadlines begin when they are the oldest.
-        let mut oldest: OrderedMap<NodeId, OpId> = OrderedMap::new();
-        for (client, op) in world.open_ops().filter(|(client, _)| can_answer(*client)) {
-            let known = oldest.entry(client).or_insert(op);
-            *known = op.min(*known);
-        }
-        for (&client, &op) in oldest.iter() {
+        for (client, op) in oldest(world.open_ops().collect()) {
+            if world.is_paused(client) || world.waiting(client) > 0 || world.unsynced(client) > 0 {
+                continue;
+            }
             let now = world.steady_clock(client);
             let since = known.get(&op).copied().unwrap_or(now);
             if now.since(since) > bound {
@@ -50,6 +46,17 @@ impl Deadline {
             self.open.insert(op, since);
         }
     }
+}
+
+/// The oldest of each client's open operations. A client that carries out one operation at a time lets the others wait, so their
+/// deadlines begin when they are the oldest.
+fn oldest(open: Vec<(NodeId, OpId)>) -> OrderedMap<NodeId, OpId> {
+    let mut oldest = OrderedMap::new();
+    for (client, op) in open {
+        let known = oldest.entry(client).or_insert(op);
+        *known = op.min(*known);
+    }
+    oldest
 }
 
 impl<P: Protocol> Monitor<P> for Deadline {

@@ -70,12 +70,17 @@ impl<P: Protocol> Monitor<P> for Settling<P> {
         if waiting.is_empty() {
             return findings.happened(NAME);
         }
-        let name = |(node, text): &(NodeId, String)| format!("{} {text}", world.info(*node).name);
-        let mut list: Vec<String> = waiting.iter().take(MOST).map(name).collect();
-        if waiting.len() > MOST {
-            list.push(format!("and {} more", waiting.len() - MOST));
-        }
+        let list = listed(&waiting, &|node| &world.info(node).name);
         let within = world.now().since(settled.since);
-        findings.broken(NAME, format!("{within} after it was healed the core has not converged: {}", list.join("; ")));
+        findings.broken(NAME, format!("{within} after it was healed the core has not converged: {list}"));
     }
+}
+
+/// The first few nodes that wait, by their names.
+fn listed<'w>(waiting: &[(NodeId, String)], name: &dyn Fn(NodeId) -> &'w str) -> String {
+    let mut list: Vec<_> = waiting.iter().take(MOST).map(|(node, text)| format!("{} {text}", name(*node))).collect();
+    if waiting.len() > MOST {
+        list.push(format!("and {} more", waiting.len() - MOST));
+    }
+    list.join("; ")
 }

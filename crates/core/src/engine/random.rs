@@ -14,8 +14,8 @@
 
 use super::time::{Span, SpanRange};
 use super::units::Share;
-use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::{Rng, SeedableRng};
 
 #[doc(hidden)]
 pub use crate::old_names::Fate;

@@ -258,7 +258,9 @@ impl<K: Numbered + Ord, V: Ord> Ord for Table<K, V> {
 impl<K: Numbered + Hash, V: Hash> Hash for Table<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_usize(self.len);
-        self.iter().for_each(|row| row.hash(state));
+        for row in self.iter() {
+            row.hash(state);
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::actor::{Actor, Protocol};
 use crate::engine::distribution::Distribution;
 use crate::engine::network::order::Order;
 use crate::engine::network::pipe::Bandwidth;
-use crate::engine::network::{LinkSettings, MAX_IN_FLIGHT};
+use crate::engine::network::{LinkSettings, MAX_IN_FLIGHT, Network};
 use crate::engine::trace::NodeInfo;
 use crate::engine::{NodeId, Span, Time};
 
@@ -17,20 +17,38 @@ pub struct Cluster<P: Protocol> {
     pub(super) members: Vec<(NodeInfo, Box<dyn Actor<P>>)>,
     /// Those that count as clients and are not asked.
     pub(super) bystanders: Vec<NodeId>,
-    pub(super) environments: Vec<NodeId>,
-    pub(super) bandwidths: Vec<(NodeId, Bandwidth)>,
+    pub(super) wiring: Wiring,
     pub(super) keeps_exchanges: bool,
+}
+
+/// What the network must know of the nodes.
+#[derive(Debug, Default)]
+pub(super) struct Wiring {
+    environments: Vec<NodeId>,
+    bandwidths: Vec<(NodeId, Bandwidth)>,
+}
+
+impl Wiring {
+    /// Sets up a new network, with the links and the order of a [`Setup`].
+    pub(super) fn connect(self, network: &mut Network, links: &[(NodeId, NodeId, LinkSettings)], order: Option<Order>) {
+        for (from, to, settings) in links {
+            network.set_link(*from, *to, settings);
+        }
+        for node in self.environments {
+            network.add_environment(node);
+        }
+        for (node, bandwidth) in self.bandwidths {
+            network.limit_node(node, bandwidth);
+        }
+        if let Some(order) = order {
+            network.set_order(order);
+        }
+    }
 }
 
 impl<P: Protocol> Default for Cluster<P> {
     fn default() -> Self {
-        Self {
-            members: Vec::new(),
-            bystanders: Vec::new(),
-            environments: Vec::new(),
-            bandwidths: Vec::new(),
-            keeps_exchanges: false,
-        }
+        Self { members: Vec::new(), bystanders: Vec::new(), wiring: Wiring::default(), keeps_exchanges: false }
     }
 }
 
@@ -63,13 +81,13 @@ impl<P: Protocol> Cluster<P> {
     /// The model checker cannot keep faults from it, so a scenario with one cannot be checked.
     pub fn environment(&mut self, name: impl Into<String>, actor: impl Actor<P>) -> NodeId {
         let id = self.bystander(name, actor);
-        self.environments.push(id);
+        self.wiring.environments.push(id);
         id
     }
 
     /// Limits a node's connection. All that it sends shares a line of this bandwidth, and all that it receives shares another.
     pub fn limit_bandwidth(&mut self, node: NodeId, bandwidth: Bandwidth) {
-        self.bandwidths.push((node, bandwidth));
+        self.wiring.bandwidths.push((node, bandwidth));
     }
 
     /// Lets monitors see the input and the effects of each step, in [`World::last_exchange`](super::World::last_exchange). The run stays

@@ -133,11 +133,21 @@ impl<P: Protocol> Host<P> {
         std::hint::black_box((self.node.id(), self.node.actor(), self.up, self.inbox.len(), self.disk.is_behind()));
     }
 
-    /// The node as selectors of faults see it.
-    pub(super) fn candidate(&self) -> Candidate<'_> {
-        let (role, present) = (self.node.role(), self.node.actor().is_present());
-        Candidate { info: &self.info, role, up: self.up, present }
+    /// Puts these effects off until the node's work is done. The first one is at the end of the list, which is empty afterwards.
+    pub(super) fn defer(&mut self, reversed: &mut Vec<Effect<P>>) {
+        while let Some(effect) = reversed.pop() {
+            self.deferred.push_back(effect);
+        }
     }
+}
+
+/// The nodes as selectors of faults see them.
+pub(super) fn candidates<P: Protocol>(hosts: &[Host<P>]) -> Vec<Candidate<'_>> {
+    let mut candidates = Vec::with_capacity(hosts.len());
+    for Host { node, info, up, .. } in hosts {
+        candidates.push(Candidate { info, role: node.role(), up: *up, present: node.actor().is_present() });
+    }
+    candidates
 }
 
 /// A node's disk: what is durable, and what is on its way.
@@ -205,14 +215,21 @@ impl<P: Protocol> Disk<P> {
     pub(super) fn end_sync_without_effect(&mut self) -> u64 {
         self.sync = None;
         let count = self.queue.end();
-        self.lied.extend((0..count).map_while(|_| self.unsynced.pop_front()));
+        for _ in 0..count {
+            let Some(write) = self.unsynced.pop_front() else { break };
+            self.lied.push(write);
+        }
         count
     }
 
-    /// Takes out what is not durable.
-    pub(super) fn crash(&mut self) -> impl Iterator<Item = Write<P>> {
+    /// Takes out what is not durable, the oldest write first.
+    pub(super) fn crash(&mut self) -> Vec<Write<P>> {
         self.queue.crash();
-        std::mem::take(&mut self.unsynced).into_iter()
+        let mut pending = std::mem::take(&mut self.lied);
+        while let Some(write) = self.unsynced.pop_front() {
+            pending.push(write);
+        }
+        pending
     }
 }
 

@@ -7,7 +7,7 @@ use crate::actor::{Condition, Durable, Protocol};
 use crate::engine::clock::Clock;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
-use crate::engine::{Drift, Factor, Share, Span};
+use crate::engine::{Drift, Factor, Share, SignedSpan, Span, Time};
 
 /// A node's machine.
 #[derive(Default)]
@@ -100,6 +100,19 @@ impl Machine {
         self.slow.iter().fold(Factor::ONE, |all, (_, one)| all.times(Factor::unpack(one.disk)))
     }
 
+    /// The greatest share of requests that a fault makes the program fail, and whether they fail at once.
+    fn worst_errors(&self) -> (Share, bool) {
+        self.failing.iter().map(|(_, share, fast)| (*share, *fast)).max().unwrap_or((Share::NEVER, false))
+    }
+
+    /// Gives the clock its own error, before the run begins.
+    pub(super) fn set_clock(&mut self, epoch: Span, offset: SignedSpan, drift: Drift) {
+        self.clock = Clock::beginning_at(epoch);
+        self.clock.step(offset);
+        self.clock.set_drift(Time::ZERO, drift);
+        self.drifts = vec![(None, drift)];
+    }
+
     /// The drift that all its causes add up to.
     pub(super) fn drift(&self) -> Drift {
         let ppm = self.drifts.iter().fold(0_i32, |sum, (_, drift)| sum.saturating_add(drift.as_ppm()));
@@ -117,8 +130,7 @@ impl<P: Protocol> Host<P> {
             || !self.disk.lied.is_empty();
         self.works = !machine.work.is_zero();
         if P::FAILS_REQUESTS {
-            let worst = machine.failing.iter().map(|(_, share, fast)| (*share, *fast)).max();
-            let (errors, fast) = worst.unwrap_or((Share::NEVER, false));
+            let (errors, fast) = machine.worst_errors();
             self.node.set_condition(Condition { errors, fast, second: self.takes(Span::from_secs(1)) });
         }
     }
@@ -176,15 +188,15 @@ impl<P: Protocol> Host<P> {
     /// The disk after a crash: what is not durable is lost, or left as `policy` says. Tells how many writes were lost.
     pub(super) fn wreck(&mut self, seed: u64, policy: OnCrash, wipe: bool) -> u64 {
         self.machine.rest = None;
-        let mut pending = std::mem::take(&mut self.disk.lied);
-        pending.extend(self.disk.crash());
+        let pending = self.disk.crash();
         let mut lost = pending.len() as u64;
         if wipe {
             self.disk.synced = P::Disk::default();
         } else if !pending.is_empty() {
             let survivors = policy.survivors(seed, self.node.id().0, self.incarnation, pending.len());
-            for (write, kept) in pending.into_iter().zip(survivors.kept) {
-                if kept && self.disk.synced.fits(&write) {
+            let mut kept = survivors.kept.into_iter();
+            for write in pending {
+                if kept.next() == Some(true) && self.disk.synced.fits(&write) {
                     self.disk.keep(write);
                     lost -= 1;
                 }

@@ -56,15 +56,17 @@ mod stats;
 pub mod steered;
 mod targets;
 mod timers;
+mod timetable;
 pub mod workload;
 mod world;
 
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
 pub use stats::{KindCounts, Stats};
+pub use timetable::FaultEffect;
 #[doc(hidden)]
 pub use world::panic_text;
-pub use world::{End, FaultEffect, Injected, Panic, Settled, Step, World};
+pub use world::{End, Injected, Panic, Settled, Step, World};
 
 #[doc(hidden)]
 pub use crate::old_names::{Inflicted, Strike, ailment};

@@ -22,6 +22,11 @@ impl Remark {
 
     /// The same with these numbers.
     pub fn with_counts(self, counts: impl IntoIterator<Item = (&'static str, u64)>) -> Self {
+        self.with_list(counts.into_iter().collect())
+    }
+
+    /// Building a map takes much code, which each caller of the generic function would get a copy of.
+    fn with_list(self, counts: Vec<(&'static str, u64)>) -> Self {
         Self { counts: counts.into_iter().collect(), ..self }
     }
 }

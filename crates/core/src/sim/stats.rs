@@ -219,9 +219,9 @@ impl Stats {
     }
 
     /// The run is over, and the open operations have waited so long.
-    pub(super) fn count_stuck(&mut self, waits: impl Iterator<Item = Span>) {
+    pub(super) fn count_stuck(&mut self, waits: &[Span]) {
         let longest = self.latency.max().map_or(PATIENCE, |slowest| slowest.max(PATIENCE));
-        self.stuck = waits.filter(|wait| *wait > longest).count() as u64;
+        self.stuck = waits.iter().filter(|wait| **wait > longest).count() as u64;
     }
 
     pub(super) fn count_return(&mut self, outcome: Outcome, latency: Span, now: Time) {

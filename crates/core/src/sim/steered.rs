@@ -8,6 +8,7 @@ use super::operations::OpenOps;
 use super::schedule::{Cue, Label, Labels, Schedule};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Effect, Exchange, Node, Protocol};
+use crate::engine::digest::Digest;
 use crate::engine::trace::RecordId;
 use crate::engine::{NodeId, Time};
 
@@ -117,10 +118,14 @@ pub struct Prospects {
 }
 
 impl Prospects {
-    /// The same as steps of a schedule.
-    pub(super) fn cues(self) -> Vec<Cue> {
+    /// A number for each thing that must happen to this node sooner or later. A schedule may switch some of its timers off.
+    pub(super) fn obligations(mut self, node: NodeId, name: &str, following: Option<&Following>) -> Vec<u128> {
+        if let Some(Following { schedule, .. }) = following {
+            self.timers.retain(|(timer, _)| !schedule.timers_off.contains(&format!("{name} {timer}")));
+        }
         let timers = self.timers.into_iter().map(|(name, _)| Cue::Timer(name));
         let operation = self.operation.map(|(number, _)| Cue::Ask(number));
-        timers.chain(operation).chain(self.awaits_sync.then_some(Cue::Sync)).collect()
+        let cues = timers.chain(operation).chain(self.awaits_sync.then_some(Cue::Sync));
+        cues.map(|cue| Digest::of(&(node, &cue))).collect()
     }
 }

@@ -67,7 +67,7 @@ impl<P: Protocol> Timers<P> {
     // What the index needs is kept out of the way of those that have none: inlined, it costs them a fifth of their time.
     #[inline(never)]
     fn look_up(&self, timer: P::Timer) -> Option<usize> {
-        self.index.find(hash(&timer), |place| self.list[place].timer == timer)
+        self.index.find(hash(&timer), &|place| self.list[place].timer == timer)
     }
 
     #[inline]
@@ -129,14 +129,14 @@ impl<P: Protocol> Timers<P> {
         }
     }
 
-    pub(super) fn drain(&mut self) -> impl Iterator<Item = Armed<P>> {
+    pub(super) fn take_all(&mut self) -> Vec<Armed<P>> {
         self.index = Index::default();
-        self.list.drain(..)
+        std::mem::take(&mut self.list)
     }
 
     /// The timers, in no order that means anything.
-    pub(super) fn armed(&self) -> impl Iterator<Item = &Armed<P>> {
-        self.list.iter()
+    pub(super) fn armed(&self) -> &[Armed<P>] {
+        &self.list
     }
 }
 
@@ -173,7 +173,7 @@ impl Index {
         slots.map_while(|slot| self.slots[slot].map(|(hash, place)| (slot, (hash, place as usize))))
     }
 
-    fn find(&self, hash: u32, is_it: impl Fn(usize) -> bool) -> Option<usize> {
+    fn find(&self, hash: u32, is_it: &dyn Fn(usize) -> bool) -> Option<usize> {
         self.probe(hash).find(|(_, (other, place))| *other == hash && is_it(*place)).map(|(_, (_, place))| place)
     }
 
@@ -258,7 +258,7 @@ mod tests {
             }
             assert!(timers.armed().map(|armed| (armed.timer, armed.serial)).eq(plain.0.iter().copied()));
         }
-        assert_eq!(timers.drain().count(), plain.0.len());
+        assert_eq!(timers.take_all().len(), plain.0.len());
         assert!(timers.find(1).is_none());
     }
 }

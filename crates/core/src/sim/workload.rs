@@ -209,8 +209,14 @@ impl<P: Protocol> Driver<P> {
     }
 
     /// The clients that are asked at a pace.
-    pub(super) fn paced(&self) -> impl Iterator<Item = NodeId> {
-        self.clients.iter().filter(|_| !self.listed).map(|client| client.node)
+    pub(super) fn paced(&self) -> Vec<NodeId> {
+        let mut paced = Vec::new();
+        if !self.listed {
+            for client in &self.clients {
+                paced.push(client.node);
+            }
+        }
+        paced
     }
 
     /// Clients are asked `times` as often from now on, or no longer if a surge ends.

@@ -1,10 +1,10 @@
 //! The world: pop an event, let a node handle it, interpret its effects.
 
 use super::cluster::{Limits, Settle, Setup};
-use super::fault::Fault;
 use super::fault_free::FaultFree;
 use super::host::Host;
 use super::stats::Stats;
+use super::timetable::Timetable;
 use super::workload::Driver;
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Effect, Exchange, Node, Protocol};
@@ -36,7 +36,6 @@ mod surge;
 mod tests;
 
 pub use drive::Injected;
-pub use faults::FaultEffect;
 pub use handle::panic_text;
 
 /// What is going to happen.
@@ -113,23 +112,14 @@ pub struct World<P: Protocol> {
     hosts: Vec<Host<P>>,
     network: Network,
     driver: Option<Driver<P>>,
-    faults: Vec<Fault>,
-    active: Vec<faults::Active>,
-    fault_effects: Vec<FaultEffect>,
-    /// The targets of each fault, in groups.
-    target_groups: Vec<Vec<Vec<NodeId>>>,
+    timetable: Timetable,
     settle: Option<Settle>,
     settled: Option<Settled>,
     fault_free: FaultFree,
-    last_fault_change: Option<Time>,
     /// Clocks with the least and the greatest drift that any node has throughout the run.
     slowest_clock: Clock,
     fastest_clock: Clock,
     driven: drive::Driven<P>,
-    /// For each fault the number that its random draws follow from.
-    fault_keys: Vec<u64>,
-    /// What faults wait for.
-    moments: moments::Moments,
     /// Messages that faults hold up.
     clogged: Vec<links::Clogged<P>>,
     stats: Stats,
@@ -164,22 +154,23 @@ impl<P: Protocol> World<P> {
         let Setup { faults, settle, load, operations, limits, .. } = setup;
         assert!(!cluster.members.is_empty(), "a world needs at least one node");
         let mut fabric = Network::new(seed, cluster.members.len() as u32, network, limits.in_flight);
-        for (from, to, settings) in &links {
-            fabric.set_link(*from, *to, settings);
+        cluster.wiring.connect(&mut fabric, &links, order);
+        let mut hosts = Vec::with_capacity(cluster.members.len());
+        let mut clients = Vec::new();
+        for (info, actor) in cluster.members {
+            let id = NodeId(hosts.len() as u32);
+            if info.client && !cluster.bystanders.contains(&id) {
+                clients.push(id);
+            }
+            hosts.push(Host::new(seed, info, Node::boxed(id, actor), sync.clone()));
         }
-        cluster.environments.iter().for_each(|node| fabric.add_environment(*node));
-        cluster.bandwidths.iter().for_each(|(node, bandwidth)| fabric.limit_node(*node, *bandwidth));
-        if let Some(order) = order {
-            fabric.set_order(order);
-        }
-        let host =
-            |(index, (info, actor))| Host::new(seed, info, Node::boxed(NodeId(index as u32), actor), sync.clone());
-        let mut hosts: Vec<_> = cluster.members.into_iter().enumerate().map(host).collect();
         for (node, disk) in disks {
             hosts[node.index()].begin_with(disk);
         }
-        let asked = |host: &&Host<P>| host.info.client && !cluster.bystanders.contains(&host.node.id());
-        let clients: Vec<NodeId> = hosts.iter().filter(asked).map(|host| host.node.id()).collect();
+        let driver = match load {
+            Some(load) if !clients.is_empty() => Some(Driver::new(load, operations, &clients, seed)),
+            _ => None,
+        };
         let mut world = Self {
             now: Time::ZERO,
             until: Time::ZERO + duration,
@@ -190,21 +181,15 @@ impl<P: Protocol> World<P> {
             queue: Queue::new(),
             hosts,
             network: fabric,
-            driver: load.filter(|_| !clients.is_empty()).map(|load| Driver::new(load, operations, &clients, seed)),
-            active: faults.iter().map(|_| faults::Active::default()).collect(),
-            fault_effects: vec![FaultEffect::default(); faults.len()],
-            target_groups: vec![Vec::new(); faults.len()],
+            driver,
+            timetable: Timetable::new(seed, faults),
             settle,
             settled: None,
             fault_free: FaultFree::default(),
-            last_fault_change: None,
             slowest_clock: Clock::default(),
             fastest_clock: Clock::default(),
             driven: drive::Driven::default(),
-            fault_keys: Fault::keys(&faults),
-            moments: moments::Moments::default(),
             clogged: Vec::new(),
-            faults,
             stats: Stats::new(duration),
             digest: Digest::default(),
             records: 0,
@@ -230,7 +215,7 @@ impl<P: Protocol> World<P> {
         for index in 0..self.hosts.len() {
             self.queue.push(Time::ZERO, Event::Start(NodeId(index as u32), None));
         }
-        for (index, fault) in self.faults.iter().enumerate() {
+        for (index, fault) in self.timetable.faults.iter().enumerate() {
             self.queue.push(fault.at, Event::FaultBegin(index));
         }
         if let Some(settle) = &self.settle {

@@ -7,9 +7,11 @@ use faultlab_core::actor::line::State;
 use faultlab_core::actor::state_lines::{News, StateLines};
 use faultlab_core::actor::{Node, Protocol};
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::{Step, World};
+use std::fmt::Debug;
 use std::mem;
 
 /// How much of what `Debug` shows of a memory or a disk is looked at, in bytes.
@@ -22,10 +24,8 @@ const BUDGET: u64 = 20_000_000;
 type Values = Vec<(u32, u64)>;
 
 /// Records the states of a run's nodes.
-pub(super) struct Watcher<P: Protocol> {
+pub(super) struct Watcher {
     book: Book,
-    /// The numbers of the labels of timers.
-    timers: OrderedMap<P::Timer, u32>,
     seen: Vec<Seen>,
     /// The last record that is looked at.
     last: RecordId,
@@ -51,14 +51,14 @@ struct Face {
     source: Option<(u128, [u64; 4])>,
 }
 
-impl<P: Protocol> Watcher<P> {
+impl Watcher {
     /// Watches within a window of time, no longer than up to the record `last`.
     pub(super) fn new(window: Interval, last: RecordId) -> Self {
-        Self { book: Book::new(window), timers: OrderedMap::new(), seen: Vec::new(), last, looked: 0 }
+        Self { book: Book::new(window), seen: Vec::new(), last, looked: 0 }
     }
 
     /// Looks at what a step changed, at everything the first time. Whether there will be more to see.
-    pub(super) fn step(&mut self, world: &World<P>, step: Step) -> bool {
+    pub(super) fn step<P: Protocol>(&mut self, world: &World<P>, step: Step) -> bool {
         let States { window, complete, .. } = &self.book.states;
         if step.time > window.to || !complete {
             return false;
@@ -79,7 +79,7 @@ impl<P: Protocol> Watcher<P> {
         self.book.states
     }
 
-    fn look(&mut self, world: &World<P>, record: RecordId) {
+    fn look<P: Protocol>(&mut self, world: &World<P>, record: RecordId) {
         if self.seen.is_empty() {
             self.seen.resize_with(world.len(), Seen::default);
             return world.ids().for_each(|id| self.look_at(world, id, record));
@@ -91,8 +91,8 @@ impl<P: Protocol> Watcher<P> {
         }
     }
 
-    fn look_at(&mut self, world: &World<P>, id: NodeId, record: RecordId) {
-        let Self { book, timers, seen, looked, .. } = self;
+    fn look_at<P: Protocol>(&mut self, world: &World<P>, id: NodeId, record: RecordId) {
+        let Self { book, seen, looked, .. } = self;
         let (seen, before) = (&mut seen[id.index()], book.states.changes.len());
         *looked += 1;
         if seen.look(world, id) {
@@ -100,7 +100,7 @@ impl<P: Protocol> Watcher<P> {
             book.note_lines(seen);
         }
         for (timer, at) in world.timers(id) {
-            let label = *timers.entry(timer).or_insert_with(|| book.label(Slot::Alarm, &format!("{timer:?}")));
+            let label = book.timer_label(Digest::of(&timer), &timer);
             book.now.push((label, at.unwrap_or(world.now()).as_nanos()));
         }
         book.note_numbers(&mut seen.known[2], world.waiting(id) as u64, world.unsynced(id));
@@ -147,6 +147,8 @@ struct Book {
     states: States,
     /// Labels behind their slots' numbers.
     labels: Texts,
+    /// The label of each timer, by the timer's digest.
+    timers: OrderedMap<u128, u32>,
     /// A text and a list in the making, kept for their memory.
     label: String,
     now: Values,
@@ -155,7 +157,7 @@ struct Book {
 impl Book {
     fn new(window: Interval) -> Self {
         let (labels, label) = (Texts::default(), String::new());
-        Self { states: States::none(window), labels, label, now: Vec::new() }
+        Self { states: States::none(window), labels, timers: OrderedMap::new(), label, now: Vec::new() }
     }
 
     fn note_lines(&mut self, seen: &mut Seen) {
@@ -216,6 +218,16 @@ impl Book {
             mem::swap(now, known);
         }
         now.clear();
+    }
+
+    /// The label of a timer, which is put into words only the first time.
+    fn timer_label(&mut self, digest: u128, timer: &dyn Debug) -> u32 {
+        if let Some(label) = self.timers.get(&digest) {
+            return *label;
+        }
+        let label = self.label(Slot::Alarm, &format!("{timer:?}"));
+        self.timers.insert(digest, label);
+        label
     }
 
     fn text(&mut self, text: &str) -> u64 {

@@ -56,19 +56,23 @@ impl Added {
         self.0.iter().find(|part| !part.typed.is::<Typed<P>>()).map(|part| part.protocol)
     }
 
-    fn parts<P: Protocol>(&self) -> impl Iterator<Item = &Typed<P>> {
-        self.0.iter().filter_map(|part| part.typed.downcast_ref())
-    }
-
-    /// Fresh monitors for a run.
-    pub(crate) fn monitors<P: Protocol>(&self) -> impl Iterator<Item = Box<dyn Monitor<P>>> {
-        self.parts::<P>().filter_map(|part| if let Typed::Monitor(make) = part { Some(make()) } else { None })
+    /// Adds fresh monitors to those of a run.
+    pub(crate) fn add_monitors<P: Protocol>(&self, monitors: &mut Vec<Box<dyn Monitor<P>>>) {
+        for part in &self.0 {
+            if let Some(Typed::Monitor(make)) = part.typed.downcast_ref() {
+                monitors.push(make());
+            }
+        }
     }
 
     /// The world of a run, with what is to happen in it.
     pub(crate) fn prepare<P: Protocol>(&self, make: &dyn Fn() -> World<P>) -> World<P> {
-        let prepare = self.parts::<P>().find_map(|part| if let Typed::World(make) = part { Some(make) } else { None });
-        prepare.map_or_else(make, |prepare| prepare(make))
+        for part in &self.0 {
+            if let Some(Typed::World(prepare)) = part.typed.downcast_ref() {
+                return prepare(make);
+            }
+        }
+        make()
     }
 }
 

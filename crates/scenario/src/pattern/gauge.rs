@@ -32,15 +32,22 @@ type Points = OrderedMap<NodeId, Vec<(Time, u64)>>;
 
 /// Watches the gauges of a run.
 pub(crate) struct Watch<P: Protocol> {
-    gauges: Vec<Watched<P>>,
-    /// The first node of each node's group: of all nodes with its name and another number.
-    firsts: Vec<NodeId>,
+    gauges: &'static [Gauge<P>],
+    readings: Readings,
     next_sample: Time,
 }
 
+/// What the gauges showed. It names no protocol, so it is compiled once.
+struct Readings {
+    gauges: Vec<Watched>,
+    /// The first node of each node's group: of all nodes with its name and another number.
+    firsts: Vec<NodeId>,
+}
+
 /// A gauge, and what it showed.
-struct Watched<P: Protocol> {
-    gauge: &'static Gauge<P>,
+struct Watched {
+    name: &'static str,
+    about: &'static str,
     points: Points,
     /// The last value of each node, if those of a group are added up.
     values: Option<Vec<u64>>,
@@ -48,56 +55,82 @@ struct Watched<P: Protocol> {
 
 impl<P: Protocol> Watch<P> {
     /// Watches these gauges; `is_summed` tells whether the values of one are added up over a group.
-    pub(crate) fn new(gauges: &'static [Gauge<P>], is_summed: impl Fn(&str) -> bool, world: &World<P>) -> Self {
-        let watched = |gauge: &'static Gauge<P>| {
-            let values = is_summed(gauge.name).then(|| vec![0; world.len()]);
-            Watched { gauge, points: Points::new(), values }
-        };
-        Self { gauges: gauges.iter().map(watched).collect(), firsts: firsts(world), next_sample: Time::ZERO }
+    pub(crate) fn new(gauges: &'static [Gauge<P>], is_summed: fn(&str) -> bool, world: &World<P>) -> Self {
+        let mut readings = Readings::new(world.len(), &|node| &world.info(node).name);
+        for gauge in gauges {
+            readings.add_gauge(gauge.name, gauge.about, is_summed(gauge.name));
+        }
+        Self { gauges, readings, next_sample: Time::ZERO }
     }
 
     /// Notes what the last event changed.
     pub(crate) fn step(&mut self, world: &World<P>) {
-        self.read(world, world.changed());
+        for node in world.changed() {
+            self.read(world, *node);
+        }
     }
 
     /// Reads all nodes if a sample is due. So gauges cover a run of any length in bounded memory.
     pub(crate) fn sample(&mut self, world: &World<P>) {
         if world.now() >= self.next_sample {
             self.next_sample = world.now() + Span::from_nanos(world.until().as_nanos().div_ceil(SAMPLES));
-            self.read(world, &world.ids().collect::<Vec<_>>());
+            for node in world.ids() {
+                self.read(world, node);
+            }
         }
     }
 
-    fn read(&mut self, world: &World<P>, nodes: &[NodeId]) {
-        let now = world.now();
-        for node in nodes {
-            for Watched { gauge, points, values } in &mut self.gauges {
-                let Some(value) = (gauge.read)(world, *node) else { continue };
-                let Some(values) = values else {
-                    let points = points.entry(*node).or_default();
-                    if points.last().is_none_or(|(_, before)| *before != value) {
-                        points.push((now, value));
-                    }
-                    continue;
-                };
-                let before = std::mem::replace(&mut values[node.index()], value);
-                let points = points.entry(self.firsts[node.index()]).or_default();
-                let sum = points.last().map_or(0, |(_, sum)| *sum).saturating_sub(before).saturating_add(value);
-                match points.last_mut() {
-                    Some((_, last)) if *last == sum => {}
-                    // At one moment all instances may start.
-                    Some((time, last)) if *time == now => *last = sum,
-                    _ => points.push((now, sum)),
-                }
+    fn read(&mut self, world: &World<P>, node: NodeId) {
+        for index in 0..self.gauges.len() {
+            if let Some(value) = (self.gauges[index].read)(world, node) {
+                self.readings.note(index, node, world.now(), value);
             }
         }
     }
 
     /// What was seen.
     pub(crate) fn tracks(self) -> Vec<Track> {
+        self.readings.tracks()
+    }
+}
+
+impl Readings {
+    /// For so many nodes with these names. A node that is alone is a group of its own.
+    fn new<'w>(nodes: usize, name: &dyn Fn(NodeId) -> &'w str) -> Self {
+        let mut firsts = OrderedMap::<&str, NodeId>::new();
+        let first = |node| *firsts.entry(names::family(name(node)).unwrap_or(name(node))).or_insert(node);
+        Self { gauges: Vec::new(), firsts: (0..nodes as u32).map(NodeId).map(first).collect() }
+    }
+
+    fn add_gauge(&mut self, name: &'static str, about: &'static str, is_summed: bool) {
+        let values = is_summed.then(|| vec![0; self.firsts.len()]);
+        self.gauges.push(Watched { name, about, points: Points::new(), values });
+    }
+
+    /// The gauge at this index shows a value on a node.
+    fn note(&mut self, gauge: usize, node: NodeId, now: Time, value: u64) {
+        let Watched { points, values, .. } = &mut self.gauges[gauge];
+        let Some(values) = values else {
+            let points = points.entry(node).or_default();
+            if points.last().is_none_or(|(_, before)| *before != value) {
+                points.push((now, value));
+            }
+            return;
+        };
+        let before = std::mem::replace(&mut values[node.index()], value);
+        let points = points.entry(self.firsts[node.index()]).or_default();
+        let sum = points.last().map_or(0, |(_, sum)| *sum).saturating_sub(before).saturating_add(value);
+        match points.last_mut() {
+            Some((_, last)) if *last == sum => {}
+            // At one moment all instances may start.
+            Some((time, last)) if *time == now => *last = sum,
+            _ => points.push((now, sum)),
+        }
+    }
+
+    fn tracks(self) -> Vec<Track> {
         let mut tracks = Vec::new();
-        for Watched { gauge, mut points, values } in self.gauges {
+        for Watched { name, about, mut points, values } in self.gauges {
             if values.is_none() {
                 // A node without a value has an empty track if others of its group have values: see `report::groups`.
                 let first = |node: &NodeId| self.firsts[node.index()];
@@ -105,21 +138,10 @@ impl<P: Protocol> Watch<P> {
                 let nodes = (0..self.firsts.len() as u32).map(NodeId);
                 nodes.filter(|node| seen.contains(&first(node))).for_each(|node| _ = points.entry(node).or_default());
             }
-            let (gauge, about) = (gauge.name, gauge.about);
-            tracks.extend(points.into_iter().map(|(node, points)| Track { gauge, about, node, points }));
+            tracks.extend(points.into_iter().map(|(node, points)| Track { gauge: name, about, node, points }));
         }
         tracks
     }
-}
-
-/// The first node of each node's group. One that is alone is a group of its own.
-fn firsts<P: Protocol>(world: &World<P>) -> Vec<NodeId> {
-    let mut firsts = OrderedMap::<&str, NodeId>::new();
-    let first = |node| {
-        let name = world.info(node).name.as_str();
-        *firsts.entry(names::family(name).unwrap_or(name)).or_insert(node)
-    };
-    world.ids().map(first).collect()
 }
 
 /// What a gauge of a node came to in the end.

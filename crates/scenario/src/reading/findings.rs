@@ -48,10 +48,19 @@ impl<'t> Findings<'t> {
 
     /// Reads what follows as part of the table `key`.
     pub(crate) fn within<R>(&self, key: &'t str, read: impl FnOnce() -> R) -> R {
-        self.path.borrow_mut().push(key);
+        self.enter(key);
         let value = read();
-        self.path.borrow_mut().pop();
+        self.leave();
         value
+    }
+
+    /// What is read until [`leave`](Self::leave) is part of the table `key`.
+    pub(super) fn enter(&self, key: &'t str) {
+        self.path.borrow_mut().push(key);
+    }
+
+    pub(super) fn leave(&self) {
+        self.path.borrow_mut().pop();
     }
 
     pub(crate) fn into_mistakes(self) -> Vec<Mistake> {
@@ -70,25 +79,28 @@ impl<'t> Findings<'t> {
 
     /// Notes an error, unless it has been noted or only follows from others.
     pub(crate) fn note(&self, error: &Unread, at: Range<usize>) {
-        if error.state == State::New {
+        if error.0.state == State::New {
             let table = self.path.borrow().iter().map(|key| (*key).to_owned()).collect();
-            self.mistakes.borrow_mut().push(Mistake { at, table, wrong: error.wrong.clone() });
+            self.mistakes.borrow_mut().push(Mistake { at, table, wrong: error.0.wrong.clone() });
         }
     }
 
     /// Notes an error of the entry that begins at `entry` and leaves the entry out.
-    pub(crate) fn settle(&self, error: Unread, at: Range<usize>, entry: usize) -> Unread {
-        if error.state != State::Noted {
-            self.note(&error, at);
+    pub(crate) fn settle(&self, error: &mut Unread, at: Range<usize>, entry: usize) {
+        if error.0.state != State::Noted {
+            self.note(error, at);
             self.left_out.borrow_mut().insert(entry);
         }
-        Unread { state: State::Noted, ..error }
+        error.0.state = State::Noted;
     }
 }
 
-/// Why a value could not be read.
+/// Why a value could not be read. It is boxed, since the code for each field of each table of settings passes it on.
 #[derive(Debug)]
-pub(crate) struct Unread {
+pub(crate) struct Unread(Box<Cause>);
+
+#[derive(Debug)]
+struct Cause {
     wrong: Wrong,
     state: State,
 }
@@ -102,24 +114,23 @@ enum State {
 }
 
 impl Unread {
-    /// The same error, which only follows from entries that were left out if there are `gaps`.
-    pub(super) fn excused(self, gaps: bool) -> Self {
-        match self.state {
-            State::New if gaps => Self { state: State::Consequence, ..self },
-            _ => self,
+    /// If there are `gaps`, the error only follows from entries that were left out.
+    pub(super) fn excuse(&mut self, gaps: bool) {
+        if gaps && self.0.state == State::New {
+            self.0.state = State::Consequence;
         }
     }
 }
 
 impl From<Wrong> for Unread {
     fn from(wrong: Wrong) -> Self {
-        Self { wrong, state: State::New }
+        Self(Box::new(Cause { wrong, state: State::New }))
     }
 }
 
 impl fmt::Display for Unread {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}", self.wrong)
+        write!(f, "{:?}", self.0.wrong)
     }
 }
 

@@ -4,10 +4,13 @@
 //! unknown keys are refused. This one reads a struct from a table only and refuses unknown keys in every struct. When an entry
 //! cannot be read, it notes the mistake, leaves the entry out, and the file is read again; errors that only follow from the
 //! missing entry are dropped. The text is parsed once, however many mistakes it has.
+//!
+//! The methods of serde's traits are compiled again for each of some hundred types of settings. So they only call the visitor, and
+//! leave all decisions to functions without type parameters.
 
 use super::findings::{Findings, Unread, Wrong};
 use serde::de::value::StrDeserializer;
-use serde::de::{self, DeserializeOwned, DeserializeSeed, Expected, IntoDeserializer, Unexpected, Visitor};
+use serde::de::{self, DeserializeOwned, DeserializeSeed, Expected, Unexpected, Visitor};
 use serde::forward_to_deserialize_any;
 use std::cell::Cell;
 use std::ops::Range;
@@ -64,6 +67,16 @@ enum Value<'t, 'i> {
     Plain(&'t DeValue<'i>),
 }
 
+/// A value as a visitor takes it.
+enum Form<'t, 'i> {
+    Text(&'t str),
+    Bool(bool),
+    Integer(i64),
+    Float(f64),
+    List(&'t [Spanned<DeValue<'i>>]),
+    Table(&'t DeTable<'i>),
+}
+
 /// Reads one value.
 struct Reader<'f, 't, 'i> {
     value: Value<'t, 'i>,
@@ -83,7 +96,53 @@ impl<'f, 't, 'i> Reader<'f, 't, 'i> {
     fn table<'de, V: Visitor<'de>>(&self, table: &'t DeTable<'i>, visitor: V) -> Result<V::Value, Unread> {
         let gaps = Cell::new(false);
         let entries = Entries { rest: table.iter(), value: None, gaps: &gaps, findings: self.findings };
-        visitor.visit_map(entries).map_err(|error| error.excused(gaps.get()))
+        let mut read = visitor.visit_map(entries);
+        if let Err(error) = &mut read {
+            error.excuse(gaps.get());
+        }
+        read
+    }
+
+    /// The value in one of the forms that a visitor takes.
+    fn form(&self, expected: &dyn Expected) -> Result<Form<'t, 'i>, Unread> {
+        match self.value {
+            Value::Table(table) | Value::Plain(DeValue::Table(table)) => Ok(Form::Table(table)),
+            Value::Plain(DeValue::String(text)) => Ok(Form::Text(text)),
+            Value::Plain(DeValue::Boolean(value)) => Ok(Form::Bool(*value)),
+            Value::Plain(DeValue::Integer(number)) => match i64::from_str_radix(number.as_str(), number.radix()) {
+                Ok(number) => Ok(Form::Integer(number)),
+                Err(_) => Err(Wrong::Other(format!("`{number}` is too large: no number is above {}", i64::MAX)).into()),
+            },
+            Value::Plain(DeValue::Float(number)) => {
+                number.as_str().parse().map(Form::Float).map_err(|_| self.wrong_type(expected))
+            }
+            Value::Plain(DeValue::Array(items)) => Ok(Form::List(items)),
+            Value::Plain(DeValue::Datetime(_)) => Err(self.wrong_type(expected)),
+        }
+    }
+
+    /// The table of a struct. Keys that it does not know are noted and left out.
+    fn fields(&self, known: &'static [&'static str]) -> Result<&'t DeTable<'i>, Unread> {
+        let Value::Table(table) = self.value else { return Err(self.wrong_type(&"a table")) };
+        for (key, _) in table.iter().filter(|(key, _)| !known.contains(&key.get_ref().as_ref())) {
+            if !self.findings.is_left_out(key.span().start) {
+                let mut unknown: Unread = de::Error::unknown_field(key.get_ref(), known);
+                self.findings.settle(&mut unknown, key.span(), key.span().start);
+            }
+        }
+        Ok(table)
+    }
+
+    /// The variant of an enum: a name, or a table with one key.
+    fn choice(&self, known: &'static [&'static str]) -> Result<Choice<'f, 't, 'i>, Unread> {
+        match self.value {
+            Value::Plain(DeValue::String(name)) => Ok(Choice { name, content: None }),
+            Value::Table(table) if table.len() == 1 => {
+                let (key, value) = table.iter().next().expect("the table has one key");
+                Ok(Choice { name: key.get_ref(), content: Some(Reader::of(value, self.findings)) })
+            }
+            _ => Err(self.wrong_type(&format!("one of \"{}\"", known.join("\", \"")).as_str())),
+        }
     }
 
     fn wrong_type(&self, expected: &dyn Expected) -> Unread {
@@ -109,28 +168,20 @@ impl<'de> de::Deserializer<'de> for Reader<'_, '_, '_> {
     type Error = Unread;
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Unread> {
-        let value = match self.value {
-            Value::Table(table) => return self.table(table, visitor),
-            Value::Plain(value) => value,
-        };
-        match value {
-            DeValue::String(text) => visitor.visit_str(text),
-            DeValue::Boolean(value) => visitor.visit_bool(*value),
-            DeValue::Integer(number) => match i64::from_str_radix(number.as_str(), number.radix()) {
-                Ok(number) => visitor.visit_i64(number),
-                Err(_) => Err(Wrong::Other(format!("`{number}` is too large: no number is above {}", i64::MAX)).into()),
-            },
-            DeValue::Float(number) => match number.as_str().parse() {
-                Ok(number) => visitor.visit_f64(number),
-                Err(_) => Err(self.wrong_type(&visitor)),
-            },
-            DeValue::Array(items) => {
+        match self.form(&visitor)? {
+            Form::Text(text) => visitor.visit_str(text),
+            Form::Bool(value) => visitor.visit_bool(value),
+            Form::Integer(number) => visitor.visit_i64(number),
+            Form::Float(number) => visitor.visit_f64(number),
+            Form::List(items) => {
                 let gaps = Cell::new(false);
-                let items = Items { rest: items.iter(), gaps: &gaps, findings: self.findings };
-                visitor.visit_seq(items).map_err(|error| error.excused(gaps.get()))
+                let mut read = visitor.visit_seq(Items { rest: items.iter(), gaps: &gaps, findings: self.findings });
+                if let Err(error) = &mut read {
+                    error.excuse(gaps.get());
+                }
+                read
             }
-            DeValue::Table(table) => self.table(table, visitor),
-            DeValue::Datetime(_) => Err(self.wrong_type(&visitor)),
+            Form::Table(table) => self.table(table, visitor),
         }
     }
 
@@ -149,14 +200,7 @@ impl<'de> de::Deserializer<'de> for Reader<'_, '_, '_> {
         known: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Unread> {
-        let Value::Table(table) = self.value else { return Err(self.wrong_type(&"a table")) };
-        for (key, _) in table.iter().filter(|(key, _)| !known.contains(&key.get_ref().as_ref())) {
-            if !self.findings.is_left_out(key.span().start) {
-                let unknown: Unread = de::Error::unknown_field(key.get_ref(), known);
-                self.findings.settle(unknown, key.span(), key.span().start);
-            }
-        }
-        self.table(table, visitor)
+        self.table(self.fields(known)?, visitor)
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -165,14 +209,7 @@ impl<'de> de::Deserializer<'de> for Reader<'_, '_, '_> {
         known: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Unread> {
-        match self.value {
-            Value::Plain(DeValue::String(name)) => {
-                let name: StrDeserializer<'_, Unread> = name.as_ref().into_deserializer();
-                visitor.visit_enum(name)
-            }
-            Value::Table(table) if table.len() == 1 => visitor.visit_enum(Choice { table, findings: self.findings }),
-            _ => Err(self.wrong_type(&format!("one of \"{}\"", known.join("\", \"")).as_str())),
-        }
+        visitor.visit_enum(self.choice(known)?)
     }
 
     /// What is ignored is not looked at, so it has no mistakes.
@@ -195,30 +232,56 @@ struct Entries<'f, 't, 'i> {
     findings: &'f Findings<'t>,
 }
 
+impl<'t, 'i> Entries<'_, 't, 'i> {
+    /// Goes on to the next entry that is not left out, and returns its key.
+    fn next_key(&mut self) -> Option<&'t Spanned<DeString<'i>>> {
+        for (key, value) in self.rest.by_ref() {
+            if !self.findings.is_left_out(key.span().start) {
+                self.value = Some((key, value));
+                return Some(key);
+            }
+            self.gaps.set(true);
+        }
+        None
+    }
+
+    fn entry(&self) -> (&'t Spanned<DeString<'i>>, &'t Spanned<DeValue<'i>>) {
+        self.value.expect("serde asks for a value after its key")
+    }
+
+    fn begin_value(&self) -> Reader<'_, 't, 'i> {
+        let (key, value) = self.entry();
+        self.findings.enter(key.get_ref());
+        Reader::of(value, self.findings)
+    }
+
+    fn end_value(&self, error: Option<&mut Unread>) {
+        let (key, value) = self.entry();
+        if let Some(error) = error {
+            self.findings.settle(error, value.span(), key.span().start);
+        }
+        self.findings.leave();
+    }
+}
+
 impl<'de> de::MapAccess<'de> for Entries<'_, '_, '_> {
     type Error = Unread;
 
     fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, Unread> {
-        for (key, value) in self.rest.by_ref() {
-            if self.findings.is_left_out(key.span().start) {
-                self.gaps.set(true);
-                continue;
+        let Some(key) = self.next_key() else { return Ok(None) };
+        match seed.deserialize(StrDeserializer::new(key.get_ref())) {
+            Ok(read) => Ok(Some(read)),
+            Err(mut error) => {
+                self.findings.settle(&mut error, key.span(), key.span().start);
+                Err(error)
             }
-            self.value = Some((key, value));
-            let name: StrDeserializer<'_, Unread> = key.get_ref().as_ref().into_deserializer();
-            let read = seed.deserialize(name).map(Some);
-            return read.map_err(|error| self.findings.settle(error, key.span(), key.span().start));
         }
-        Ok(None)
     }
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Unread> {
-        let (key, value) = self.value.take().expect("serde asks for a value after its key");
-        let findings = self.findings;
-        findings.within(key.get_ref(), || {
-            let read = seed.deserialize(Reader::of(value, findings));
-            read.map_err(|error| findings.settle(error, value.span(), key.span().start))
-        })
+        let mut read = seed.deserialize(self.begin_value());
+        self.end_value(if let Err(error) = &mut read { Some(error) } else { None });
+        read
     }
 }
 
@@ -229,54 +292,77 @@ struct Items<'f, 't, 'i> {
     findings: &'f Findings<'t>,
 }
 
+impl<'t, 'i> Items<'_, 't, 'i> {
+    /// The next item that is not left out.
+    fn next_item(&mut self) -> Option<&'t Spanned<DeValue<'i>>> {
+        for item in self.rest.by_ref() {
+            if !self.findings.is_left_out(item.span().start) {
+                return Some(item);
+            }
+            self.gaps.set(true);
+        }
+        None
+    }
+}
+
 impl<'de> de::SeqAccess<'de> for Items<'_, '_, '_> {
     type Error = Unread;
 
     fn next_element_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, Unread> {
-        let kept = |item: &&Spanned<DeValue<'_>>| !self.findings.is_left_out(item.span().start);
-        let before = self.rest.len();
-        let next = self.rest.find(kept);
-        self.gaps.set(self.gaps.get() || before > self.rest.len() + usize::from(next.is_some()));
-        let Some(item) = next else { return Ok(None) };
-        let read = seed.deserialize(Reader::of(item, self.findings)).map(Some);
-        read.map_err(|error| self.findings.settle(error, item.span(), item.span().start))
+        let Some(item) = self.next_item() else { return Ok(None) };
+        match seed.deserialize(Reader::of(item, self.findings)) {
+            Ok(read) => Ok(Some(read)),
+            Err(mut error) => {
+                self.findings.settle(&mut error, item.span(), item.span().start);
+                Err(error)
+            }
+        }
     }
 }
 
-/// A table with one key that names a variant.
+/// A variant of an enum.
 struct Choice<'f, 't, 'i> {
-    table: &'t DeTable<'i>,
-    findings: &'f Findings<'t>,
+    name: &'t str,
+    /// What stands under the name, if that is the key of a table.
+    content: Option<Reader<'f, 't, 'i>>,
 }
 
-impl<'de, 'f, 't, 'i> de::EnumAccess<'de> for Choice<'f, 't, 'i> {
-    type Error = Unread;
-    type Variant = Reader<'f, 't, 'i>;
-
-    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self::Variant), Unread> {
-        let (key, value) = self.table.iter().next().expect("a choice has one key");
-        let name: StrDeserializer<'_, Unread> = key.get_ref().as_ref().into_deserializer();
-        Ok((seed.deserialize(name)?, Reader::of(value, self.findings)))
+impl<'f, 't, 'i> Choice<'f, 't, 'i> {
+    /// The content of a variant that must have one.
+    fn content(self, expected: &'static str) -> Result<Reader<'f, 't, 'i>, Unread> {
+        self.content.ok_or_else(|| de::Error::invalid_type(Unexpected::UnitVariant, &expected))
     }
 }
 
-impl<'de> de::VariantAccess<'de> for Reader<'_, '_, '_> {
+impl<'de> de::EnumAccess<'de> for Choice<'_, '_, '_> {
+    type Error = Unread;
+    type Variant = Self;
+
+    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self), Unread> {
+        Ok((seed.deserialize(StrDeserializer::<Unread>::new(self.name))?, self))
+    }
+}
+
+impl<'de> de::VariantAccess<'de> for Choice<'_, '_, '_> {
     type Error = Unread;
 
     fn unit_variant(self) -> Result<(), Unread> {
-        Err(self.wrong_type(&"the name alone, as a text"))
+        match self.content {
+            Some(content) => Err(content.wrong_type(&"the name alone, as a text")),
+            None => Ok(()),
+        }
     }
 
     fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Unread> {
-        seed.deserialize(self)
+        seed.deserialize(self.content("newtype variant")?)
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, Unread> {
-        de::Deserializer::deserialize_any(self, visitor)
+        de::Deserializer::deserialize_any(self.content("tuple variant")?, visitor)
     }
 
     fn struct_variant<V: Visitor<'de>>(self, known: &'static [&'static str], visitor: V) -> Result<V::Value, Unread> {
-        de::Deserializer::deserialize_struct(self, "", known, visitor)
+        de::Deserializer::deserialize_struct(self.content("struct variant")?, "", known, visitor)
     }
 }
 

@@ -173,11 +173,10 @@ impl<P: Pattern> Configured<P> {
         }
         let (workload, pace) = P::load(&self.config, &self.load);
         let until = P::load_until(&self.load).map_or(run.load_until, |until| run.load_until.min(Time::ZERO + until));
-        let asking = |(at, client, ask): &(_, _, String)| Asking {
-            at: *at,
-            client: *client,
-            op: P::read_op(ask).expect("operations were checked"),
-        };
+        let mut operations = Vec::new();
+        for (at, client, ask) in &run.operations {
+            operations.push(Asking { at: *at, client: *client, op: P::read_op(ask).expect("operations were checked") });
+        }
         let mut world = World::new(Setup {
             cluster,
             seed: run.seed,
@@ -191,11 +190,15 @@ impl<P: Pattern> Configured<P> {
             faults: run.faults.clone(),
             settle: run.settle.clone(),
             load: Some(Load { workload, pace, from: Time::ZERO, until }),
-            operations: run.operations.iter().map(asking).collect(),
+            operations,
             limits: run.limits,
         });
-        run.moments.iter().for_each(|(fault, moment)| world.begin_upon(*fault, moment.clone()));
-        run.late_copies.iter().for_each(|(fault, by)| world.delay_copies(*fault, *by));
+        for (fault, moment) in &run.moments {
+            world.begin_upon(*fault, moment.clone());
+        }
+        for (fault, by) in &run.late_copies {
+            world.delay_copies(*fault, *by);
+        }
         if let Some(schedule) = &run.schedule {
             world.follow(schedule);
         }
@@ -205,7 +208,7 @@ impl<P: Pattern> Configured<P> {
     /// The pattern's properties and those that the scenario adds.
     fn monitors(&self, run: &Blueprint) -> Vec<Box<dyn Monitor<P::Protocol>>> {
         let mut monitors = P::monitors(&self.config, &self.load);
-        monitors.extend(self.added.monitors());
+        self.added.add_monitors(&mut monitors);
         if let Some(schedule) = &run.schedule {
             monitors.push(Box::new(Replay::new(schedule.repeats_after, P::unsettled)));
         }
@@ -233,12 +236,16 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     }
 
     fn nodes(&self) -> Vec<NodeInfo> {
-        P::cluster(&self.config, &self.load).infos().cloned().collect()
+        let mut nodes = Vec::new();
+        for info in P::cluster(&self.config, &self.load).infos() {
+            nodes.push(info.clone());
+        }
+        nodes
     }
 
     fn properties(&self) -> Vec<Property> {
         let mut monitors = P::monitors(&self.config, &self.load);
-        monitors.extend(self.added.monitors());
+        self.added.add_monitors(&mut monitors);
         properties_of(&monitors)
     }
 
@@ -324,7 +331,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
         let kept = recorder.map(|recorder| Kept {
             recorder,
-            targets: (0..run.faults.len()).map(|fault| world.fault_targets(fault).to_vec()).collect(),
+            targets: targets(run, &|fault| world.fault_targets(fault)),
             gauges: watch.map(Watch::tracks).unwrap_or_default(),
             history,
         });
@@ -366,7 +373,12 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     ) -> Box<dyn Subject + 'a> {
         let mut world = self.bare_world(run);
         world.take_control(operations);
-        let ceilings = P::gauges().iter().filter_map(|gauge| Some((gauge.read, *at_most.get(gauge.name)?))).collect();
+        let mut ceilings = Vec::new();
+        for gauge in P::gauges() {
+            if let Some(most) = at_most.get(gauge.name) {
+                ceilings.push((gauge.read, *most));
+            }
+        }
         let monitors = Box::new(|| self.monitors(run));
         Box::new(Typed { world, monitors, ceilings, unsettled: P::unsettled })
     }
@@ -383,6 +395,11 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     fn states(&self, run: &Blueprint, window: Interval, last: RecordId) -> States {
         States::replay(self.world(run), window, last)
     }
+}
+
+/// The targets of each fault of a run, in groups.
+fn targets<'w>(run: &Blueprint, of_fault: &dyn Fn(usize) -> &'w [Vec<NodeId>]) -> Vec<Vec<Vec<NodeId>>> {
+    (0..run.faults.len()).map(|fault| of_fault(fault).to_vec()).collect()
 }
 
 /// The settings without those that have their defaults, unless what is left means something else: where one setting changes the

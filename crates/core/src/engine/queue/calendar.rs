@@ -41,8 +41,8 @@ impl Calendar {
 
     /// Prepares for about as many events as are `pending`, none of which may be linked, and makes the day of the
     /// earliest the current one.
-    pub(super) fn layout<E>(&mut self, slots: &[Slot<E>], pending: &[u32]) {
-        let time = |&slot: &u32| slots[slot as usize].time;
+    pub(super) fn layout(&mut self, pending: &[u32], time_of: &dyn Fn(u32) -> u64) {
+        let time = |&slot: &u32| time_of(slot);
         let first = pending.iter().map(time).min().unwrap_or(0);
         let step = pending.len().div_ceil(SAMPLE).max(1);
         let mut distances: Vec<u64> = pending.iter().step_by(step).map(|slot| time(slot) - first).collect();

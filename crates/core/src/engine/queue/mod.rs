@@ -254,7 +254,7 @@ impl<E> Queue<E> {
             self.grow_at = SMALL;
             self.shrink_below = 0;
         } else {
-            self.calendar.layout(&self.slab.slots, &slots);
+            self.calendar.layout(&slots, &|slot| self.slab.slots[slot as usize].time);
             self.grow_at = slots.len() * 2;
             self.shrink_below = slots.len() / 4;
         }

@@ -11,14 +11,24 @@ impl<P: Protocol> World<P> {
         let host = &self.hosts[node.index()];
         let mut resets = host.node.actor().on_crash();
         for waiting in &host.inbox {
-            if let Input::Message { from, message } = &waiting.input {
-                resets.extend(message.bounce(Undelivered::Unread).map(|reset| (*from, reset)));
+            if let Input::Message { from, message } = &waiting.input
+                && let Some(reset) = message.bounce(Undelivered::Unread)
+            {
+                resets.push((*from, reset));
             }
         }
-        for effect in host.held.iter().map(|held| &held.effect).chain(&host.deferred) {
-            if let Effect::Send { to, message } = effect {
-                resets.extend(message.bounce(Undelivered::Unsent).map(|reset| (*to, reset)));
+        let mut unsent = |effect: &Effect<P>| {
+            if let Effect::Send { to, message } = effect
+                && let Some(reset) = message.bounce(Undelivered::Unsent)
+            {
+                resets.push((*to, reset));
             }
+        };
+        for held in &host.held {
+            unsent(&held.effect);
+        }
+        for effect in &host.deferred {
+            unsent(effect);
         }
         resets
     }

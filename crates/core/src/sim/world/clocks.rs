@@ -5,27 +5,19 @@ use crate::actor::Protocol;
 use crate::engine::clock::Clock;
 use crate::engine::trace::{RecordId, RecordKind};
 use crate::engine::{Drift, NodeId, SignedSpan, Span, Time};
-use crate::sim::fault::Action;
-use crate::sim::node_fault::NodeFault;
 
 impl<P: Protocol> World<P> {
     /// Sets all clocks before the run begins, to a reading from which no step of the scenario leads below zero.
     pub(super) fn set_clocks(&mut self, clocks: &[(NodeId, SignedSpan, Drift)]) {
-        let offset = clocks.iter().map(|(_, offset, _)| offset.behind()).max().unwrap_or(Span::ZERO);
-        let steps = self.faults.iter().map(|fault| match &fault.action {
-            Action::Node(_, NodeFault::ClockStep(by)) => by.behind(),
-            _ => Span::ZERO,
-        });
-        let epoch = steps.fold(offset, |sum, step| sum + step);
+        let epoch = self.timetable.steps_back(furthest_behind(clocks));
         for host in &mut self.hosts {
             host.machine.clock = Clock::beginning_at(epoch);
         }
-        for (node, offset, drift) in clocks.iter().filter(|(node, ..)| !self.network.is_environment(*node)) {
-            let machine = &mut self.hosts[node.index()].machine;
-            machine.clock = Clock::beginning_at(epoch);
-            machine.clock.step(*offset);
-            machine.clock.set_drift(Time::ZERO, *drift);
-            machine.drifts = vec![(None, *drift)];
+        for (node, offset, drift) in clocks {
+            if self.network.is_environment(*node) {
+                continue;
+            }
+            self.hosts[node.index()].machine.set_clock(epoch, *offset, *drift);
             if drift.as_ppm() < self.slowest_clock.drift().as_ppm() {
                 self.slowest_clock.set_drift(Time::ZERO, *drift);
             }
@@ -47,8 +39,11 @@ impl<P: Protocol> World<P> {
         let before = host.machine.clock.clone();
         let drift = host.machine.drift();
         host.machine.clock.set_drift(self.now, drift);
-        let by_the_clock = host.timers.armed().filter(|armed| !P::is_work(&armed.timer));
-        for event in by_the_clock.filter_map(|armed| armed.event) {
+        for armed in host.timers.armed() {
+            let Some(event) = armed.event else { continue };
+            if P::is_work(&armed.timer) {
+                continue;
+            }
             let at = self.queue.time_of(event).expect("an armed timer has an event");
             // A timer that is never due stays so.
             if at < Time::MAX {
@@ -57,4 +52,9 @@ impl<P: Protocol> World<P> {
             }
         }
     }
+}
+
+/// How far the clock that is set back most begins behind the others.
+fn furthest_behind(clocks: &[(NodeId, SignedSpan, Drift)]) -> Span {
+    clocks.iter().map(|(_, offset, _)| offset.behind()).max().unwrap_or(Span::ZERO)
 }

@@ -19,7 +19,7 @@ impl<P: Protocol> World<P> {
 
     /// When a fault last began or ended; `None` before the first. A fault that ends with the run counts as one that never ends.
     pub fn last_fault_change(&self) -> Option<Time> {
-        self.last_fault_change
+        self.timetable.last_change
     }
 
     /// How long a timer of this length takes on the slowest clock. Only the drift that clocks have throughout the run counts: a

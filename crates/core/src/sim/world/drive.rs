@@ -49,7 +49,7 @@ use crate::actor::{OpId, Protocol};
 use crate::engine::network::window::{Change, Release};
 use crate::engine::ordered::OrderedSet;
 use crate::engine::{NodeId, Span, Time};
-use crate::sim::fault::{Action, Fault, Links, Targets};
+use crate::sim::fault::{Action, Links, Targets};
 use crate::sim::steered::Steering;
 use std::collections::VecDeque;
 
@@ -141,7 +141,7 @@ impl<P: Protocol> World<P> {
     /// If the run is over.
     #[track_caller]
     pub fn inject(&mut self, action: Action) -> Injected {
-        let fault = self.faults.len();
+        let fault = self.timetable.faults.len();
         self.act(Act::Begin(action));
         Injected(fault)
     }
@@ -160,7 +160,7 @@ impl<P: Protocol> World<P> {
     /// Ends the faults of the test that this is true of.
     #[track_caller]
     fn clear_all(&mut self, which: impl Fn(&Action) -> bool) {
-        let open = self.driven.faults.iter().copied().filter(|fault| which(&self.faults[*fault].action));
+        let open = self.driven.faults.iter().copied().filter(|fault| which(&self.timetable.faults[*fault].action));
         for fault in open.collect::<Vec<_>>() {
             self.clear(Injected(fault));
         }
@@ -278,32 +278,29 @@ impl<P: Protocol> World<P> {
     #[cold]
     #[inline(never)]
     fn carry_out(&mut self, act: Act<P>) -> Step {
+        self.handle(|world| world.perform(act))
+    }
+
+    fn perform(&mut self, act: Act<P>) {
         match act {
             Act::Begin(action) => {
-                let fault = self.faults.len();
-                self.faults.push(Fault { at: self.now, lasts: None, action });
-                self.active.push(super::faults::Active::default());
-                self.fault_effects.push(super::FaultEffect::default());
-                self.target_groups.push(Vec::new());
-                self.fault_keys = Fault::keys(&self.faults);
+                let fault = self.timetable.add(self.now, action);
                 self.driven.faults.push(fault);
-                self.handle(|world| world.begin_fault(fault))
+                self.begin_fault(fault);
             }
             Act::End(fault) => {
                 self.driven.faults.retain(|open| *open != fault);
-                self.faults[fault].lasts = Some(self.now.since(self.faults[fault].at));
-                self.handle(|world| world.end_fault(fault))
+                let ended = &mut self.timetable.faults[fault];
+                ended.lasts = Some(self.now.since(ended.at));
+                self.end_fault(fault);
             }
             Act::Ask(client, op) => {
                 // The client may answer at once, so the operation is noted before it begins.
                 self.driven.ops.insert(OpId(self.ops + 1));
-                self.handle(|world| world.invoke(client, op))
+                self.invoke(client, op);
             }
-            Act::Follow(place) => self.handle(|world| world.follow_step(place)),
-            Act::Object(text) => {
-                self.driven.objection = Some(text);
-                self.handle(|_| {})
-            }
+            Act::Follow(place) => self.follow_step(place),
+            Act::Object(text) => self.driven.objection = Some(text),
         }
     }
 

@@ -3,92 +3,63 @@
 use super::handle::code;
 use super::{Event, World};
 use crate::actor::{Input, Protocol};
-use crate::engine::network::reach::CutId;
-use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Outcome, RecordId, RecordKind};
 use crate::engine::{NodeId, Span};
 use crate::sim::fault::Action;
-use crate::sim::host::Host;
-use crate::sim::node_fault::NodeFault;
-use crate::sim::targets;
-
-/// What a fault has changed, to be undone when it ends.
-#[derive(Debug, Default)]
-pub(super) struct Active {
-    record: RecordId,
-    cut: Option<CutId>,
-    /// The targets of this fault, with their incarnation then.
-    pub(super) nodes: Vec<(NodeId, u32)>,
-}
-
-/// What became of a fault.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct FaultEffect {
-    /// Whether its time has come.
-    pub begun: bool,
-    /// How many nodes, links or (if it selects single messages) messages it affected. Zero if its selectors matched
-    /// nothing.
-    pub met: u64,
-}
+use crate::sim::host::candidates;
 
 impl<P: Protocol> World<P> {
     #[cold]
     pub(super) fn begin_fault(&mut self, index: usize) {
         // Once the run settles nothing new goes wrong.
-        if self.settled.is_some() || self.waits(index) {
+        if self.settled.is_some() {
             return;
         }
-        let fault = self.faults[index].clone();
-        let (surge, candidates) = (fault.action.as_surge(), self.hosts.iter().map(Host::candidate).collect::<Vec<_>>());
-        let rng = &mut Stream::new(self.seed, Domain::Fault, self.fault_keys[index]);
-        let mut groups = match surge {
-            Some(_) => vec![self.paced_clients()],
-            None => targets::choose(&fault.action, &candidates, rng),
-        };
-        groups.iter_mut().for_each(|group| group.retain(|node| !self.is_environment(*node)));
-        self.target_groups[index].clone_from(&groups);
-        let shown = self.sink.is_some().then(|| {
-            let late = self.network.lateness_of_copies(index as u32);
-            targets::record(index as u32, &fault.action, &groups, &candidates, late)
-        });
+        let candidates = candidates(&self.hosts);
+        if self.timetable.waits(index, self.now, &candidates) {
+            return;
+        }
+        let fault = self.timetable.faults[index].clone();
+        let surge = fault.action.as_surge();
+        let paced = if surge.is_some() { self.paced_clients() } else { Vec::new() };
+        self.timetable.choose(index, &candidates, paced, &self.network);
+        let shown = self.sink.is_some().then(|| self.timetable.beginning(index, &candidates, &self.network));
         let record = self.trace(None, None, || shown.expect("there is a recorder"));
         self.digest_event(NodeId(index as u32), code::FAULT_BEGIN);
-        self.active[index].record = record;
-        self.fault_effects[index] = FaultEffect { begun: true, met: targets::meets(&fault.action, &groups) };
-        self.last_fault_change = Some(self.now);
-        match outlasts(&fault.action) {
+        self.timetable.states[index].record = record;
+        self.timetable.last_change = Some(self.now);
+        match self.timetable.outlasts(index) {
             true => self.fault_free.begin(self.now),
             false => self.fault_free.disturb(self.now),
         }
-        match fault.action {
+        match &fault.action {
             _ if surge.is_some() => self.surge(index, surge),
-            Action::Partition(_) | Action::Bridge(_) | Action::OneWay(_) | Action::Ring(_) => {
-                self.active[index].cut = targets::cut(&fault.action, groups).map(|cut| self.network.cut(&cut));
+            Action::Partition(_) | Action::Bridge(_) | Action::OneWay(_) | Action::Ring(_) | Action::Window(..) => {
+                self.timetable.disturb_links(index, &mut self.network);
             }
-            Action::Window(links, change) => self.open_window(index, links.both_ways, change, &groups),
-            Action::Crash(_) => {
-                for &node in &groups[0] {
-                    self.take_down(node, record, false);
-                    self.active[index].nodes.push((node, self.hosts[node.index()].incarnation));
+            Action::Crash(_) | Action::Pause(_) | Action::Node(..) => {
+                for node in self.timetable.states[index].targets[0].clone() {
+                    self.strike(index, &fault.action, node, record);
                 }
-            }
-            Action::Pause(_) => {
-                for &node in &groups[0] {
-                    if !self.hosts[node.index()].up {
-                        continue;
-                    }
-                    self.hosts[node.index()].pauses += 1;
-                    self.trace(Some(record), Some(node), || RecordKind::Pause);
-                    self.active[index].nodes.push((node, self.hosts[node.index()].incarnation));
-                }
-            }
-            Action::Node(_, node_fault) => {
-                self.begin_node_fault(index, &node_fault, &groups[0], record);
             }
         }
         if let Some(lasts) = fault.lasts {
             self.queue.push(self.now + lasts, Event::FaultEnd(index));
         }
+    }
+
+    /// A fault of nodes begins at one of its targets.
+    fn strike(&mut self, index: usize, action: &Action, node: NodeId, cause: RecordId) {
+        match action {
+            Action::Node(_, node_fault) => self.begin_node_fault(index, node_fault, node, cause),
+            Action::Crash(_) => self.take_down(node, cause, false),
+            Action::Pause(_) if self.hosts[node.index()].up => {
+                self.hosts[node.index()].pauses += 1;
+                self.trace(Some(cause), Some(node), || RecordKind::Pause);
+            }
+            _ => return,
+        }
+        self.timetable.states[index].nodes.push((node, self.hosts[node.index()].incarnation));
     }
 
     #[cold]
@@ -97,35 +68,31 @@ impl<P: Protocol> World<P> {
         if self.settled.is_some() {
             return;
         }
-        let active = std::mem::take(&mut self.active[index]);
-        let cause = self.trace(Some(active.record), None, || RecordKind::FaultEnd { fault: index as u32 });
+        let began = self.timetable.states[index].record;
+        let cause = self.trace(Some(began), None, || RecordKind::FaultEnd { fault: index as u32 });
         self.digest_event(NodeId(index as u32), code::FAULT_END);
         if self.now < self.until {
-            self.last_fault_change = Some(self.now);
+            self.timetable.last_change = Some(self.now);
         }
-        match outlasts(&self.faults[index].action) {
+        match self.timetable.outlasts(index) {
             true => self.fault_free.end(self.now),
             false => self.fault_free.disturb(self.now),
         }
-        if let Some(cut) = active.cut {
-            self.network.heal(cut);
-        }
-        if self.faults[index].action.as_surge().is_some() {
+        let action = self.timetable.faults[index].action.clone();
+        if action.as_surge().is_some() {
             return self.surge(index, None);
         }
-        if let Action::Window(..) = &self.faults[index].action {
-            return self.close_window(index);
+        self.timetable.restore_links(index, &mut self.network);
+        if let Action::Window(..) = action {
+            return self.let_go_after(index);
         }
-        if let Action::Node(_, node_fault) = &self.faults[index].action {
-            let node_fault = node_fault.clone();
-            return self.end_node_fault(index, &node_fault, &active.nodes, cause);
-        }
-        let crashed = matches!(self.faults[index].action, Action::Crash(_));
-        for (node, incarnation) in active.nodes {
-            if crashed {
-                self.bring_up(node, Span::ZERO, cause);
-            } else if self.hosts[node.index()].incarnation == incarnation {
-                self.resume(node, cause);
+        for (node, incarnation) in std::mem::take(&mut self.timetable.states[index].nodes) {
+            match &action {
+                Action::Node(_, node_fault) => self.end_node_fault(index, node_fault, node, cause),
+                Action::Crash(_) => self.bring_up(node, Span::ZERO, cause),
+                // A crash has ended the pause of an earlier incarnation.
+                _ if self.hosts[node.index()].incarnation == incarnation => self.resume(node, cause),
+                _ => {}
             }
         }
     }
@@ -162,8 +129,12 @@ impl<P: Protocol> World<P> {
         self.fault_free.disturb(self.now);
         host.held.clear();
         host.deferred.clear();
-        let events = host.timers.drain().filter_map(|armed| armed.event);
-        for event in events.chain(host.wake.take()).chain(host.disk.sync.take()) {
+        for armed in host.timers.take_all() {
+            if let Some(event) = armed.event {
+                self.queue.cancel(event);
+            }
+        }
+        for event in [host.wake.take(), host.disk.sync.take()].into_iter().flatten() {
             self.queue.cancel(event);
         }
         while let Some(waiting) = host.inbox.pop_front() {
@@ -190,9 +161,4 @@ impl<P: Protocol> World<P> {
             self.wake_if_waiting(node);
         }
     }
-}
-
-/// Whether a fault disturbs the nodes for as long as it lasts. A node that is down does so when it stops and when it starts.
-fn outlasts(action: &Action) -> bool {
-    !matches!(action, Action::Crash(_) | Action::Node(_, NodeFault::Crash { .. }))
 }

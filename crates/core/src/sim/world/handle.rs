@@ -99,7 +99,7 @@ impl<P: Protocol> World<P> {
         });
         self.digest_event(to, code::MESSAGE);
         message.hash(&mut self.digest);
-        if self.moments.are_awaited() {
+        if self.timetable.is_waiting() {
             self.noticed(to, NodeEvent::Receives, message.kind());
         }
         self.run_handler(to, Input::Message { from, message }, id);
@@ -252,10 +252,7 @@ impl<P: Protocol> World<P> {
         self.effects.reverse();
         while let Some(effect) = self.effects.pop() {
             match effect {
-                Effect::Send { to, message } if !message.waits_for_sync() => self.transmit(node, to, message, cause),
-                Effect::Send { .. } | Effect::Reply { .. }
-                    if self.hosts[node.index()].disk.is_behind() && self.barrier =>
-                {
+                Effect::Send { .. } | Effect::Reply { .. } if self.must_hold(node, &effect) => {
                     let host = &mut self.hosts[node.index()];
                     let after_write = host.disk.queue.forced();
                     host.held.push_back(Held { after_write, effect, cause });
@@ -266,7 +263,7 @@ impl<P: Protocol> World<P> {
                 Effect::Write { write, lazily } => {
                     let text = || if lazily { format!("{write:?} (lazily)") } else { format!("{write:?}") };
                     let id = self.trace(Some(cause), Some(node), || RecordKind::Write { text: text() });
-                    if self.moments.are_awaited() {
+                    if self.timetable.is_waiting() {
                         self.noticed(node, NodeEvent::Writes, "");
                     }
                     let host = &mut self.hosts[node.index()];
@@ -287,8 +284,7 @@ impl<P: Protocol> World<P> {
                     self.trace(Some(cause), Some(node), || RecordKind::Note { name, amount });
                 }
                 Effect::Work(span) => {
-                    let host = &mut self.hosts[node.index()];
-                    host.deferred.extend(self.effects.drain(..).rev());
+                    self.hosts[node.index()].defer(&mut self.effects);
                     self.busy(node, span, cause);
                     break;
                 }
@@ -299,6 +295,13 @@ impl<P: Protocol> World<P> {
         }
     }
 
+    /// Whether a message or a reply must wait until the node's writes are durable.
+    #[inline(always)]
+    fn must_hold(&self, node: NodeId, effect: &Effect<P>) -> bool {
+        let may_overtake = matches!(effect, Effect::Send { message, .. } if !message.waits_for_sync());
+        !may_overtake && self.hosts[node.index()].disk.is_behind() && self.barrier
+    }
+
     /// Hands a message to the network.
     #[inline(always)]
     pub(super) fn transmit(&mut self, from: NodeId, to: NodeId, message: P, cause: RecordId) {
@@ -306,7 +309,7 @@ impl<P: Protocol> World<P> {
             return self.fail(from, format!("it sent to {to}, but there is no such node"), cause);
         }
         let (kind, size) = (message.kind(), message.size());
-        if self.moments.are_awaited() {
+        if self.timetable.is_waiting() {
             self.noticed(from, NodeEvent::Sends, kind);
         }
         if self.sink.is_none()

@@ -1,14 +1,11 @@
-//! Faults of links: how they begin and end, and what becomes of messages that they hold up or change.
+//! What becomes of messages that faults of links hold up or change.
 
 use super::{Event, World};
 use crate::actor::Protocol;
-use crate::engine::network::window::Change;
 use crate::engine::ordered::Sorting;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Delivery, RecordId, RecordKind};
 use crate::engine::{NodeId, Time};
-use crate::sim::fault::Action;
-use crate::sim::targets::scope;
 
 /// A message on its way.
 pub(super) struct Parted<P> {
@@ -28,25 +25,8 @@ pub(super) struct Clogged<P> {
 }
 
 impl<P: Protocol> World<P> {
-    pub(super) fn open_window(&mut self, fault: usize, both_ways: bool, change: Change, groups: &[Vec<NodeId>]) {
-        let scope = scope(groups, both_ways);
-        if self.picks_messages(fault) {
-            self.fault_effects[fault].met = 0;
-        }
-        self.network.open(fault as u32, &scope, change, self.fault_keys[fault]);
-    }
-
-    /// Whether the effect of the fault is counted in messages: it has none if there were no messages to select.
-    pub(super) fn picks_messages(&self, fault: usize) -> bool {
-        matches!(self.faults[fault].action, Action::Window(_, Change::Select(..)))
-    }
-
-    /// The fault ends. What it had held up goes on, unless another fault holds it up now.
-    pub(super) fn close_window(&mut self, fault: usize) {
-        let met = self.network.close(fault as u32);
-        if self.picks_messages(fault) {
-            self.fault_effects[fault].met = met;
-        }
+    /// The fault has ended. What it had held up goes on, unless another fault holds it up now.
+    pub(super) fn let_go_after(&mut self, fault: usize) {
         for Clogged { place, parted, .. } in self.unclog(&|clogged| clogged.by == fault as u32) {
             match self.network.clogs(parted.from, parted.to) {
                 Some(by) => self.clogged.push(Clogged { by, place, parted }),
@@ -65,8 +45,11 @@ impl<P: Protocol> World<P> {
 
     /// Takes these messages out of those that are held up, in the order in which they go on.
     fn unclog(&mut self, is_free: &dyn Fn(&Clogged<P>) -> bool) -> Vec<Clogged<P>> {
-        let mut free: Vec<_>;
-        (free, self.clogged) = std::mem::take(&mut self.clogged).into_iter().partition(is_free);
+        let mut free = Vec::new();
+        for clogged in std::mem::take(&mut self.clogged) {
+            let list = if is_free(&clogged) { &mut free } else { &mut self.clogged };
+            list.push(clogged);
+        }
         free.order_by_key(|clogged| clogged.place);
         free
     }

@@ -1,6 +1,6 @@
 //! What an observer can read between two steps: the nodes, what the last step changed, the faults and the counts.
 
-use super::{End, FaultEffect, Panic, Settled, World};
+use super::{End, Panic, Settled, World};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Actor, Durable, Node, OpId, Protocol};
 use crate::engine::digest::Digest;
@@ -8,6 +8,7 @@ use crate::engine::trace::{NodeInfo, RecordId};
 use crate::engine::{NodeId, Span, Time};
 use crate::sim::fault::Fault;
 use crate::sim::stats::Stats;
+use crate::sim::timetable::FaultEffect;
 
 impl<P: Protocol> World<P> {
     /// Simulated time.
@@ -104,7 +105,19 @@ impl<P: Protocol> World<P> {
 
     /// The operations that have not ended, with their clients.
     pub fn open_ops(&self) -> impl Iterator<Item = (NodeId, OpId)> {
-        self.hosts.iter().flat_map(|host| host.ops.iter().map(|open| (host.node.id(), open.id)))
+        // `flat_map` would do, but each use of it is much code, and that for each protocol.
+        let mut hosts = self.hosts.iter();
+        let mut current = hosts.next().map(|host| (host.node.id(), host.ops.iter()));
+        std::iter::from_fn(move || {
+            loop {
+                let (client, ops) = current.as_mut()?;
+                if let Some(open) = ops.next() {
+                    return Some((*client, open.id));
+                }
+                let host = hosts.next()?;
+                current = Some((host.node.id(), host.ops.iter()));
+            }
+        })
     }
 
     /// The counts of the run so far.
@@ -114,8 +127,13 @@ impl<P: Protocol> World<P> {
 
     /// The counts of a run that is over.
     pub fn into_stats(mut self) -> Stats {
-        let open = self.hosts.iter().flat_map(|host| host.ops.iter());
-        self.stats.count_stuck(open.map(|open| self.now.since(open.invoked)));
+        let mut waits = Vec::new();
+        for host in &self.hosts {
+            for open in host.ops.iter() {
+                waits.push(self.now.since(open.invoked));
+            }
+        }
+        self.stats.count_stuck(&waits);
         self.stats
     }
 
@@ -131,12 +149,12 @@ impl<P: Protocol> World<P> {
 
     /// The faults of the timetable.
     pub fn faults(&self) -> &[Fault] {
-        &self.faults
+        &self.timetable.faults
     }
 
     /// Whether a fault has begun or ended at this very moment.
     pub fn has_fault_changed(&self) -> bool {
-        self.last_fault_change == Some(self.now)
+        self.timetable.last_change == Some(self.now)
     }
 
     /// Whether a partition stops the messages from one node to another.
@@ -146,15 +164,12 @@ impl<P: Protocol> World<P> {
 
     /// What became of each fault of the timetable.
     pub fn fault_effects(&self) -> impl Iterator<Item = FaultEffect> {
-        self.fault_effects.iter().enumerate().map(|(index, effect)| match self.picks_messages(index) {
-            true => FaultEffect { met: effect.met.max(self.network.met(index as u32)), ..*effect },
-            false => *effect,
-        })
+        self.timetable.effects(&self.network).into_iter()
     }
 
     /// The targets of a fault when it began: the groups of a partition, else one; empty before that.
     pub fn fault_targets(&self, fault: usize) -> &[Vec<NodeId>] {
-        &self.target_groups[fault]
+        &self.timetable.states[fault].targets
     }
 
     /// Which servers must converge, and since when, if the run has got that far.
@@ -183,7 +198,8 @@ impl<P: Protocol> World<P> {
     pub fn timers(&self, id: NodeId) -> impl Iterator<Item = (P::Timer, Option<Time>)> {
         let due = |event| self.queue.time_of(event);
         let steered = self.driven.steering.nodes.get(id.index()).map_or(&[][..], |pending| &pending.timers);
-        let queued = self.hosts[id.index()].timers.armed().map(move |armed| (armed.timer, armed.event.and_then(due)));
+        let queued =
+            self.hosts[id.index()].timers.armed().iter().map(move |armed| (armed.timer, armed.event.and_then(due)));
         queued.chain(steered.iter().map(|(timer, due, _)| (*timer, Some(*due))))
     }
 

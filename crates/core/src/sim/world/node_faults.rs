@@ -12,59 +12,51 @@ use crate::sim::node_fault::{NodeFault, NodeSettings};
 impl<P: Protocol> World<P> {
     /// Gives each node its machine, before the run begins.
     pub(super) fn equip(&mut self, nodes: &NodeSettings) {
-        for host in self.hosts.iter_mut().filter(|host| !host.info.client) {
-            host.machine.work = nodes.work;
+        for host in &mut self.hosts {
+            if !host.info.client {
+                host.machine.work = nodes.work;
+            }
         }
         for node in &nodes.lying {
             self.hosts[node.index()].machine.lies = 1;
         }
         self.set_clocks(&nodes.clocks);
-        self.hosts.iter_mut().for_each(crate::sim::host::Host::look_at_machine);
-    }
-
-    pub(super) fn begin_node_fault(&mut self, fault: usize, node_fault: &NodeFault, nodes: &[NodeId], cause: RecordId) {
-        for &node in nodes {
-            self.hosts[node.index()].machine.begin(fault, node_fault);
-            match node_fault {
-                NodeFault::Crash { wipe, .. } => self.take_down(node, cause, *wipe),
-                NodeFault::Stall => self.halt_sync(node),
-                NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
-                NodeFault::ClockDrift(_) => self.change_drift(node),
-                _ => {}
-            }
-            let host = &mut self.hosts[node.index()];
+        for host in &mut self.hosts {
             host.look_at_machine();
-            self.active[fault].nodes.push((node, host.incarnation));
-            if let Some(by) = node_fault.impairment() {
-                self.trace(Some(cause), Some(node), || RecordKind::Impaired { by });
-            }
         }
     }
 
-    pub(super) fn end_node_fault(
-        &mut self,
-        fault: usize,
-        node_fault: &NodeFault,
-        nodes: &[(NodeId, u32)],
-        cause: RecordId,
-    ) {
-        for &(node, _) in nodes {
-            self.hosts[node.index()].machine.end(fault, node_fault);
-            match node_fault {
-                NodeFault::Crash { restart_delay, .. } => {
-                    let delay = self.restart_delay(node, *restart_delay);
-                    self.bring_up(node, delay, cause);
-                }
-                NodeFault::Stall => self.continue_sync(node),
-                NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
-                NodeFault::ClockDrift(_) => self.change_drift(node),
-                _ => {}
+    pub(super) fn begin_node_fault(&mut self, fault: usize, node_fault: &NodeFault, node: NodeId, cause: RecordId) {
+        self.hosts[node.index()].machine.begin(fault, node_fault);
+        match node_fault {
+            NodeFault::Crash { wipe, .. } => self.take_down(node, cause, *wipe),
+            NodeFault::Stall => self.halt_sync(node),
+            NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
+            NodeFault::ClockDrift(_) => self.change_drift(node),
+            _ => {}
+        }
+        self.hosts[node.index()].look_at_machine();
+        if let Some(by) = node_fault.impairment() {
+            self.trace(Some(cause), Some(node), || RecordKind::Impaired { by });
+        }
+    }
+
+    pub(super) fn end_node_fault(&mut self, fault: usize, node_fault: &NodeFault, node: NodeId, cause: RecordId) {
+        self.hosts[node.index()].machine.end(fault, node_fault);
+        match node_fault {
+            NodeFault::Crash { restart_delay, .. } => {
+                let delay = self.restart_delay(node, *restart_delay);
+                self.bring_up(node, delay, cause);
             }
-            self.hosts[node.index()].look_at_machine();
-            if let Some(of) = node_fault.impairment() {
-                let cause = self.trace(Some(cause), Some(node), || RecordKind::Mended { of });
-                self.restart_failed(node, cause);
-            }
+            NodeFault::Stall => self.continue_sync(node),
+            NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
+            NodeFault::ClockDrift(_) => self.change_drift(node),
+            _ => {}
+        }
+        self.hosts[node.index()].look_at_machine();
+        if let Some(of) = node_fault.impairment() {
+            let cause = self.trace(Some(cause), Some(node), || RecordKind::Mended { of });
+            self.restart_failed(node, cause);
         }
     }
 
@@ -127,7 +119,8 @@ impl<P: Protocol> World<P> {
     /// Handling an input takes time: what the node wants done comes after.
     pub(super) fn work_first(&mut self, node: NodeId, cause: RecordId) {
         let host = &mut self.hosts[node.index()];
-        host.deferred.extend(self.effects.drain(..));
+        self.effects.reverse();
+        host.defer(&mut self.effects);
         let span = host.machine.work;
         self.busy(node, span, cause);
     }

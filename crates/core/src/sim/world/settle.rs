@@ -16,15 +16,14 @@ use crate::engine::NodeId;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
 use crate::sim::fault::{Candidate, Targets};
-use crate::sim::host::Host;
+use crate::sim::host::candidates;
 
 impl<P: Protocol> World<P> {
     #[cold]
     #[inline(never)]
     pub(super) fn settle(&mut self) {
         let Some(settle) = &self.settle else { return };
-        let candidates: Vec<_> = self.hosts.iter().map(Host::candidate).collect();
-        let (core, healed, text) = choose(&settle.core, &candidates, self.seed);
+        let (core, healed, text) = choose(&settle.core, &candidates(&self.hosts), self.seed);
         let cause = self.trace(None, None, || RecordKind::Settle { text, core: core.clone() });
         self.digest_event(NodeId(core.len() as u32), code::SETTLE);
         self.network.settle(&healed);

@@ -3,11 +3,12 @@
 use super::{Event, World};
 use crate::actor::Protocol;
 use crate::engine::{Factor, NodeId};
+use crate::sim::workload::Driver;
 
 impl<P: Protocol> World<P> {
     /// The clients that a surge meets: those that are asked at a pace, and not at listed moments.
     pub(super) fn paced_clients(&self) -> Vec<NodeId> {
-        self.driver.as_ref().map(|driver| driver.paced().collect()).unwrap_or_default()
+        self.driver.as_ref().map(Driver::paced).unwrap_or_default()
     }
 
     /// A surge begins (`Some`) or ends (`None`). What clients are to be asked next comes sooner or later from now on.

@@ -86,12 +86,13 @@ impl<P: Protocol> World<P> {
     /// What must happen sooner or later in a fair run, a number for each: messages, timers, syncs and operations.
     #[doc(hidden)]
     pub fn obligations(&self) -> Vec<u128> {
-        let mut all: Vec<u128> = self.driven.steering.in_flight.iter().map(InFlight::fingerprint).collect();
-        let off = self.driven.steering.following.as_ref().map_or(&[][..], |following| &following.schedule.timers_off);
+        let mut all = Vec::new();
+        for sent in &self.driven.steering.in_flight {
+            all.push(sent.fingerprint());
+        }
         for node in self.ids() {
-            let mut prospects = self.prospects(node);
-            prospects.timers.retain(|(timer, _)| !off.contains(&format!("{} {timer}", self.info(node).name)));
-            all.extend(prospects.cues().iter().map(|cue| Digest::of(&(node, cue))));
+            let following = self.driven.steering.following.as_ref();
+            all.append(&mut self.prospects(node).obligations(node, &self.info(node).name, following));
         }
         all
     }
