@@ -280,7 +280,7 @@ impl<'de> de::MapAccess<'de> for Entries<'_, '_, '_> {
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Unread> {
         let mut read = seed.deserialize(self.begin_value());
-        self.end_value(if let Err(error) = &mut read { Some(error) } else { None });
+        self.end_value(read.as_mut().err());
         read
     }
 }
