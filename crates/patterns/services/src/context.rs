@@ -1,7 +1,7 @@
 //! What messages say about the trace that they are a part of.
 //!
-//! In reality this stands in headers. Here it is an [`Aside`]: no node acts on it, so a run is the same with and without tracing. It
-//! is there in every run, because spans are made of messages that are sent anyway.
+//! In reality this stands in headers. Here it is an [`Aside`]: no node acts on a trace, so a run is the same with and without tracing.
+//! It is there in every run, because spans are made of messages that are sent anyway.
 
 use faultlab_core::engine::{NodeId, Span};
 use schemars::JsonSchema;
@@ -11,7 +11,9 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Mutex;
 
-/// Something that readers of a trace see and no node acts on. The digest of a run leaves it out.
+/// Something for the readers of a trace. Its hash is empty, so the digest of a run and the model checker do not see it.
+///
+/// If a node acts on a part of it, its holder must hash that part. [`Msg`](crate::message::Msg) does so for [`Spent::NO_CONNECTION`].
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Aside<T>(pub T);
 
@@ -138,8 +140,8 @@ pub struct Spent {
 }
 
 impl Spent {
-    /// What stands in a reply that no program gave, because the connection was refused or reset. It is the one aside that callers act on:
-    /// it tells the [kinds of failure](crate::message::Failure) apart that share a status.
+    /// What stands in a reply that no program gave, because the connection was refused or reset. Callers act on it: it tells the
+    /// [kinds of failure](crate::message::Failure) apart that share a status. So it is the one value that changes the hash of a reply.
     pub const NO_CONNECTION: Self = Self { queued: Span::MAX, worked: Span::MAX };
 }
 

@@ -7,6 +7,7 @@ use faultlab_core::actor::{Durable, Protocol, Undelivered};
 use faultlab_core::engine::{Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -94,7 +95,7 @@ pub struct Asked {
 }
 
 /// A message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Msg {
     /// A request. Its caller waits for the time that is `left`: a length, because clocks differ.
     Request {
@@ -198,6 +199,37 @@ pub enum Msg {
     },
     /// A caller stops, and closes its connections. It is also what a probe gets from an instance that does not listen.
     Disconnect,
+}
+
+/// The hash covers all that a node acts on. A derived one would not: a reply says in an [`Aside`] that the connection has failed.
+impl Hash for Msg {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        std::mem::discriminant(self).hash(state);
+        // Each field is named, so that the compiler points to a new one.
+        match self {
+            Self::Request { attempt, asked, left, context: _ } => (attempt, asked, left).hash(state),
+            Self::Reply { attempt, status, spent } => {
+                (attempt, status).hash(state);
+                // Other replies add nothing, so runs without a failed connection keep their recorded digests.
+                if spent.0 == Spent::NO_CONNECTION {
+                    true.hash(state);
+                }
+            }
+            Self::Cancel { attempt } => attempt.hash(state),
+            Self::Endpoints { service, usable } => (service, usable).hash(state),
+            Self::Start(version) | Self::Restart(version) => version.hash(state),
+            Self::Stop { drain } => drain.hash(state),
+            Self::Ready { version } => version.hash(state),
+            Self::Measured { busy, ok, failed } => (busy, ok, failed).hash(state),
+            Self::Probe { number } | Self::Alive { number } => number.hash(state),
+            Self::Counted { requests } => requests.hash(state),
+            Self::Heal(talk) => talk.hash(state),
+            Self::Split { service, new, share, sticky } => (service, new, share, sticky).hash(state),
+            Self::Converted { key } => key.hash(state),
+            Self::Report | Self::Gone | Self::Measure | Self::Count => {}
+            Self::Join | Self::Joined | Self::Disconnect => {}
+        }
+    }
 }
 
 impl Msg {

@@ -1,6 +1,11 @@
 //! How calls fail, and what callers do then.
 
 use super::{count, run_for};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::digest::Digest;
+use faultlab_services::context::{Aside, Spent};
+use faultlab_services::message::{Msg, Status};
+use faultlab_services::slab::Slab;
 
 const STEADY: &str = "[workload]\npace = { rate = '20/s', arrivals = 'constant' }";
 
@@ -123,4 +128,23 @@ fn a_callers_leaky_bucket_delays_calls_and_retries_none() {
     assert!((29..=31).contains(&report.stats.ok), "{}", report.stats.ok);
     assert!(report.stats.latency.max().unwrap().as_nanos() > 450_000_000);
     assert_eq!(count(&report, "retries"), 0);
+}
+
+/// The model checker keeps one message for each hash, and `retry_on` treats each kind of failure in its own way.
+#[test]
+fn replies_have_the_same_hash_exactly_if_callers_cannot_tell_them_apart() {
+    let queued = Spent { queued: Span::from_millis(3), worked: Span::ZERO };
+    let attempt = Slab::default().add(());
+    let mut replies = Vec::new();
+    for status in [Status::Refused, Status::Failed] {
+        for spent in [Spent::default(), queued, Spent::NO_CONNECTION] {
+            replies.push(Msg::Reply { attempt, status, spent: Aside(spent) });
+        }
+    }
+    for one in &replies {
+        for other in &replies {
+            let has_same_hash = Digest::of(one) == Digest::of(other);
+            assert_eq!(has_same_hash, one.failure() == other.failure(), "{one:?} and {other:?}");
+        }
+    }
 }
