@@ -3,7 +3,6 @@
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// An unspent output, by its number.
@@ -69,7 +68,7 @@ impl fmt::Debug for BlockId {
 }
 
 /// A block.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Block {
     /// Its name.
@@ -108,13 +107,6 @@ impl Block {
     /// The coins that it spends.
     pub(super) fn inputs(&self) -> impl Iterator<Item = Coin> {
         self.transactions.iter().flat_map(|transaction| transaction.inputs)
-    }
-}
-
-/// The name stands for the whole block, as its hash does in a real chain.
-impl Hash for Block {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.id.hash(state);
     }
 }
 

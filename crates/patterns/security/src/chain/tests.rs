@@ -1,6 +1,8 @@
 //! The published numbers of proof of work, its refusals, and its single steps.
 
 use crate::{assert_agrees, predicted, refusal};
+use faultlab_check::Verdict;
+use faultlab_scenario::AnyPattern;
 use faultlab_search::testing::conversations::Conversations;
 use faultlab_security::chain::Chain;
 
@@ -42,4 +44,14 @@ fn impossible_miners_are_refused() {
 #[test]
 fn nodes_answer_as_recorded() {
     Conversations::of(&Chain, "src/chain/conversations").check();
+}
+
+/// The model checker keeps one message for each hash. It tries few values of a choice, so blocks with other contents get the same name.
+#[test]
+fn the_model_checker_tells_a_block_with_a_payment_from_one_without() {
+    let text = "title = 'A test'\npattern = 'chain'\nduration = '1h'\n\
+                config = { miners = 1, confirmations = 1 }\ncheck = { choices = 2, timers = 2 }";
+    let scenario = Chain.load("test.toml", text).unwrap();
+    let report = scenario.check(&Default::default(), &mut |_| true).unwrap();
+    assert_eq!(report.verdict, Verdict::Pass, "the merchant must accept a payment in some run");
 }
