@@ -1,6 +1,7 @@
 //! The points of a curve from a CSV file, as spreadsheets and monitoring systems save it.
 //!
 //! Each line has a time and a rate, separated by a comma, a semicolon or a tab. Titles may come first.
+//! Files are often joined or extended by hand, so each line may have a delimiter of its own.
 
 use faultlab_core::engine::{Rate, Span};
 use faultlab_kit::csv;
@@ -21,11 +22,11 @@ enum Moment {
 /// The points, or the first line that is none.
 pub(super) fn points(text: &str) -> Result<Vec<(Span, Rate)>, String> {
     let mut rows = Vec::new();
-    let records = csv::records(text).map_err(|error| format!("in the CSV, {error}"))?;
-    for record in &records {
-        let cells = cells(record);
+    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    for (line, number) in text.split(['\n', '\r']).zip(1..) {
+        let cells = cells(line);
         let Some(time) = cells.first().filter(|time| !time.starts_with('#')) else { continue };
-        let wrong = |what: String| format!("line {} of the CSV {what}: {CURE}", record.line);
+        let wrong = |what: String| format!("line {number} of the CSV {what}: {CURE}");
         let moment = match moment(time) {
             Some(moment) => moment,
             None if rows.is_empty() && cells.get(1).is_none_or(|cell| super::rate(cell).is_none()) => continue,
@@ -54,12 +55,25 @@ pub(super) fn points(text: &str) -> Result<Vec<(Span, Rate)>, String> {
 }
 
 /// The cells of a line, without empty ones at the end. A comma within a cell is its decimal point.
-fn cells(record: &csv::Record) -> Vec<String> {
-    let mut cells: Vec<String> = record.cells.iter().map(|cell| cell.replace(',', ".")).collect();
+fn cells(line: &str) -> Vec<String> {
+    // A tab behind another delimiter only aligns the columns.
+    let line = line.trim().replace(";\t", ";").replace(",\t", ",");
+    let mut cells = split(&line).unwrap_or_default();
+    // A quote may be unclosed, or enclose the whole line. But `"1,200"` is one number, and not a time with a rate.
+    let is_number = |cell: &String| super::rate(cell).is_some();
+    if cells.len() < 2 && !cells.iter().any(is_number) {
+        cells = split(&line.replace('"', "")).unwrap_or_default();
+    }
     while cells.last().is_some_and(String::is_empty) {
         cells.pop();
     }
     cells
+}
+
+/// `None` if the line is empty, or a comment, or its quotes do not match.
+fn split(line: &str) -> Option<Vec<String>> {
+    let record = csv::records(line).ok()?.pop()?;
+    Some(record.cells.iter().map(|cell| cell.replace(',', ".")).collect())
 }
 
 /// Seconds, a length with a unit, a Unix time, a time of day, or a date with a time.
