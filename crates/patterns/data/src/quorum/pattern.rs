@@ -119,10 +119,9 @@ impl Pattern for Quorum {
             Box::new(Observer::new(config, load)),
             Box::new(properties::Roots::new(config)),
             Box::new(properties::Routing::new(config)),
-            Box::new(properties::Failover::new(config)),
             Box::new(properties::service(config)),
             Box::new(properties::backlog(config)),
-            Box::new(properties::lookahead()),
+            Box::new(properties::lookahead(config)),
         ]
     }
 

@@ -1,17 +1,13 @@
-//! What `expiry` promises: a participant asks about each reservation that has expired, and about no other.
+//! What `expiry` promises: a participant asks about a reservation when it has expired, and not before.
 //!
-//! The manager repeats its calls anyway, so all transactions end even if participants never ask. This monitor therefore watches the
-//! scans themselves. It judges only those that begin on time and take no time, because it must know what the participant's clock showed.
+//! The manager repeats its calls anyway, so all transactions end even if participants never ask. These rules therefore try the scans
+//! themselves, on copies of the participants.
 
-use super::EXPIRIES;
 use super::config::{Config, OnExpiry};
-use super::disk::Write;
 use super::message::{Msg, Timer};
-use crate::barrier::Phase;
 use crate::business::DealId;
-use faultlab_check::{Findings, Memory, Monitor, Property};
-use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
-use faultlab_core::sim::World;
+use faultlab_check::{Fork, Lookahead, Property, Ruling};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 
 const ON_TIME: Property = Property::always(
     "reservations-expire-on-time",
@@ -19,96 +15,28 @@ const ON_TIME: Property = Property::always(
     "If it asks late, money stays reserved until the manager's next call. If it asks early, it loads the manager for nothing.",
 );
 
-/// What has been seen of a participant.
-#[derive(Clone, Default)]
-struct Seen {
-    /// When it made its reservations, by its own clock.
-    reserved: Vec<(DealId, LocalTime)>,
-    /// The time of its next scan, its incarnation, and how far its clock was set. The last two move the timer without a scan.
-    plan: Option<(Time, (u32, u64))>,
-    /// Since when it has planned no scan.
-    unplanned: Option<Time>,
+pub(super) fn monitor(config: &Config) -> Lookahead<Msg> {
+    let expiry = config.expiry.filter(|_| config.on_expiry == OnExpiry::Ask);
+    Lookahead::new(vec![ON_TIME], move |fork: Fork<Msg>, node| {
+        let Some(expiry) = expiry else { return Ok(()) };
+        let books = &fork.world().node(node).disk().books;
+        // A participant knows the age of a reservation only while it keeps the row of its try.
+        let mut dated = books.ledger.holds().filter_map(|(deal, _)| Some((deal, books.barrier.since(deal)?)));
+        // A clock that was set back stands at 0 for a while, and dates nothing then.
+        let Some((deal, made)) = dated.find(|(_, made)| *made > LocalTime::default()) else { return Ok(()) };
+        let left = (made + expiry).since(fork.world().local_clock(node));
+        scans(fork, node, deal, left)
+    })
 }
 
-/// Watches participants that ask about expired reservations.
-pub(super) struct Expiry {
-    expiry: Option<Span>,
-    participants: Vec<Seen>,
-    /// How many expiries all participants had counted before this step.
-    counted: u64,
-}
-
-impl Expiry {
-    pub(super) fn new(config: &Config) -> Self {
-        let expiry = config.expiry.filter(|_| config.on_expiry == OnExpiry::Ask);
-        Self { expiry, participants: vec![Seen::default(); config.business.parties() as usize], counted: 0 }
-    }
-}
-
-impl Seen {
-    /// Follows the participant's timer, and tells whether this step was a whole scan.
-    fn has_scanned(&mut self, node: NodeId, world: &World<Msg>) -> bool {
-        let armed = world.timers(node).find(|(timer, _)| *timer == Timer::Scan);
-        self.unplanned = (armed.is_none() && world.is_up(node)).then(|| self.unplanned.unwrap_or(world.now()));
-        let set = world.local_clock(node).as_nanos().wrapping_sub(world.steady_clock(node).as_nanos());
-        let epoch = (world.incarnation(node), set);
-        let plan = armed.and_then(|(_, at)| Some((at?, epoch)));
-        std::mem::replace(&mut self.plan, plan) == Some((world.now(), epoch))
-            && plan.is_some_and(|(at, _)| at > world.now())
-    }
-
-    /// How many reservations have expired, if the participant and the monitor know the age of each.
-    fn expired(&mut self, node: NodeId, expiry: Span, world: &World<Msg>) -> Option<u64> {
-        let books = &world.node(node).disk().books;
-        self.reserved.retain(|(deal, _)| books.ledger.held(*deal).is_some());
-        let dated = |(deal, since): &(DealId, LocalTime)| {
-            books.barrier.rows(*deal).has(Phase::Forward) && *since > LocalTime::default()
-        };
-        let known = self.reserved.len() == books.ledger.holds().count() && self.reserved.iter().all(dated);
-        let expired = self.reserved.iter().filter(|(_, since)| *since + expiry <= world.local_clock(node));
-        known.then(|| expired.count() as u64)
-    }
-}
-
-impl Monitor<Msg> for Expiry {
-    fn claims(&self) -> Vec<Property> {
-        vec![ON_TIME]
-    }
-
-    fn memory(&self) -> Memory<'_, Msg> {
-        Memory::timing()
-    }
-
-    fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(expiry) = self.expiry else { return };
-        // A busy participant counts and sets its timer when its work is done, in a step that need not list it as changed.
-        let before = std::mem::replace(&mut self.counted, world.stats().note(EXPIRIES.name));
-        for (node, seen) in world.ids().zip(&mut self.participants) {
-            seen.unplanned.take_if(|_| world.timers(node).next().is_some());
-        }
-        for &node in world.changed() {
-            let Some(seen) = self.participants.get_mut(node.index()) else { continue };
-            for write in world.became_durable(node) {
-                if let Write::Call { deal, phase, now, .. } = write {
-                    seen.reserved.retain(|(known, _)| known != deal);
-                    seen.reserved.extend((*phase == Phase::Forward).then_some((*deal, *now)));
-                }
-            }
-            let (name, asked) = (&world.info(node).name, self.counted - before);
-            if seen.has_scanned(node, world)
-                && world.unsynced(node) == 0
-                && let Some(expired) = seen.expired(node, expiry, world).filter(|expired| *expired != asked)
-            {
-                let text = format!("{name} asked about {asked} reservations, but {expired} are older than {expiry}");
-                findings.violated(&ON_TIME, text);
-            }
-            if let Some(since) = seen.unplanned.filter(|_| !seen.reserved.is_empty() && world.waiting(node) == 0)
-                && let Some(healed) = world.fault_free_since()
-                && world.now() > since.max(healed) + expiry + world.slowest().times(10)
-            {
-                findings
-                    .violated(&ON_TIME, format!("{name} holds a reservation, but has planned no scan since {since}"));
-            }
-        }
-    }
+/// A participant scans now, and when the time that is `left` of this reservation is over.
+fn scans(mut fork: Fork<Msg>, node: NodeId, deal: DealId, left: Span) -> Ruling {
+    let question = Msg::Overdue { deal };
+    let is_early = !left.is_zero() && fork.clone().fire(node, Timer::Scan).messages().any(|sent| *sent == question);
+    fork.demand(!is_early, &ON_TIME, node, "ask about a reservation before it has expired")?;
+    fork.wait(left);
+    let output = fork.fire(node, Timer::Scan);
+    let asks = output.messages().any(|sent| *sent == question);
+    fork.demand(asks, &ON_TIME, node, "not ask about a reservation that has expired")?;
+    fork.demand(output.armed(Timer::Scan).is_some(), &ON_TIME, node, "stop scanning")
 }

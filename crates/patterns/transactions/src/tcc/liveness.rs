@@ -2,7 +2,6 @@
 
 use super::config::Config;
 use super::disk::{Global, Status};
-use super::expiry::Expiry;
 use super::message::{Answer, Msg};
 use super::{CALLS_AGAIN, CANCELLATIONS, EXPIRIES, TIMEOUTS, TRIES_REFUSED, TRIES_TIMED_OUT};
 use crate::business::DealId;
@@ -32,7 +31,7 @@ pub(super) fn monitors(config: &Config) -> Vec<Box<dyn Monitor<Msg>>> {
         Box::new(backlog),
         Box::new(good_path(config)),
         Box::new(Deadline::new(config.give_up)),
-        Box::new(Expiry::new(config)),
+        Box::new(super::expiry::monitor(config)),
     ]
 }
 

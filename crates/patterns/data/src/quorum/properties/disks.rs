@@ -1,7 +1,7 @@
 //! Each record that becomes durable, compared with what the disk had before.
 
 use super::repairs::Mechanism;
-use super::{Broken, DELIVERED, FORWARD, Observer, PLACED, covers, includes};
+use super::{Broken, DELIVERED, FORWARD, Observer, PLACED, covers, ever_replicas, includes};
 use crate::keyspace::Key;
 use crate::quorum::disk::Record;
 use crate::quorum::message::Msg;
@@ -71,8 +71,7 @@ impl Observer {
 
     fn judge_copy(&mut self, key: Key, server: NodeId, home: NodeId, new: &Object) -> Result<(), Broken> {
         let old = self.copies.insert((key, server, home), new.clone()).unwrap_or_default();
-        let mut ever = (0..=self.config.join.len() as u32).flat_map(|joined| self.replicas_after(joined, key));
-        if !ever.any(|replica| replica == home) {
+        if !ever_replicas(&self.config, key).any(|replica| replica == home) {
             return Err((&PLACED, format!("stores {key} for n{}, which is none of its replicas", home.0 + 1)));
         }
         for version in &new.versions {

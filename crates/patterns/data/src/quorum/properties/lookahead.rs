@@ -1,6 +1,8 @@
 //! What a server would do with a request, a repair or a comparison. Three mechanisms repair a replica, and each hides the others.
 
+use super::failover::{PERSISTS, fails_over};
 use crate::keyspace::Key;
+use crate::quorum::client::Client;
 use crate::quorum::merkle::Branch;
 use crate::quorum::message::{Msg, Reply};
 use crate::quorum::object::Object;
@@ -15,10 +17,14 @@ const WORKS: Property = Property::always(
     "A timeout hides a missing refusal, and anti-entropy hides a missing read repair.",
 );
 
-pub(in super::super) fn monitor() -> Lookahead<Msg> {
-    Lookahead::new(vec![WORKS], |mut fork, node| {
+pub(in super::super) fn monitor(config: &Config) -> Lookahead<Msg> {
+    let config = config.clone();
+    Lookahead::new(vec![PERSISTS, WORKS], move |mut fork, node| {
+        if fork.actor::<Client>(node).is_some() {
+            return fails_over(fork, node, &config);
+        }
         let Some(server) = fork.world().actor::<Server>(node) else { return Ok(()) };
-        let (config, disk) = (&server.config, fork.world().node(node).disk());
+        let disk = fork.world().node(node).disk();
         let roots = (0..config.all_nodes()).map(Branch::root).map(|root| (root, server.trees.hash(root))).collect();
         let rests = fork.send(node, node, Msg::Hashes(roots)).is_empty();
         fork.demand(rests, &WORKS, node, "descend into a tree that equals its own")?;
@@ -28,7 +34,7 @@ pub(in super::super) fn monitor() -> Lookahead<Msg> {
             fork.demand(refuses, &WORKS, node, "not refuse the copy of a request that it has refused")?;
         }
         match disk.objects.iter().find(|(_, object)| object.deleted_at().is_none() && !object.versions.is_empty()) {
-            Some((key, object)) => reads(fork, node, (*key, object), config),
+            Some((key, object)) => reads(fork, node, (*key, object), &config),
             None => Ok(()),
         }
     })

@@ -6,9 +6,9 @@
 //! | `clients` | each answer, against the disks |
 //! | `repairs` | that each repair mechanism does its work while nothing goes wrong |
 //! | `trees` | that Merkle trees describe the data |
-//! | `routing`, `failover` | what coordinators and clients do while servers fail |
+//! | `routing` | what coordinators do while servers fail |
 //! | `service` | that clients are served, and that servers finish their work |
-//! | `lookahead` | single steps, on copies of the nodes |
+//! | `lookahead`, `failover` | single steps of servers and of clients, on copies of them |
 
 mod clients;
 mod disks;
@@ -19,7 +19,6 @@ mod routing;
 mod service;
 mod trees;
 
-pub(super) use failover::Failover;
 pub(super) use lookahead::monitor as lookahead;
 pub(super) use routing::Routing;
 pub(super) use service::{backlog, service, unsettled};
@@ -74,6 +73,16 @@ type Broken = (&'static Property, String);
 /// The first `members` servers, once around the ring from a range on.
 fn walk(range: u32, members: u32) -> impl Iterator<Item = NodeId> + Clone {
     (range..members).chain(0..range.min(members)).map(NodeId)
+}
+
+/// The replicas of a key after so many joins.
+fn replicas_after(config: &Config, joined: u32, key: Key) -> impl Iterator<Item = NodeId> + use<> {
+    walk(config.range(key), config.nodes + joined).take(config.n as usize)
+}
+
+/// The servers that are replicas of a key at some time of the run.
+fn ever_replicas(config: &Config, key: Key) -> impl Iterator<Item = NodeId> {
+    (0..=config.join.len() as u32).flat_map(move |joined| replicas_after(config, joined, key))
 }
 
 /// Whether a vector clock contains a write.
@@ -156,15 +165,10 @@ impl Observer {
         }
     }
 
-    /// The replicas of a key after so many joins.
-    fn replicas_after(&self, joined: u32, key: Key) -> impl Iterator<Item = NodeId> + use<> {
-        walk(self.config.range(key), self.config.nodes + joined).take(self.config.n as usize)
-    }
-
     /// The servers that are replicas of a key before and after all joins.
     fn replicas(&self, key: Key) -> impl Iterator<Item = NodeId> + use<> {
         let first = self.config.nodes;
-        self.replicas_after(self.config.join.len() as u32, key).filter(move |replica| replica.0 < first)
+        replicas_after(&self.config, self.config.join.len() as u32, key).filter(move |replica| replica.0 < first)
     }
 
     /// Whether a replica has this version or a newer one on its disk, or may have purged it.

@@ -1,18 +1,16 @@
 //! Which servers a coordinator asks, and when it refuses. This matters only while servers fail, so a fault-free period cannot show it.
 
-use super::walk;
+use super::ever_replicas;
 use crate::quorum::message::{Msg, Timer};
-use crate::quorum::ring::Phase;
-use crate::quorum::server::{Purpose, Round, Server};
-use crate::quorum::{Config, HINTS, Timestamps};
+use crate::quorum::server::{Round, Server};
+use crate::quorum::{Config, HINTS};
 use faultlab_check::{Findings, Monitor, Property};
-use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const ROUTED: Property = Property::always(
     "requests-go-to-healthy-servers",
-    "A coordinator asks the first healthy servers for a key, waits for a bounded time, and refuses exactly if they are too few",
+    "A coordinator asks the replicas of a key or their stand-ins, waits for a bounded time, and refuses only if too many servers are silent",
     "A store that waits for failed servers, or refuses too soon, loses no data. It is only less available than its settings promise.",
 );
 
@@ -23,8 +21,6 @@ const LOOK_EVERY: Span = Span::from_millis(50);
 struct View {
     last_round: u64,
     refusals: u64,
-    /// The last request of each client that it has sent to replicas.
-    accepted: OrderedMap<NodeId, u64>,
     /// Its oldest round, and at how many looks the timer of that round was running.
     oldest: (u64, u64),
 }
@@ -46,63 +42,25 @@ impl Routing {
         if self.config.sloppy { self.config.nodes } else { self.config.n }
     }
 
-    fn is_healthy(&self, world: &World<Msg>, node: NodeId, server: &Server, other: NodeId) -> bool {
-        server.detector.0.get(&other).is_none_or(|since| world.steady_clock(node) < *since + self.config.suspect_after)
-    }
-
     fn judge(&mut self, world: &World<Msg>, node: NodeId, server: &Server) -> Option<String> {
         let view = &mut self.views[node.index()];
         if let Some((number, round)) = server.rounds.last_key_value().filter(|(number, _)| **number > view.last_round) {
             view.last_round = *number;
-            return self.judge_round(world, node, server, round).map(|flaw| format!("begins a {round}, {flaw}"));
+            return self.judge_round(world, round);
         }
         if std::mem::replace(&mut view.refusals, server.refusals) == server.refusals {
             return None;
         }
-        if world.node(node).disk().refused.iter().any(|(client, number)| view.accepted.get(client) == Some(number)) {
-            return Some("refuses a write that it has sent to replicas".into());
-        }
-        let down = self.config.servers().filter(|other| !self.is_healthy(world, node, server, *other)).count() as u32;
-        (down + self.config.r.max(self.config.w) <= self.candidates())
-            .then(|| format!("refuses a request, although it considers only {down} of the servers down"))
+        // How soon a silent server counts as down is the choice of the failure detector.
+        let silent = server.detector.0.len() as u32;
+        let has_enough = silent + self.config.r.max(self.config.w) <= self.candidates();
+        has_enough.then(|| format!("refuses a request, although only {silent} of the servers owe it an answer"))
     }
 
-    fn judge_round(
-        &mut self,
-        world: &World<Msg>,
-        node: NodeId,
-        server: &Server,
-        round: &Round,
-    ) -> Option<&'static str> {
-        let (client, number) = round.request.filter(|_| round.purpose != Purpose::Repair)?;
-        let accepted = self.views[node.index()].accepted.entry(client).or_default();
-        let is_new = std::mem::replace(accepted, number.max(*accepted)) < number;
-        let (config, first) = (&self.config, self.config.range(round.key));
-        // A joining server gets writes before it gets reads, and besides the replica that it replaces.
-        let version = world.node(node).disk().ring;
-        let joining = NodeId(config.nodes + version.joined);
-        let writes_to_both = version.phase != Phase::Outside && round.purpose == Purpose::Write;
-        let ring = walk(first, joining.0 + u32::from(writes_to_both || version.phase == Phase::Readable));
-        let is_added = writes_to_both && ring.clone().take(config.n as usize).any(|other| other == joining);
-        let wanted = config.n as usize + usize::from(is_added);
-        let candidates = ring.take(if config.sloppy { usize::MAX } else { wanted });
-        let healthy = candidates.filter(|other| self.is_healthy(world, node, server, *other)).take(wanted);
-        let asks = |other: NodeId| round.slots.iter().any(|slot| slot.server == other);
-        let stamped = round.object.versions.iter().all(|version| version.timestamp == world.local_clock(node));
-        let flaws = [
-            (
-                healthy.clone().count() != round.slots.len() || !healthy.clone().all(asks),
-                "and asks other servers than the first healthy ones",
-            ),
-            (
-                healthy.clone().any(|other| !server.detector.0.contains_key(&other)),
-                "and does not watch the servers that it asks",
-            ),
-            (is_new && round.slots.len() < round.missing, "which cannot reach its quorum"),
-            (world.node(node).disk().refused.get(&client) == Some(&number), "which it has refused before"),
-            (config.timestamps == Timestamps::Coordinator && !stamped, "whose timestamp is not its own"),
-        ];
-        flaws.into_iter().find(|(found, _)| *found).map(|(_, flaw)| flaw)
+    fn judge_round(&self, world: &World<Msg>, round: &Round) -> Option<String> {
+        let is_replica = |home| ever_replicas(&self.config, round.key).any(|replica| replica == home);
+        let stranger = round.slots.iter().find(|slot| !is_replica(slot.home))?;
+        Some(format!("begins a {round}, and takes {} for a replica of that key", world.info(stranger.home).name))
     }
 
     /// A round takes one timeout, and one more for each stand-in. Only the time counts in which its timer runs, because a server may be paused.

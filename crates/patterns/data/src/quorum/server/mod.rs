@@ -31,7 +31,7 @@ use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_kit::client::numbers_after;
-pub(super) use round::{Purpose, Round};
+pub(super) use round::Round;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

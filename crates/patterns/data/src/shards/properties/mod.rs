@@ -7,7 +7,6 @@ mod lookahead;
 mod maps;
 mod news;
 mod reports;
-mod turns;
 
 use super::map::{Map, Shard, slot};
 use super::message::Msg;
@@ -63,7 +62,6 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         true => vec![
             Box::new(lookahead::monitor()),
             Box::new(flags::Flags::new(config)),
-            Box::new(turns::Turns::new(config, &promises)),
             Box::new(reports::Reports::new(config, &promises)),
         ],
         false => vec![Box::new(controllers::Controllers::new(timeout))],

@@ -1,7 +1,6 @@
 //! What must have happened when nothing goes wrong for a while.
 
 use super::account::Stand;
-use super::traffic::KINDS;
 use super::{ARRIVE, MOVING, ROLLED_BACK, Watchman, at_most, name};
 use crate::configuration::TIMEOUTS;
 use crate::configuration::config::Follow;
@@ -48,10 +47,8 @@ impl Watchman {
             return;
         }
         self.look_for_verdict(healed, world, findings);
-        let kinds = world.stats().kinds();
-        if kinds.values().all(|counts| counts.duplicated == 0) {
-            let sent = KINDS.map(|kind| kinds.get(kind).map_or(0, |counts| counts.sent));
-            self.count_messages(sent, healed, world, findings);
+        if world.stats().kinds().values().all(|counts| counts.duplicated == 0) {
+            self.count_messages(healed, world, findings);
         }
         let recently = self.config.cycle().times(2) + self.config.known_within();
         let (_, hard) = self.account.changes_after(world.now(), recently, self.config.retention);

@@ -89,7 +89,7 @@ const EFFECT: Property = Property::always(
 );
 const FRUGAL: Property = Property::always(
     "no-needless-messages",
-    "While nothing goes wrong, no question times out, and nodes ask as often as intervals and changes call for",
+    "While nothing goes wrong, no question times out. Until something changes, instances ask only as often as their intervals say",
     "Thousands of instances that ask without a pause overload the centre.",
 );
 

@@ -10,7 +10,7 @@ use super::super::{Config, Load, Trigger};
 use super::convergence::{CONVERGES, Convergence, READY, unfinished};
 use super::copies::{self, Copies};
 use super::rules;
-use super::traffic::{KINDS, Traffic};
+use super::traffic::Traffic;
 use super::work::{self, Work};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
@@ -23,7 +23,7 @@ const LED: Property = Property::always(
 );
 pub(super) const FRUGAL: Property = Property::always(
     "no-needless-work",
-    "While nothing goes wrong, nodes keep their API server, and send only what changes and intervals call for",
+    "While nothing goes wrong, nodes keep their API server and their watches, and users need no retry",
     "Retries and lists hide a broken watch, and overload the store.",
 );
 
@@ -35,10 +35,10 @@ pub(super) fn slowly(span: Span) -> Span {
 /// Follows the copies and the operators, and judges liveness.
 pub(in super::super) struct Liveness {
     pub(super) config: Config,
-    nodes: [Vec<NodeId>; 3],
-    pub(super) store: Catalog,
+    pub(super) nodes: [Vec<NodeId>; 3],
+    store: Catalog,
     pub(super) copies: Copies,
-    pub(super) work: Work,
+    work: Work,
     pub(super) traffic: Traffic,
     convergence: Convergence,
     /// The last change of anything but the lease, and when the lease last changed hands or lapsed.
@@ -77,7 +77,7 @@ impl Liveness {
     fn note(&mut self, event: &Event, now: Time, findings: &mut Findings) {
         self.copies.note(event, &self.store, now);
         self.store.apply(event, 0);
-        self.traffic.note(event, now);
+        self.traffic.changed = now;
         if let Some(cluster) = event.object.key.cluster() {
             self.changed = now;
             let is_finished = self.convergence.follow(cluster, event, &self.store, now, findings);
@@ -158,10 +158,7 @@ impl Liveness {
             findings.violated(&CONVERGES, format!("nothing has gone wrong or changed since {since}, and {text}"));
         }
         let is_exact = kinds.values().all(|counts| counts.duplicated == 0);
-        let sum = |group: &[&str]| group.iter().filter_map(|kind| kinds.get(kind)).map(|counts| counts.sent).sum();
-        let sent = is_exact.then(|| KINDS.map(sum))?;
-        self.count(sent, settled, working, down, world, findings);
-        Some(())
+        is_exact.then(|| self.count(settled, working, world, findings))
     }
 }
 
@@ -191,7 +188,7 @@ impl Monitor<Msg> for Liveness {
         for node in world.acted().iter().filter(|node| **node != STORE) {
             self.copies.follow(*node, self.store.revision, &self.config, world, findings);
             if self.nodes[1].contains(node) && self.config.trigger == Trigger::Level {
-                self.work.follow(*node, &self.store, &self.config, world, findings);
+                self.work.follow(*node, &self.store, world, findings);
             }
         }
         if world.now() >= self.look_at {

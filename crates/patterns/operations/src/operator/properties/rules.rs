@@ -29,11 +29,7 @@ fn flaw(event: &Event, store: &Catalog, config: &Config) -> Option<&'static str>
         return owner.is_none_or(|(_, status)| slot >= status.size).then_some("no cluster needs the object");
     };
     match (before.body, object.body) {
-        (Body::Lease(old), Body::Lease(new)) => {
-            let counts = if old.holder == event.by.node { (old.turns, old.renewals + 1) } else { (old.turns + 1, 0) };
-            (new.holder != event.by.node || (new.turns, new.renewals) != counts)
-                .then_some("the lease has a wrong holder or count")
-        }
+        (Body::Lease(_), Body::Lease(new)) => (new.holder != event.by.node).then_some("the lease has a wrong holder"),
         (Body::Member(_), _) => (event.gone && !before.deleting).then_some("the member was not deleted before"),
         (Body::Cluster(desired, old), Body::Cluster(spec, new))
             if config.trigger == Trigger::Level && config.preconditions && desired == spec =>

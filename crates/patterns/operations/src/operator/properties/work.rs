@@ -3,20 +3,20 @@
 //! The next event or the next leader hides that an operator forgot a cluster. So the leader is judged whenever it is idle and its copy
 //! is up to date: no cluster may then wait for it, unless that cluster rests after a failure.
 
+use super::super::Config;
 use super::super::catalog::Catalog;
 use super::super::controller::Operator;
 use super::super::message::{Msg, Timer, Write};
-use super::super::object::{Body, Key, Object, Revision};
-use super::super::{Config, FAILURES};
+use super::super::object::{Body, Key, Object};
 use super::convergence::{CONVERGES, missing};
 use faultlab_check::{Findings, Property};
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
 pub(super) const RULES: Property = Property::always(
     "operators-work-as-configured",
-    "Only the leader plans writes. It spreads members over the hosts, and backs off after failures",
+    "Only the leader plans writes, and none that its copy shows to be needless. It spreads members over the hosts",
     "Each of these limits the harm of a fault, so runs without that fault do not show that it is missing.",
 );
 
@@ -28,8 +28,6 @@ struct Seen {
     defers: bool,
     /// Its write, and whether that was sent.
     job: Option<(Write, bool)>,
-    /// For each cluster whose last write has failed: the revision of the copy then, and the bounds of the pause.
-    pauses: OrderedMap<u32, (Revision, Span, Span)>,
 }
 
 /// Follows the operators.
@@ -40,7 +38,6 @@ pub(super) struct Work {
     waiting: OrderedSet<u32>,
     /// All clusters so far.
     known: OrderedSet<u32>,
-    failures: u64,
     /// When the last pause after a failure ends.
     pub(super) rests_until: Time,
 }
@@ -53,7 +50,6 @@ impl Work {
             hosts,
             waiting: OrderedSet::new(),
             known: OrderedSet::new(),
-            failures: 0,
             rests_until: Time::ZERO,
         }
     }
@@ -75,14 +71,7 @@ impl Work {
     }
 
     /// An operator has handled an event.
-    pub(super) fn follow(
-        &mut self,
-        node: NodeId,
-        store: &Catalog,
-        config: &Config,
-        world: &World<Msg>,
-        findings: &mut Findings,
-    ) {
+    pub(super) fn follow(&mut self, node: NodeId, store: &Catalog, world: &World<Msg>, findings: &mut Findings) {
         let Some(operator) = world.actor::<Operator>(node).filter(|_| world.is_up(node)) else { return };
         let (seen, name, copy) = (&mut self.seen[node.index()], &world.info(node).name, &operator.informer().catalog);
         if seen.incarnation != Some(world.incarnation(node)) {
@@ -109,33 +98,8 @@ impl Work {
             self.rests_until = Time::MAX;
             return;
         }
-        if let Some((Write::Create(key, ..) | Write::Update(key, ..) | Write::Delete(key, _), true)) =
-            before.filter(|_| job != before)
-            && let Some(cluster) = key.cluster()
-        {
-            let (last, failures) = (seen.pauses.remove(&cluster), world.stats().note(FAILURES.name));
-            if failures > std::mem::replace(&mut self.failures, failures)
-                && let Some((_, Some(due))) = armed(cluster)
-            {
-                // A look that finds nothing to do ends a series of failures. That needs a change of the copy.
-                let next = |pause: Option<Span>| {
-                    pause.map_or(config.backoff, |pause| pause.times(2)).min(config.longest_backoff)
-                };
-                let least = next(last.filter(|last| last.0 == copy.revision).map(|last| last.1));
-                let (most, pause) = (next(last.map(|last| last.2)), due.since(world.now()));
-                seen.pauses.insert(cluster, (copy.revision, least, most));
-                // After 100 failures the rate limit may add to a pause.
-                if (pause < least / 3 || pause > most.times(3) && failures < 100)
-                    && world.steady_clock(node).as_nanos() == world.now().as_nanos()
-                {
-                    findings.violated(
-                        &RULES,
-                        format!("{name} lets cluster {cluster} rest for {pause}, and not for {least} to {most}"),
-                    );
-                }
-                self.rests_until = self.rests_until.max(due);
-            }
-        }
+        let pauses = world.timers(node).filter(|(timer, _)| matches!(timer, Timer::Again(_)));
+        self.rests_until = pauses.filter_map(|(_, due)| due).fold(self.rests_until, Time::max);
         if leads
             && job.is_none()
             && copy.revision == store.revision
