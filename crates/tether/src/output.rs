@@ -79,3 +79,38 @@ fn split(bytes: &[u8], partial: &mut Vec<u8>, lines: &mut Vec<String>) {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    const LIMITS: Limits = Limits { time: Duration::ZERO, line: 8, lines: 4, log: 100 };
+
+    #[test]
+    fn lines_are_those_of_the_standard_library_wherever_a_write_ends() {
+        let text = "one\r\n\ngrüße\nlast\n";
+        for size in 1..=text.len() {
+            let mut output = Output::new(LIMITS);
+            let mut lines = Vec::new();
+            for piece in text.as_bytes().chunks(size) {
+                output.print(piece).unwrap();
+                lines.extend(output.finish(Ok(None)).output);
+            }
+            assert_eq!(lines, text.lines().collect::<Vec<_>>(), "in writes of {size} bytes");
+        }
+    }
+
+    #[test]
+    fn each_limit_is_the_most_that_is_allowed() {
+        let print = |text: &str| Output::new(LIMITS).print(text.as_bytes());
+        assert_eq!(print("12345678\n\n\n\n"), Ok(()));
+        assert_eq!(print("123456789"), Err(Trouble::LongLine));
+        assert_eq!(print("\n\n\n\n\n"), Err(Trouble::Flood));
+        let mut output = Output::new(LIMITS);
+        assert_eq!(output.log(&[b'x'; 100]), Ok(()));
+        assert_eq!(output.log(b"x"), Err(Trouble::LongLog));
+        // The last words of a program often lack the end of their line.
+        assert_eq!(output.finish(Err(Trouble::LongLog)).log, ["x".repeat(101)]);
+    }
+}

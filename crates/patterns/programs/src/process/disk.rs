@@ -58,3 +58,23 @@ impl fmt::Debug for Write {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn it_has_the_changes_of_the_latest_start_in_whatever_order_they_became_durable() {
+        let mut disk = Disk::default();
+        for boot in [7, 8] {
+            let mut durable = BTreeSet::new();
+            for number in [2, 0, 5, 1, 3] {
+                disk.apply(&Write::Change { boot, number, text: "write".into() });
+                durable.insert(number);
+                assert_eq!((0..9).filter(|change| disk.has(boot, *change)).collect::<BTreeSet<_>>(), durable);
+                assert!(!disk.has(boot - 1, number));
+            }
+        }
+    }
+}

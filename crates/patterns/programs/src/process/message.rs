@@ -277,3 +277,42 @@ impl Directory {
         Some(NodeId(number)).filter(|node| number < self.end && self.name(*node) == name)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Three servers, the services, and two clients with their drivers.
+    const NODES: Directory = Directory { first_service: 3, first_client: 7, first_driver: 9, end: 11 };
+
+    #[test]
+    fn each_node_has_one_name() {
+        let names = ["n0", "n1", "n2", "lin-kv", "seq-kv", "lww-kv", "lin-tso", "c1", "c2", "d1", "d2"];
+        for (node, name) in (0..).map(NodeId).zip(names) {
+            assert_eq!(NODES.name(node), name);
+            assert_eq!(NODES.find(name), Some(node));
+        }
+        for name in ["", "n", "n3", "n01", "n+1", "c0", "c3", "d0", "d3", "c4294967295", "ü1"] {
+            assert_eq!(NODES.find(name), None, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_line_is_a_message_of_maelstrom_or_has_a_cause() {
+        let parse = |line| Msg::parse(line, NodeId(1), NODES);
+        let (to, message) =
+            parse(r#"{"src":"n1","dest":"c1","body":{"type":"echo_ok","in_reply_to":1,"echo":"hi"}}"#).unwrap();
+        assert_eq!(to, Some(NodeId(7)));
+        assert_eq!(format!("{message:?}"), r#"echo_ok echo="hi" in_reply_to=1"#);
+        for (line, cause) in [
+            ("starting up", "is not JSON"),
+            (r#"{"src":"n1","body":{}}"#, "missing field `dest`"),
+            (r#"{"src":"n1","dest":"n2","body":[]}"#, "`body` that is no object"),
+            (r#"{"src":"n0","dest":"n2","body":{}}"#, "another server's name"),
+            (r#"{"src":"n1","dest":"n3","body":{}}"#, "`dest` that does not exist"),
+        ] {
+            let said = parse(line).unwrap_err();
+            assert!(said.contains(cause), "{line}: {said}");
+        }
+    }
+}

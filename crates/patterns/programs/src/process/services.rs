@@ -167,3 +167,54 @@ impl Actor<Msg> for Service {
         lines.number(if self.kind == Kind::Timestamps { "timestamps" } else { "writes" }, self.version);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use faultlab_core::actor::{Effect, Input, Node};
+    use faultlab_core::engine::LocalTime;
+    use faultlab_core::engine::random::{Domain, Stream};
+
+    /// A service, as a function from a sender and its request to the answer.
+    fn service(name: &str) -> impl FnMut(u32, Value) -> Value {
+        let (service, _) = all().into_iter().zip(NAMES).find(|(_, known)| *known == name).unwrap();
+        let mut node = Node::new(NodeId(9), service);
+        let mut choices = Stream::new(1, Domain::Node, 0);
+        move |from, body| {
+            let mut effects = Vec::new();
+            let input = Input::Message { from: NodeId(from), message: Msg::new(NodeId(from), &body) };
+            node.handle(LocalTime::default(), input, &mut choices, &mut effects);
+            let Some(Effect::Send { message, .. }) = effects.pop() else { panic!("{body} has no answer") };
+            serde_json::from_str(&message.body).unwrap()
+        }
+    }
+
+    /// In Maelstrom's protocol, 20 is `key-does-not-exist` and 22 is `precondition-failed`.
+    #[test]
+    fn the_linearizable_store_answers_as_that_of_maelstrom() {
+        let mut ask = service("lin-kv");
+        let value = json!({ "list": [1, -2.5, "3", null, true], "large": u64::MAX });
+        let create = json!({ "type": "cas", "key": 1, "from": 0, "to": 1, "create_if_not_exists": true });
+        assert_eq!(ask(0, json!({ "type": "read", "key": 1 }))["code"], 20);
+        assert_eq!(ask(0, json!({ "type": "cas", "key": 1, "from": 0, "to": 1 }))["code"], 20);
+        assert_eq!(ask(0, create.clone())["type"], "cas_ok");
+        assert_eq!(ask(1, create)["code"], 22);
+        assert_eq!(ask(1, json!({ "type": "cas", "key": 1, "from": 1, "to": value }))["type"], "cas_ok");
+        let read = ask(0, json!({ "type": "read", "key": 1, "msg_id": 4 }));
+        assert_eq!(read, json!({ "type": "read_ok", "value": value, "in_reply_to": 4 }));
+    }
+
+    #[test]
+    fn the_sequential_store_shows_others_the_past_but_never_goes_back() {
+        let mut ask = service("seq-kv");
+        let read = json!({ "type": "read", "key": "k" });
+        let mut seen = Vec::new();
+        for value in 0..100 {
+            ask(0, json!({ "type": "write", "key": "k", "value": value }));
+            assert_eq!(ask(0, read.clone())["value"], value, "a node reads its own write");
+            seen.push(ask(1, read.clone())["value"].as_u64());
+        }
+        assert!(seen.is_sorted(), "{seen:?}");
+        assert!(seen.iter().zip(0..).any(|(seen, latest)| *seen != Some(latest)), "no read was stale");
+    }
+}

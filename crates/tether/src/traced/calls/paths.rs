@@ -176,12 +176,11 @@ pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 }
 
 fn remove(path: PathBuf, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let is_folder = path.symlink_metadata().map_err(|_| Errno::ENOENT)?.is_dir();
+    if !exists(&path) {
+        return Err(Errno::ENOENT.into());
+    }
     guard(tracer, &path)?;
-    let undo = match is_folder {
-        true => Undo::RemovedFolder(path.clone()),
-        false => Undo::Removed { kept: crate::folder::lock(&tracer.journal).keep(&path)?, path: path.clone() },
-    };
+    let undo = Undo::Removed { kept: crate::folder::lock(&tracer.journal).keep(&path)?, path: path.clone() };
     carry_out(tracer, thread, "remove", &path, undo)
 }
 
@@ -191,8 +190,7 @@ fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) ->
     if from == to {
         return PASS;
     }
-    let replaces_file = to.symlink_metadata().is_ok_and(|file| !file.is_dir());
-    let replaced = replaces_file.then(|| crate::folder::lock(&tracer.journal).keep(&to)).transpose()?;
+    let replaced = exists(&to).then(|| crate::folder::lock(&tracer.journal).keep(&to)).transpose()?;
     let change = format!("rename {} to", from.strip_prefix(&tracer.folder).unwrap_or(&from).display());
     carry_out(tracer, thread, &change, &to, Undo::Renamed { from, to: to.clone(), replaced })
 }

@@ -6,6 +6,8 @@
 //! Each UDP socket is a Unix datagram socket. It holds one byte while the tracer has datagrams for it, so that it is readable.
 
 mod tcp;
+#[cfg(test)]
+mod tests;
 
 pub(super) use tcp::{PLUG, Phase, Stream};
 

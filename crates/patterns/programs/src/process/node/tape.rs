@@ -157,3 +157,35 @@ impl Tape {
         self.directory.get().map_or_else(|| format!("n{}", node.0), |directory| directory.name(node))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A step as tapes store it. `Zm9vYmFy` is `foobar` in the test vectors of RFC 4648.
+    const STORED: &str = concat!(
+        r#"{"node":1,"clocks":{"steady":5,"wall":7},"input":"ping","events":[{"synced":3}],"step":{"output":["pong"],"#,
+        r#""packets":[{"from":"10.0.0.2:80","to":"10.0.0.1:32768","content":{"data":"Zm9vYmFy"}}],"wake":9}}"#,
+        "\n",
+    );
+
+    #[test]
+    fn a_stored_step_is_replayed_only_for_its_own_input_and_is_written_as_it_was() {
+        let tape = Tape::default();
+        tape.read(&mut STORED.as_bytes()).unwrap();
+        assert!(!tape.claim(), "a tape that was read records nothing");
+        let clocks = Clocks { steady: 5, wall: 7 };
+        let events = [Event::Synced(3)];
+        let step = tape.replay(0, NodeId(1), clocks, Some("ping"), &events).unwrap();
+        assert_eq!(step.packets[0].content, tether::Content::Data(b"foobar"[..].into()));
+        assert_eq!(tape.replay(1, NodeId(1), clocks, Some("ping"), &events), None);
+        assert_eq!(tape.replay(0, NodeId(0), clocks, Some("ping"), &events), None);
+        assert_eq!(tape.replay(0, NodeId(1), Clocks::default(), Some("ping"), &events), None);
+        assert_eq!(tape.replay(0, NodeId(1), clocks, None, &events), None);
+        assert_eq!(tape.replay(0, NodeId(1), clocks, Some("ping"), &[]), None);
+        let mut written = Vec::new();
+        tape.write(&mut written).unwrap();
+        assert_eq!(String::from_utf8(written).unwrap(), STORED);
+        assert!(tape.read(&mut &STORED.as_bytes()[..60]).is_err(), "a tape that is cut off is refused");
+    }
+}

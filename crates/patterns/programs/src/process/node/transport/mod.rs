@@ -3,6 +3,9 @@
 //! So a lost message becomes a delay, and a partition a stall. A segment for a node that has restarted gets a reset. The times are
 //! those of Linux. There is no congestion control and no keep-alive.
 
+#[cfg(test)]
+mod tests;
+
 use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg, Timer};
 use super::super::segment::{Segment, Signal};
