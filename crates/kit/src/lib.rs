@@ -6,6 +6,7 @@
 //! - [`client`] is a client that repeats requests, gives up, changes servers and survives restarts. It serves tests of your own
 //!   actors as well.
 //! - [`Real`] and [`Vector`] are real numbers as plain data.
+//! - [`Fixed`] holds what an actor never changes.
 //! - [`csv`] reads tables as people save them.
 //! - [`identity`] has twins and signatures, for protocols whose nodes may lie.
 //!
@@ -14,11 +15,16 @@
 pub mod client;
 mod counters;
 pub mod csv;
+mod fixed;
 pub mod identity;
+mod numbers;
 mod planted;
 pub mod real;
 mod settings;
 
+pub use fixed::Fixed;
+#[doc(hidden)]
+pub use numbers::{percent, remarked};
 pub use real::{Real, Vector};
 pub use settings::{problem, vary};
 

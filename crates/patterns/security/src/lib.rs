@@ -6,7 +6,7 @@ pub mod trust;
 
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
-use faultlab_core::sim::{Stats, workload};
+use faultlab_core::sim::workload;
 use faultlab_scenario::{AnyPattern, Group};
 
 /// The patterns of this crate.
@@ -16,11 +16,6 @@ static PATTERNS: [&dyn AnyPattern; 3] = [&bft::Bft, &chain::Chain, &trust::Trust
 /// The load of a pattern without clients.
 fn no_operations<P: Protocol>() -> (Box<dyn workload::Workload<P>>, workload::Pace) {
     (Box::new(workload::Nothing), workload::Pace::Closed { think: Span::from_secs(1).into() })
-}
-
-/// A count in the remark that is `about` this.
-fn remarked(stats: &Stats, about: &str, count: &str) -> Option<u64> {
-    stats.remarks().iter().find(|remark| remark.about == about)?.counts.get(count).copied()
 }
 
 /// In how many ways `k` of `n` can be chosen.

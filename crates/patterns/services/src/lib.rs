@@ -26,7 +26,10 @@ pub mod config;
 pub mod context;
 pub mod controller;
 pub mod events;
-pub mod fixed;
+/// What is settled before a run and never changes.
+pub mod fixed {
+    pub use faultlab_kit::Fixed;
+}
 mod gauges;
 pub mod healing;
 pub mod instance;

@@ -4,9 +4,9 @@ use super::config::Secure;
 use super::masks::Member;
 use super::message::{Change, Checkpoint, Job, Msg, SERVER, Timer};
 use super::{Bug, Federation, learning};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
+use faultlab_kit::Fixed;
 use faultlab_kit::Vector;
 use std::sync::Arc;
 

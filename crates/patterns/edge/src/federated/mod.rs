@@ -17,13 +17,13 @@ mod tradeoffs;
 pub use bugs::Bug;
 pub use config::{Config, Load};
 
-use crate::fixed::Fixed;
-use crate::remarked;
 use faultlab_check::Monitor;
 use faultlab_core::engine::network::pipe::Bandwidth;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::Fixed;
+use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{Class, Counter, Headline, Measure, Observer, Pattern, SettingProblem, Tolerance, Tradeoff};

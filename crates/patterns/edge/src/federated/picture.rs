@@ -4,11 +4,11 @@ use super::Federation;
 use super::client::Client;
 use super::message::{Job, Msg, SERVER};
 use super::properties::Checkpoints;
-use crate::fixed::Fixed;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_kit::Fixed;
 use faultlab_scenario::Observer;
 use faultlab_scenario::drawing::{Axis, Drawing, Ink, Panel, Point, Shape, seconds};
 

@@ -4,10 +4,10 @@ use super::config::Split;
 use super::learning::{Data, Score, Softmax, Task};
 use super::message::{Msg, SERVER};
 use super::{Config, Federation, Load, STALENESS, cluster};
-use crate::fixed::Fixed;
 use crate::measured;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::{Setup, World};
+use faultlab_kit::Fixed;
 use faultlab_scenario::Latency;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 

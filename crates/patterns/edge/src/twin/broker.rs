@@ -4,9 +4,9 @@ use super::config::{End, Persistence};
 use super::message::{Answer, DeviceId, Disk, GATEWAY, Msg, Op, Reading, SHADOW, Timer, Write};
 use super::mqtt::{Connection, Packet, Session, Store};
 use super::{ACKNOWLEDGED, Bug, Config, DROPPED_AT_BROKER};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
+use faultlab_kit::Fixed;
 
 /// Acknowledges readings, queues them for the twin, and passes shadow messages on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -4,9 +4,9 @@ use super::config::End;
 use super::message::{Desired, DeviceId, Disk, GATEWAY, Msg, Reading, Request, Response, State, Timer, node_of};
 use super::mqtt::{Change, Client, Event, Packet, Session};
 use super::{Bug, Config, DROPPED_AT_GATEWAY, READINGS};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
+use faultlab_kit::Fixed;
 
 /// Speaks radio to the devices and MQTT to the broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -19,12 +19,13 @@ mod tradeoffs;
 pub use bugs::Bug;
 pub use config::{Config, Load};
 
-use crate::fixed::Fixed;
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::Fixed;
+use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
@@ -55,13 +56,13 @@ const MILLISECOND: Span = Span::from_millis(1);
 
 const MEASURES: &[Measure] = &[
     Measure::count("lost_readings", "Readings that reached the gateway and will never reach the twin", |stats| {
-        crate::remarked(stats, "Readings", "lost")
+        remarked(stats, "Readings", "lost")
     }),
     Measure::time("mean_age", "The age of the twin's newest reading, averaged over time and devices", |stats| {
-        crate::remarked(stats, "Twin", "mean_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
+        remarked(stats, "Twin", "mean_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
     }),
     Measure::time("max_age", "The greatest such age", |stats| {
-        crate::remarked(stats, "Twin", "max_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
+        remarked(stats, "Twin", "max_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
     }),
 ];
 

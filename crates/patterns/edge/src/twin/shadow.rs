@@ -5,10 +5,10 @@ use super::message::{Answer, Desired, DeviceId, Disk, Document, Msg, Op, Reading
 use super::message::{Timer, Write};
 use super::mqtt::{Client, Event, Packet, Session};
 use super::{Bug, CONFLICTS, Config, DELIVERED, UNSAFE_COMMANDS};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_kit::Fixed;
 
 /// Subscribes to the readings and to the requests of the gateway, and answers the app.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -4,9 +4,9 @@ use super::Config;
 use super::config::Noise;
 use super::message::{Answer, BROKER, DeviceId, Disk, GATEWAY, INITIAL, Msg, Op, Reading, SHADOW, State};
 use super::message::{Timer, Write, node_of};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::{NodeId, Time};
+use faultlab_kit::Fixed;
 use faultlab_kit::Real;
 use faultlab_kit::real::normal;
 

@@ -7,11 +7,8 @@ use super::config::{Config, Follow};
 use super::pattern::Load;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_kit::percent;
 use faultlab_scenario::{Class, Pace};
-
-const fn percent(percent: u32) -> Share {
-    Share::from_ppm(percent * 10_000)
-}
 
 /// Draws other settings.
 pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {

@@ -2,7 +2,7 @@
 
 use super::{Bug, werner};
 use faultlab_core::engine::{NodeId, Share, Span};
-use faultlab_kit::Real;
+use faultlab_kit::{Real, percent};
 use faultlab_scenario::SettingProblem;
 
 /// How long light takes for a kilometre of fibre.
@@ -17,10 +17,6 @@ pub enum Mode {
     Chain,
     /// They agree on keys with BB84, over one fibre.
     Bb84,
-}
-
-const fn percent(percent: u32) -> Share {
-    Share::from_ppm(percent * 10_000)
 }
 
 faultlab_kit::settings! {

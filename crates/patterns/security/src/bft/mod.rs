@@ -19,6 +19,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_kit::identity::{Identity, Roster};
+use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
@@ -227,10 +228,10 @@ const GAUGES: &[Gauge<Msg>] = &[
 
 const MEASURES: &[Measure] = &[
     Measure::count("blocks", "Blocks that were committed, up to the first fork", |stats| {
-        crate::remarked(stats, "Chain", "blocks")
+        remarked(stats, "Chain", "blocks")
     }),
     Measure::time("longest_stall", "The longest time without a block", |stats| {
-        Some(crate::remarked(stats, "Chain", "stall_ms")? * 1_000_000)
+        Some(remarked(stats, "Chain", "stall_ms")? * 1_000_000)
     }),
 ];
 

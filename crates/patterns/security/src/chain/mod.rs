@@ -19,6 +19,7 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Bytes, NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
@@ -156,17 +157,12 @@ const GAUGES: &[Gauge<Msg>] = &[Gauge {
 }];
 
 const MEASURES: &[Measure] = &[
-    Measure::count("blocks", "The height of the best chain", |stats| crate::remarked(stats, "Chain", "blocks")),
+    Measure::count("blocks", "The height of the best chain", |stats| remarked(stats, "Chain", "blocks")),
     Measure::share("stale_rate", "The share of published blocks that are not in the best chain", |stats| {
-        (crate::remarked(stats, "Chain", "stale")? * 1_000_000).checked_div(crate::remarked(
-            stats,
-            "Chain",
-            "published",
-        )?)
+        (remarked(stats, "Chain", "stale")? * 1_000_000).checked_div(remarked(stats, "Chain", "published")?)
     }),
     Measure::share("attacker_revenue", "The attacker's share of the blocks of the best chain", |stats| {
-        (crate::remarked(stats, "Attacker", "blocks")? * 1_000_000)
-            .checked_div(crate::remarked(stats, "Attacker", "of")?)
+        (remarked(stats, "Attacker", "blocks")? * 1_000_000).checked_div(remarked(stats, "Attacker", "of")?)
     }),
 ];
 

@@ -17,6 +17,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_kit::percent;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
@@ -27,10 +28,6 @@ use message::{Answer, Call, Msg, Roots};
 const MILLISECOND: Span = Span::from_millis(1);
 const DAY: Span = Span::from_secs(86_400);
 const CENTURY: Span = DAY.times(36_500);
-
-const fn percent(percent: u32) -> Share {
-    Share::from_ppm(percent * 10_000)
-}
 
 /// How the authority replaces its root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]

@@ -5,11 +5,11 @@ use crate::federated::client::Client;
 use crate::federated::config::{Rule, Secure};
 use crate::federated::message::{Checkpoint, Job, Msg};
 use crate::federated::{Federation, masks};
-use crate::fixed::Fixed;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_kit::Fixed;
 
 const AGGREGATE: Property = Property::always(
     "model-is-the-aggregate",

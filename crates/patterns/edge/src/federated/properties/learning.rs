@@ -4,10 +4,10 @@ use super::Checkpoints;
 use crate::federated::Federation;
 use crate::federated::learning::Score;
 use crate::federated::message::{Msg, SERVER};
-use crate::fixed::Fixed;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_kit::Fixed;
 
 const STABLE: Property = Property::always(
     "model-does-not-diverge",

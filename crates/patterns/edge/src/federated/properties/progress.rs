@@ -4,12 +4,12 @@ use crate::federated::client::Client;
 use crate::federated::config::Secure;
 use crate::federated::message::{Job, Msg, SERVER};
 use crate::federated::{Federation, LATE_UPDATES};
-use crate::fixed::Fixed;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::{Effect, Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_kit::Fixed;
 
 const ROUNDS_END: Property = Property::always(
     "rounds-end-when-healthy",

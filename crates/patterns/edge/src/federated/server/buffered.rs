@@ -4,9 +4,9 @@ use super::{Requests, checkpoint, has_rows, restore, select};
 use crate::federated::learning::aggregate;
 use crate::federated::message::{Change, Checkpoint, Job, Msg, Timer};
 use crate::federated::{Federation, LATE_UPDATES, STALENESS};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
+use faultlab_kit::Fixed;
 use faultlab_kit::Vector;
 use std::sync::Arc;
 

@@ -6,10 +6,10 @@ use crate::federated::learning::aggregate;
 use crate::federated::masks::{self, Member, Share};
 use crate::federated::message::{Change, Checkpoint, Job, Msg, Timer};
 use crate::federated::{Bug, Federation, LATE_UPDATES};
-use crate::fixed::Fixed;
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_kit::Fixed;
 use faultlab_kit::Vector;
 use std::sync::Arc;
 

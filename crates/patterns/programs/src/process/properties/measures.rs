@@ -9,6 +9,7 @@ use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::Stats;
 use faultlab_history::history::{Datum, History, Operation};
+use faultlab_kit::remarked;
 use faultlab_scenario::Measure;
 
 /// From so many messages for each operation on, the summary names the commonest one.
@@ -27,14 +28,10 @@ pub(in super::super) const MEASURES: &[Measure] = &[
         (stats.ok * 1_000_000).checked_div(stats.invoked)
     }),
     Measure::time("spread_p50", "The median time from when a value is known to the last read that lacks it", |stats| {
-        remarked(stats, SPREAD_P50)
+        remarked(stats, "Cost", SPREAD_P50)
     }),
-    Measure::time("spread_max", "The longest such time", |stats| remarked(stats, SPREAD_MAX)),
+    Measure::time("spread_max", "The longest such time", |stats| remarked(stats, "Cost", SPREAD_MAX)),
 ];
-
-fn remarked(stats: &Stats, name: &str) -> Option<u64> {
-    stats.remarks().iter().find_map(|remark| remark.counts.get(name).copied())
-}
 
 pub(super) fn remark(kind: Kind, history: &History, stats: &Stats) -> Remark {
     let tenths = stats.note(SERVER_MESSAGES.name) * 10 / stats.invoked.max(1);

@@ -1,16 +1,18 @@
-//! What actors share and never change.
+//! What is settled before a run and never changes.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// A value that is the same throughout a run, such as settings or training data. It is no part of an actor's state: comparing, hashing
-/// and printing skip it.
-pub(crate) struct Fixed<T>(Arc<T>);
+/// A value that an actor holds and that is the same throughout a run, such as settings or training data.
+///
+/// All copies of the actor share it. It tells no two states apart, so it is neither hashed nor compared, nor shown.
+pub struct Fixed<T>(Arc<T>);
 
 impl<T> Fixed<T> {
-    pub(crate) fn new(value: T) -> Self {
+    /// Settles `value`.
+    pub fn new(value: T) -> Self {
         Self(Arc::new(value))
     }
 }
