@@ -71,14 +71,32 @@ impl<'a> Cases<'a> {
         yours: impl FnOnce() -> T,
         accepts: impl FnOnce(&T) -> bool,
     ) {
+        // This function is compiled for each call, so all that needs no `T` is in another.
+        let mut parts = Some((yours, accepts));
+        self.judge(case, &given, what, &right, &mut || {
+            let (yours, accepts) = parts.take().expect("a case is tried once");
+            let yours = yours();
+            if accepts(&yours) { Ok(()) } else { Err(format!("{yours:?}")) }
+        });
+    }
+
+    /// Tries a case, if it is wanted. The error of `attempt` is the wrong result.
+    fn judge(
+        &mut self,
+        case: &'static str,
+        given: &dyn Display,
+        what: &str,
+        right: &dyn Display,
+        attempt: &mut dyn FnMut() -> Result<(), String>,
+    ) {
         if self.miss.is_some() || !(self.wanted.is_empty() || self.wanted.iter().any(|wanted| wanted == case)) {
             return;
         }
         self.tried.push(case);
         answer::begin(&given.to_string());
-        let story = match panic::catch_unwind(AssertUnwindSafe(yours)) {
-            Ok(yours) if accepts(&yours) => return,
-            Ok(yours) => format!("{given}: {what} should be {right}, yours is {yours:?}."),
+        let story = match panic::catch_unwind(AssertUnwindSafe(attempt)) {
+            Ok(Ok(())) => return,
+            Ok(Err(yours)) => format!("{given}: {what} should be {right}, yours is {yours}."),
             Err(panic) => {
                 let place = answer::place_of_panic().map_or_else(String::new, |place| format!(" at {place}"));
                 format!("{given}: {what} should be {right}, yours panicked{place}: {}.", said(&*panic))

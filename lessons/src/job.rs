@@ -6,13 +6,14 @@
 use crate::bridge::{self, Defect};
 use crate::cases::Cases;
 use crate::hunt::Culprit;
+use crate::worlds::shop::SHOP;
 use crate::{Lesson, answer, focus};
 use faultlab_check::{Kind, PropertyStatus, Verdict};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::End;
 use faultlab_render::explorer::{self, Extent};
-use faultlab_scenario::{AnyScenario, Class, Document, Orders, RunOptions, RunReport, Status, Summary};
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions, RunReport, Status, Summary};
 use faultlab_search::explore::outcome::Outcome;
 use faultlab_search::explore::shrink::{self, Budget};
 use serde::{Deserialize, Serialize};
@@ -51,6 +52,13 @@ impl Scene {
         let file = format!("{}.toml", self.name);
         let mut table: toml::Table = self.text.parse().map_err(|error| format!("{file}: {error}"))?;
         table.entry("pattern").or_insert_with(|| lesson.pattern.name().into());
+        // All lessons have one protocol, so the reader of scenarios cannot tell that only the shop's servers fail requests.
+        let faults = table.get("fault").and_then(toml::Value::as_array).map_or(&[][..], Vec::as_slice);
+        let name = lesson.pattern.name();
+        if name != SHOP.name() && faults.iter().any(|fault| fault.get("errors").is_some()) {
+            let cure = "in place of the fault `errors`, use `crash`, `pause` or `drop`";
+            return Err(format!("{file}: the nodes of {name} cannot be told to fail requests: {cure}"));
+        }
         let config = table.entry("config").or_insert_with(|| toml::Table::new().into());
         let config = config.as_table_mut().ok_or_else(|| format!("{file}: `config` is no table"))?;
         config.insert("version".into(), self.version.as_str().into());

@@ -2,7 +2,7 @@
 
 use crate::ALL;
 use crate::part::{AnyPart, REFERENCE};
-use crate::worlds::shop::{Plug, Shop};
+use crate::worlds::shop::{Plug, SHOP};
 use faultlab_scenario::AnyPattern;
 
 /// The folders that lessons had while they were numbered. Both a folder and its number still name the lesson.
@@ -42,7 +42,7 @@ impl Lesson {
 
     /// A lesson whose exercise is a policy of the shop.
     pub const fn in_shop(name: &'static str, part: &'static dyn AnyPart, plug: Plug) -> Self {
-        Self::new(name, &Shop, part).with_policy(plug)
+        Self::new(name, &SHOP, part).with_policy(plug)
     }
 
     /// A lesson that runs what the reader wrote for other lessons.

@@ -1,4 +1,4 @@
-//! What a lesson is written with. `course/rate_limiting` uses both macros.
+//! What a lesson is written with. `course/rate_limiting` uses `exercise!` and `mistakes!`, and `course/ping` also `properties!`.
 
 /// Declares an exercise: constants, type aliases, structs and enums, and last the trait that the reader implements.
 ///
@@ -208,6 +208,18 @@ macro_rules! mistakes {
             };
             (mistake, &Code)
         }),+];
+    };
+}
+
+/// Declares what a monitor tests: a constant with the name of each property, and `PROPERTIES` with all of them.
+///
+/// The comment is the claim. Then follow the kind (`always`, `sometimes` or `at_end`), the name, and why it matters.
+macro_rules! properties {
+    ($($(#[doc = $claim:literal])+ $constant:ident = $kind:ident($name:literal, $why:literal);)+) => {
+        $(const $constant: &str = $name;)+
+
+        const PROPERTIES: &[faultlab_check::Property] =
+            &[$(faultlab_check::Property::$kind($constant, concat!($($claim),+).trim_ascii(), $why)),+];
     };
 }
 

@@ -6,8 +6,6 @@
 use crate::bridge::{self, Interface};
 use crate::cases::Cases;
 use faultlab_scenario::SettingProblem;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
 
 /// The name of what the reader writes.
@@ -76,9 +74,14 @@ impl<T: ?Sized + Sync> Part<T> {
         self.names().iter().position(|known| *known == name).map(|place| Version(place as u8 + 1))
     }
 
-    /// What is wrong with a version's name.
-    pub fn problem(&self, name: &str) -> Option<SettingProblem> {
-        self.version(name).is_none().then(|| unknown_version(name, &self.names()))
+    /// What is wrong with the name of a version in a scenario.
+    pub(crate) fn problems(&self, name: &str) -> Vec<SettingProblem> {
+        if self.version(name).is_some() { Vec::new() } else { vec![unknown_version(name, &self.names())] }
+    }
+
+    /// The version of a name that has no [problems](Self::problems).
+    pub(crate) fn checked(&self, name: &str) -> Version {
+        self.version(name).expect("settings are checked before they are used")
     }
 }
 
@@ -123,19 +126,5 @@ impl<T: ?Sized + Sync> AnyPart for Part<T> {
 
     fn try_cases(&self, version: Version, cases: &mut Cases<'_>) {
         (self.cases)(self.get(version), cases);
-    }
-}
-
-/// `[config]` of a lesson that has no other settings.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Settings {
-    /// Whose version runs: `reference`, or the name of a mistake.
-    pub version: String,
-}
-
-impl Default for Settings {
-    fn default() -> Self {
-        Self { version: REFERENCE.to_owned() }
     }
 }

@@ -7,7 +7,7 @@ mod reference;
 pub use crate::raft::Term;
 
 use crate::Lesson;
-use crate::raft::{Raft, Short};
+use crate::raft::{RAFT, Short};
 use cases::cases;
 use std::fmt;
 
@@ -53,4 +53,4 @@ impl fmt::Debug for Entries {
 }
 
 /// The lesson.
-pub static LESSON: Lesson = Lesson::new("append", &Raft, &PART);
+pub static LESSON: Lesson = Lesson::new("append", &RAFT, &PART);

@@ -17,6 +17,7 @@ use crate::part::{REFERENCE, Version};
 use crate::prelude::*;
 use cases::cases;
 use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::sim::{Cluster, workload};
 use faultlab_scenario::{Counter, NoSettings, Pattern, SettingProblem};
 use schemars::JsonSchema;
@@ -133,7 +134,7 @@ impl Pattern for Site {
         let wrong = !(1..=100).contains(&config.visitors);
         let problem =
             SettingProblem::config("visitors", "so many visitors are not simulated", "a number from 1 to 100");
-        PART.problem(&config.version).into_iter().chain(wrong.then_some(problem)).collect()
+        PART.problems(&config.version).into_iter().chain(wrong.then_some(problem)).collect()
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {
@@ -148,7 +149,7 @@ impl Pattern for Site {
     }
 
     fn load(_: &Settings, _: &NoSettings) -> (Box<dyn workload::Workload<Msg>>, workload::Pace) {
-        crate::worlds::small::idle()
+        (Box::new(workload::Nothing), workload::Pace::Closed { think: Span::ZERO.into() })
     }
 
     fn monitors(config: &Settings, _: &NoSettings) -> Vec<Box<dyn Monitor<Msg>>> {

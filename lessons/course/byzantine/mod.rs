@@ -5,7 +5,6 @@ mod reference;
 mod world;
 
 use crate::prelude::*;
-use crate::worlds::small::Simulated;
 
 exercise! {
     /// A vote. Its signature is checked already, so no liar can vote in another's name.

@@ -2,9 +2,7 @@
 //! In the remaining rounds all get the same block, and the liars do not vote.
 
 use super::{PART, Vote};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 use std::collections::BTreeMap;
 
 counters! {
@@ -107,34 +105,38 @@ impl Actor<Msg> for Auditor {
     }
 }
 
+const HONEST: Number = Number { name: "honest", default: 5, min: 1, max: 20 };
+const LIARS: Number = Number { name: "liars", default: 2, min: 1, max: 10 };
+
 pub(super) struct Validators;
 
 impl Small for Validators {
     type Protocol = Msg;
+    type Config = Numbered;
 
     const NAME: &'static str = "byzantine";
     const COUNTERS: &'static [Counter] = COUNTERS;
-    const SETTINGS: &'static [(&'static str, u64, u64, u64)] = &[("honest", 5, 1, 20), ("liars", 2, 1, 10)];
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Numbered) -> Vec<SettingProblem> {
+        [PART.problems(&config.version), config.problems(&[HONEST, LIARS])].concat()
     }
 
-    fn cluster(version: Version, settings: &Numbers) -> Cluster<Msg> {
-        let size = Size { liars: settings["liars"] as u32, all: (settings["liars"] + settings["honest"]) as u32 };
+    fn cluster(config: &Numbered) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
+        let size = Size { liars: config.get(LIARS) as u32, all: (config.get(LIARS) + config.get(HONEST)) as u32 };
         let honest = Honest { version, size, round: 0, votes: Vec::new(), has_decided: false };
         let mut cluster = Cluster::new();
-        (0..size.liars).for_each(|number| _ = cluster.server(format!("liar{number}"), Liar(size, 100)));
-        (size.liars..size.all).for_each(|number| _ = cluster.server(format!("honest{number}"), honest.clone()));
+        (0..size.liars).for_each(|number| cluster.server(format!("liar{number}"), Liar(size, 100)));
+        (size.liars..size.all).for_each(|number| cluster.server(format!("honest{number}"), honest.clone()));
         cluster.client("auditor", Auditor::default());
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Numbered) -> Vec<AnyMonitor> {
         let claim = "No two honest validators decide different blocks in one round";
-        vec![Box::new(invariant("agreement", claim, |world: &World<Msg>| {
+        vec![invariant("agreement", claim, |world: &World<Msg>| {
             let forked = world.ids().find_map(|id| world.actor::<Auditor>(id)?.forked);
             forked.map_or(Ok(()), |round| Err(format!("two blocks were decided in round {round}")))
-        }))]
+        })]
     }
 }

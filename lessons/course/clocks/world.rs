@@ -1,9 +1,7 @@
 //! The shop calls the payment service, which calls the bank. Each call begins a span.
 
 use super::{PART, Stamp};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 
 const SERVICES: [&str; 3] = ["shop", "payment", "bank"];
 
@@ -77,15 +75,17 @@ pub(super) struct Services;
 
 impl Small for Services {
     type Protocol = Call;
+    type Config = Plain;
 
     const NAME: &'static str = "clocks";
     const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Plain) -> Vec<SettingProblem> {
+        PART.problems(&config.version)
     }
 
-    fn cluster(version: Version, _: &Numbers) -> Cluster<Call> {
+    fn cluster(config: &Plain) -> Cluster<Call> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         for name in SERVICES {
             cluster.server(name, Service { version, request: 1000, last: Stamp::default(), caller: None });
@@ -93,15 +93,15 @@ impl Small for Services {
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Call>>> {
+    fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         let claim = "A span has a later stamp than that of its caller";
-        vec![Box::new(invariant("causes-come-first", claim, |world: &World<Call>| {
+        vec![invariant("causes-come-first", claim, |world: &World<Call>| {
             for Service { request, last, caller, .. } in world.ids().filter_map(|id| world.actor::<Service>(id)) {
                 if let Some(caller) = caller.filter(|caller| caller >= last) {
                     return Err(format!("a span of request {request} has {last:?}, and its caller has {caller:?}"));
                 }
             }
             Ok(())
-        }))]
+        })]
     }
 }

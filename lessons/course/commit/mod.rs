@@ -7,7 +7,7 @@ mod reference;
 pub use crate::raft::{Entry, Term};
 
 use crate::Lesson;
-use crate::raft::Raft;
+use crate::raft::RAFT;
 use cases::cases;
 
 exercise! {
@@ -24,4 +24,4 @@ exercise! {
 }
 
 /// The lesson.
-pub static LESSON: Lesson = Lesson::new("commit", &Raft, &PART);
+pub static LESSON: Lesson = Lesson::new("commit", &RAFT, &PART);

@@ -7,7 +7,6 @@ mod world;
 pub use crate::bridge::Millis;
 
 use crate::prelude::*;
-use crate::worlds::small::Simulated;
 
 exercise! {
     /// A valid timeout is from 1 to this many milliseconds.

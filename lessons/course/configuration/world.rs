@@ -1,9 +1,7 @@
 //! A centre and eight servers. Each server reports five times a second, and gets the configuration that it should have.
 
 use super::{Config, PART};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 
 const SERVERS: usize = 8;
 const CENTRE: NodeId = NodeId(SERVERS as u32);
@@ -91,34 +89,37 @@ impl Actor<Msg> for Centre {
     }
 }
 
+const TIMEOUT: Number = Number { name: "timeout", default: 800, min: 0, max: 1_000_000 };
+
 pub(super) struct Fleet;
 
 impl Small for Fleet {
     type Protocol = Msg;
+    type Config = Numbered;
 
     const NAME: &'static str = "configuration";
     const COUNTERS: &'static [Counter] = COUNTERS;
-    const SETTINGS: &'static [(&'static str, u64, u64, u64)] = &[("timeout", 800, 0, 1_000_000)];
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Numbered) -> Vec<SettingProblem> {
+        [PART.problems(&config.version), config.problems(&[TIMEOUT])].concat()
     }
 
-    fn cluster(version: Version, settings: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Numbered) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         for number in 1..=SERVERS {
             cluster.server(format!("server{number}"), Server(version, GOOD));
         }
-        let published = Config { version: GOOD.version + 1, timeout: settings["timeout"] as Millis };
+        let published = Config { version: GOOD.version + 1, timeout: config.get(TIMEOUT) as Millis };
         cluster.server("centre", Centre { version, published, stage: 0, reports: [None; SERVERS] });
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
-        vec![Box::new(invariant("one-server-at-most", "No change harms more than one server", |world: &World<Msg>| {
+    fn monitors(_: &Numbered) -> Vec<AnyMonitor> {
+        vec![invariant("one-server-at-most", "No change harms more than one server", |world: &World<Msg>| {
             let servers = world.ids().filter_map(|id| world.actor::<Server>(id));
             let harmed = servers.filter(|server| server.1.timeout < DATABASE).count();
             if harmed > 1 { Err(format!("{harmed} servers fail their requests")) } else { Ok(()) }
-        }))]
+        })]
     }
 }

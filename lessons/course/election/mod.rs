@@ -16,6 +16,7 @@ use crate::prelude::*;
 use cases::cases;
 use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::Line;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::{Outcome, RecordId};
 use faultlab_core::sim::{Cluster, World, workload};
@@ -356,7 +357,7 @@ impl Pattern for Payroll {
 
     fn problems(config: &Config, _: &NoSettings) -> Vec<SettingProblem> {
         let servers = SettingProblem::unless_within(["config", "servers"], config.servers.into(), 3, SERVERS.into());
-        PART.problem(&config.version).into_iter().chain(servers).collect()
+        PART.problems(&config.version).into_iter().chain(servers).collect()
     }
 
     fn cluster(config: &Config, _: &NoSettings) -> Cluster<Msg> {

@@ -1,9 +1,7 @@
 //! Five times a second each member probes a random other one. The probe and its answer carry all rumours.
 
 use super::{PART, Rumour, Status};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 
 const MEMBERS: usize = 6;
 
@@ -88,15 +86,17 @@ pub(super) struct Group;
 
 impl Small for Group {
     type Protocol = Msg;
+    type Config = Plain;
 
     const NAME: &'static str = "gossip";
     const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Plain) -> Vec<SettingProblem> {
+        PART.problems(&config.version)
     }
 
-    fn cluster(version: Version, _: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Plain) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         let view = [Rumour { incarnation: 0, status: Status::Alive }; MEMBERS];
         for number in 1..=MEMBERS {
@@ -105,9 +105,9 @@ impl Small for Group {
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         let claim = "No member that has never crashed is thought dead";
-        vec![Box::new(always("the-living-stay", claim, |world: &World<Msg>| {
+        vec![always("the-living-stay", claim, |world: &World<Msg>| {
             for member in world.changed().iter().filter_map(|id| world.actor::<Member>(*id)) {
                 let is_wronged =
                     |id: &NodeId| member.view[id.index()].status == Status::Dead && world.incarnation(*id) == 0;
@@ -116,6 +116,6 @@ impl Small for Group {
                 }
             }
             Ok(())
-        }))]
+        })]
     }
 }

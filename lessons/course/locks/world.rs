@@ -1,9 +1,7 @@
 //! Two workers add orders to a file. Each takes the lock, reads the file, works, writes it back, and releases the lock.
 
 use super::{Fence, Lock, PART};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 
 const LOCKS: NodeId = NodeId(0);
 const STORAGE: NodeId = NodeId(1);
@@ -111,15 +109,17 @@ pub(super) struct Office;
 
 impl Small for Office {
     type Protocol = Msg;
+    type Config = Plain;
 
     const NAME: &'static str = "locks";
     const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Plain) -> Vec<SettingProblem> {
+        PART.problems(&config.version)
     }
 
-    fn cluster(version: Version, _: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Plain) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         cluster.server("locks", Service(version, Lock::default()));
         cluster.server("storage", Storage { version, fence: Fence::default(), orders: 0, writes: 0 });
@@ -128,13 +128,13 @@ impl Small for Office {
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         let claim = "The file has every order that was written to it";
-        vec![Box::new(invariant("no-order-is-lost", claim, |world: &World<Msg>| match world.actor(STORAGE) {
+        vec![invariant("no-order-is-lost", claim, |world: &World<Msg>| match world.actor(STORAGE) {
             Some(Storage { orders, writes, .. }) if orders != writes => {
                 Err(format!("{writes} orders were written, and the file has {orders}"))
             }
             _ => Ok(()),
-        }))]
+        })]
     }
 }

@@ -11,11 +11,12 @@ pub use faultlab_core::engine::NodeId;
 
 use crate::Lesson;
 use crate::bridge::{FromJson, Mismatch, Shape, Struct, ToJson, member};
-use crate::part::{Settings, Version};
 use crate::prelude::*;
+use crate::worlds::small::Plain as Settings;
 use cases::cases;
 use faultlab_check::{self as check, Findings, Kind, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, World, workload};
@@ -258,7 +259,7 @@ impl workload::Workload<Msg> for Coins {
 }
 
 /// The till and three customers, as scenarios run them.
-pub struct Till;
+pub(crate) struct Till;
 
 /// The till; servers come first.
 const TILL: NodeId = NodeId(0);
@@ -273,7 +274,7 @@ impl Pattern for Till {
     const ROLES: &'static [&'static str] = &["till"];
 
     fn problems(config: &Settings, _: &NoSettings) -> Vec<SettingProblem> {
-        PART.problem(&config.version).into_iter().collect()
+        PART.problems(&config.version)
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {

@@ -5,7 +5,6 @@ mod reference;
 mod world;
 
 use crate::prelude::*;
-use crate::worlds::small::Simulated;
 
 exercise! {
     /// What a replica stores.

@@ -1,9 +1,7 @@
 //! Three replicas and two clients. Each operation first asks a quorum for its records, and then may store one at a quorum.
 
 use super::{PART, Record};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 use std::collections::BTreeMap;
 
 const REPLICAS: u32 = 3;
@@ -114,15 +112,17 @@ pub(super) struct Store;
 
 impl Small for Store {
     type Protocol = Msg;
+    type Config = Plain;
 
     const NAME: &'static str = "quorums";
     const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Plain) -> Vec<SettingProblem> {
+        PART.problems(&config.version)
     }
 
-    fn cluster(version: Version, _: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Plain) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         for number in 1..=REPLICAS {
             cluster.server(format!("replica{number}"), Replica { version, record: Record::default() });
@@ -134,11 +134,11 @@ impl Small for Store {
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         // The newest record of any complete operation, and what that was when each operation began.
         let (mut newest, mut before) = (Record::default(), BTreeMap::new());
         let claim = "No operation ends with an older record than one that was complete when it began";
-        vec![Box::new(always("nothing-is-stale", claim, move |world: &World<Msg>| {
+        vec![always("nothing-is-stale", claim, move |world: &World<Msg>| {
             for client in world.changed().iter().filter_map(|id| world.actor::<Client>(*id)) {
                 let known = *before.entry(client.operation).or_insert(newest);
                 let Some(result) = client.result else { continue };
@@ -148,6 +148,6 @@ impl Small for Store {
                 newest = newest.max(result);
             }
             Ok(())
-        }))]
+        })]
     }
 }

@@ -20,6 +20,7 @@ use crate::prelude::*;
 use cases::cases;
 use faultlab_check::Monitor;
 use faultlab_core::actor::Line;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, workload};
@@ -242,7 +243,7 @@ impl Pattern for Town {
         let short = config.lease < keeper::LOOK.times(4);
         let problem =
             SettingProblem::config("lease", "the registry looks too seldom for so short a lease", "200ms or more");
-        PART.problem(&config.version).into_iter().chain(short.then_some(problem)).collect()
+        PART.problems(&config.version).into_iter().chain(short.then_some(problem)).collect()
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {

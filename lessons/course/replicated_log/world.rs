@@ -1,9 +1,7 @@
 //! Three brokers and a controller. The leader gets 20 records a second, and a log is only its length.
 
 use super::{Follower, PART};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 use std::collections::BTreeMap;
 
 const BROKERS: u32 = 3;
@@ -106,30 +104,30 @@ pub(super) struct Brokers;
 
 impl Small for Brokers {
     type Protocol = Msg;
+    type Config = Plain;
 
     const NAME: &'static str = "replicated-log";
     const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Plain) -> Vec<SettingProblem> {
+        PART.problems(&config.version)
     }
 
-    fn cluster(version: Version, _: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Plain) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
         let broker = Broker { version, leader: NodeId(0), end: 0, watermark: 0, followers: BTreeMap::new() };
-        (1..=BROKERS).for_each(|number| _ = cluster.server(format!("broker{number}"), broker.clone()));
+        (1..=BROKERS).for_each(|number| cluster.server(format!("broker{number}"), broker.clone()));
         // A real leader waits until the controller has stored who is in sync. An environment hears it at once, which has the same effect.
         cluster.environment("controller", Controller(version, 0, Vec::new()));
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         let claim = "A new leader has every record that was acknowledged";
-        vec![Box::new(always("nothing-acknowledged-is-lost", claim, |world: &World<Msg>| {
-            match world.stats().note(LOST.name) {
-                0 => Ok(()),
-                lost => Err(format!("the new leader lacks {lost} of them")),
-            }
-        }))]
+        vec![always("nothing-acknowledged-is-lost", claim, |world: &World<Msg>| match world.stats().note(LOST.name) {
+            0 => Ok(()),
+            lost => Err(format!("the new leader lacks {lost} of them")),
+        })]
     }
 }

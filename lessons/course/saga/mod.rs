@@ -11,10 +11,11 @@ mod reference;
 mod watch;
 
 use crate::Lesson;
-use crate::part::{Settings, Version};
 use crate::prelude::*;
+use crate::worlds::small::Plain as Settings;
 use cases::cases;
 use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, workload};
@@ -282,7 +283,7 @@ impl workload::Workload<Msg> for Shopping {
 }
 
 /// The shop, its services, the club and two customers, as scenarios run them.
-pub struct Market;
+pub(crate) struct Market;
 
 impl Pattern for Market {
     type Protocol = Msg;
@@ -293,7 +294,7 @@ impl Pattern for Market {
     const ROLES: &'static [&'static str] = &["shop", "service", "club"];
 
     fn problems(config: &Settings, _: &Shopping) -> Vec<SettingProblem> {
-        PART.problem(&config.version).into_iter().collect()
+        PART.problems(&config.version)
     }
 
     fn cluster(config: &Settings, _: &Shopping) -> Cluster<Msg> {

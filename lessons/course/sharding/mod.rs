@@ -5,7 +5,6 @@ mod reference;
 mod world;
 
 use crate::prelude::*;
-use crate::worlds::small::Simulated;
 
 exercise! {
     /// One of a server's places on the ring.

@@ -1,9 +1,7 @@
 //! A shop reads each of 100 keys once a second. After a miss it asks the database, and fills the caches. After 6 s their number changes.
 
 use super::{PART, Point};
-use crate::part::AnyPart;
 use crate::prelude::*;
-use crate::worlds::small::{Numbers, Small};
 use faultlab_core::engine::digest::Digest;
 use std::collections::BTreeSet;
 
@@ -104,29 +102,32 @@ impl Actor<Msg> for Shop {
     }
 }
 
+const SERVERS_LATER: Number = Number { name: "servers_later", default: MOST, min: 1, max: MOST };
+const COPIES: Number = Number { name: "copies", default: 1, min: 1, max: MOST };
+
 pub(super) struct Caches;
 
 impl Small for Caches {
     type Protocol = Msg;
+    type Config = Numbered;
 
     const NAME: &'static str = "sharding";
     const COUNTERS: &'static [Counter] = COUNTERS;
-    const SETTINGS: &'static [(&'static str, u64, u64, u64)] =
-        &[("servers_later", MOST, 1, MOST), ("copies", 1, 1, MOST)];
 
-    fn part() -> &'static dyn AnyPart {
-        &PART
+    fn problems(config: &Numbered) -> Vec<SettingProblem> {
+        [PART.problems(&config.version), config.problems(&[SERVERS_LATER, COPIES])].concat()
     }
 
-    fn cluster(version: Version, settings: &Numbers) -> Cluster<Msg> {
+    fn cluster(config: &Numbered) -> Cluster<Msg> {
+        let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
-        (0..MOST).for_each(|number| _ = cluster.server(format!("cache{number}"), Cache(BTreeSet::new())));
-        let (servers_later, copies) = (settings["servers_later"], settings["copies"] as i64);
+        (0..MOST).for_each(|number| cluster.server(format!("cache{number}"), Cache(BTreeSet::new())));
+        let (servers_later, copies) = (config.get(SERVERS_LATER), config.get(COPIES) as i64);
         cluster.client("shop", Shop { version, ring: ring(AT_FIRST), servers_later, copies, reads: 0 });
         cluster
     }
 
-    fn monitors(_: &Numbers) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(_: &Numbered) -> Vec<AnyMonitor> {
         Vec::new()
     }
 }

@@ -16,6 +16,7 @@ use crate::part::{REFERENCE, Version};
 use crate::prelude::*;
 use cases::cases;
 use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, workload};
@@ -267,8 +268,8 @@ impl Pattern for Trips {
     const ROLES: &'static [&'static str] = &["house"];
 
     fn problems(config: &Settings, _: &NoSettings) -> Vec<SettingProblem> {
-        let judge = config.judge.as_ref().and_then(|judge| PART.problem(judge));
-        PART.problem(&config.version).into_iter().chain(judge).collect()
+        let judge = config.judge.as_ref().and_then(|judge| PART.problems(judge).pop());
+        PART.problems(&config.version).into_iter().chain(judge).collect()
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {

@@ -4,7 +4,7 @@
 //! reference.
 
 use crate::Lesson;
-use crate::raft::Raft;
+use crate::raft::RAFT;
 
 /// The lesson.
-pub static LESSON: Lesson = Lesson::of_parts("together", &Raft, &["election", "append", "commit"]);
+pub static LESSON: Lesson = Lesson::of_parts("together", &RAFT, &["election", "append", "commit"]);

@@ -11,10 +11,11 @@ mod reference;
 mod watch;
 
 use crate::Lesson;
-use crate::part::{Settings, Version};
 use crate::prelude::*;
+use crate::worlds::small::Plain as Settings;
 use cases::cases;
 use faultlab_check::Monitor;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, workload};
@@ -257,7 +258,7 @@ impl workload::Workload<Msg> for Transfers {
 }
 
 /// The desk, two banks and three customers, as scenarios run them.
-pub struct Banks;
+pub(crate) struct Banks;
 
 impl Pattern for Banks {
     type Protocol = Msg;
@@ -268,7 +269,7 @@ impl Pattern for Banks {
     const ROLES: &'static [&'static str] = &["desk", "bank"];
 
     fn problems(config: &Settings, _: &NoSettings) -> Vec<SettingProblem> {
-        PART.problem(&config.version).into_iter().collect()
+        PART.problems(&config.version)
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {

@@ -16,6 +16,7 @@ use crate::prelude::*;
 use cases::cases;
 use faultlab_check::Monitor;
 use faultlab_core::actor::Line;
+use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::{Cluster, workload};
@@ -268,7 +269,7 @@ impl Pattern for Town {
     const ROLES: &'static [&'static str] = &["board"];
 
     fn problems(config: &Settings, _: &NoSettings) -> Vec<SettingProblem> {
-        PART.problem(&config.version).into_iter().collect()
+        PART.problems(&config.version)
     }
 
     fn cluster(config: &Settings, _: &NoSettings) -> Cluster<Msg> {

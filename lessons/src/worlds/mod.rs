@@ -1,5 +1,6 @@
-//! Simulated systems that several lessons share.
+//! What the world of a lesson is built with, and the worlds that several lessons share.
 
+pub(crate) mod erased;
 pub mod raft;
 pub mod shop;
-pub mod small;
+pub(crate) mod small;

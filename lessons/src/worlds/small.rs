@@ -1,128 +1,173 @@
-//! The least that a lesson needs for a world of its own: nodes that act on their timers, and what must hold.
+//! The least that a lesson needs for a world: nodes, what must hold, and perhaps what clients are asked.
 
-use crate::part::{AnyPart, REFERENCE, unknown_version};
+use super::erased::{Erasable, Erased, Value};
 use crate::prelude::*;
-use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::trace::Outcome;
-use faultlab_core::sim::workload::{Pace, Workload};
-use faultlab_scenario::{NoSettings, Pattern, SettingProblem};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use faultlab_core::sim::{self, workload::Workload};
+use faultlab_scenario::{Pattern, Settings};
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// A world without a workload. [`Simulated`] makes a pattern of it.
-pub trait Small: Sync + Send + 'static {
+type Op<P> = <P as Protocol>::Op;
+type Ret<P> = <P as Protocol>::Ret;
+
+/// The world of a lesson. [`Simulated`] makes a pattern of it. `Load` is its `[workload]`, if it has one.
+pub(crate) trait Small<Load: Settings = NoSettings>: Sync + Send + 'static {
     /// What its nodes say.
-    type Protocol: Protocol;
+    type Protocol: Erasable;
+    /// `[config]`, which must have the setting `version`: [`Plain`], [`Numbered`], or what `settings!` makes.
+    type Config: Settings;
 
     /// Its name in reports.
     const NAME: &'static str;
     /// The roles of its servers, for faults that choose by role.
     const ROLES: &'static [&'static str] = &[];
+    /// Those of them at which drawn faults aim.
+    const AIMS: &'static [&'static str] = Self::ROLES;
     /// What its nodes count.
     const COUNTERS: &'static [Counter] = &[];
-    /// The numbers that scenarios may set in `config.numbers`: each with its name, its default, and its least and greatest value.
-    const SETTINGS: &'static [(&'static str, u64, u64, u64)] = &[];
+    /// Whether it has timers that [are work](Protocol::is_work).
+    const WORKS: bool = false;
 
-    /// The exercise.
-    fn part() -> &'static dyn AnyPart;
+    /// What is wrong with the settings. The other functions get only settings without problems.
+    fn problems(config: &Self::Config) -> Vec<SettingProblem>;
 
-    /// The nodes, which run this version of the exercise.
-    fn cluster(version: Version, settings: &Numbers) -> Cluster<Self::Protocol>;
+    /// The nodes.
+    fn cluster(config: &Self::Config) -> Cluster<Self::Protocol>;
 
     /// What must hold.
-    fn monitors(settings: &Numbers) -> Vec<Box<dyn Monitor<Self::Protocol>>>;
-}
+    fn monitors(config: &Self::Config) -> Vec<AnyMonitor>;
 
-/// The value of each setting, as in `settings["servers"]`.
-pub type Numbers = BTreeMap<&'static str, u64>;
-
-/// The pattern of a small world, as in `Lesson::new(name, &Simulated::<Town>::PATTERN, &PART)`.
-pub struct Simulated<W>(PhantomData<W>);
-
-impl<W: Small> Simulated<W> {
-    /// The only value.
-    pub const PATTERN: Self = Self(PhantomData);
-
-    fn numbers(config: &Config) -> Numbers {
-        let value = |name: &str, default| config.numbers.get(name).copied().unwrap_or(default);
-        W::SETTINGS.iter().map(|(name, default, ..)| (*name, value(name, *default))).collect()
+    /// When clients are asked. Default: again as soon as they have answered.
+    fn pace(_config: &Self::Config) -> Pace {
+        Pace::Closed { think: Span::ZERO.into() }
     }
-}
 
-/// `[config]`.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Config {
-    /// Whose version runs: `reference`, or the name of a mistake.
-    version: String,
-    /// The world's own settings.
-    numbers: BTreeMap<String, u64>,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self { version: REFERENCE.to_owned(), numbers: BTreeMap::new() }
-    }
-}
-
-/// Asks nothing: the nodes act by themselves.
-struct Idle;
-
-impl<P: Protocol> Workload<P> for Idle {
-    fn next(&mut self, _: usize, _: u64, _: &mut Stream) -> Option<P::Op> {
+    /// What a client is asked next. Default: nothing, because the nodes act by themselves.
+    fn ask(_config: &Self::Config, _load: &Load, _turn: Turn) -> Option<Op<Self::Protocol>> {
         None
     }
 
-    fn outcome(&self, _: &P::Ret) -> Outcome {
+    /// How an operation ended, by its answer.
+    fn outcome(_ret: &Ret<Self::Protocol>) -> Outcome {
         Outcome::Ok
+    }
+
+    /// Reads an operation that a scenario lists, in the words in which `Debug` prints it. The error says what was expected.
+    fn read_op(_text: &str) -> Result<Op<Self::Protocol>, String> {
+        Err("the scenarios of this lesson cannot list operations".into())
     }
 }
 
-/// The load of a world whose nodes act by themselves.
-pub fn idle<P: Protocol>() -> (Box<dyn Workload<P>>, Pace) {
-    (Box::new(Idle), Pace::Closed { think: Span::ZERO.into() })
+/// A client's turn to be asked.
+pub(crate) struct Turn<'a> {
+    /// Which client it is, counted from 0.
+    pub(crate) client: u64,
+    /// Which of its operations this is, counted from 1.
+    pub(crate) number: u64,
+    pub(crate) chance: &'a mut Stream,
 }
 
-impl<W: Small> Pattern for Simulated<W> {
-    type Protocol = W::Protocol;
-    type Config = Config;
-    type Load = NoSettings;
+settings! {
+    /// `[config]` of a world without settings of its own.
+    pub(crate) struct Plain {
+        /// Whose version runs: `reference`, or the name of a mistake.
+        version: String = REFERENCE.into();
+    }
+}
 
-    const NAME: &'static str = W::NAME;
-    const ROLES: &'static [&'static str] = W::ROLES;
+settings! {
+    /// `[config]` of a world whose settings are all numbers.
+    pub(crate) struct Numbered {
+        /// Whose version runs: `reference`, or the name of a mistake.
+        version: String = REFERENCE.into();
+        /// The world's own settings.
+        numbers: BTreeMap<String, u64> = BTreeMap::new();
+    }
+}
 
-    fn problems(config: &Config, _: &NoSettings) -> Vec<SettingProblem> {
+/// A number that scenarios may set in `config.numbers`.
+pub(crate) struct Number {
+    pub(crate) name: &'static str,
+    pub(crate) default: u64,
+    pub(crate) min: u64,
+    pub(crate) max: u64,
+}
+
+impl Numbered {
+    pub(crate) fn get(&self, number: Number) -> u64 {
+        self.numbers.get(number.name).copied().unwrap_or(number.default)
+    }
+
+    /// The numbers that are none of the `known` ones, or out of range.
+    pub(crate) fn problems(&self, known: &[Number]) -> Vec<SettingProblem> {
         let mut problems = Vec::new();
-        if W::part().find(&config.version).is_none() {
-            problems.push(unknown_version(&config.version, &W::part().names()));
-        }
-        for (name, value) in &config.numbers {
-            let fits = W::SETTINGS.iter().any(|(known, _, min, max)| known == name && (min..=max).contains(&value));
-            if !fits {
-                let known = W::SETTINGS.iter().map(|(name, _, min, max)| format!("`{name}` from {min} to {max}"));
-                let help = format!("there are {}", known.collect::<Vec<_>>().join(", "));
+        for (name, value) in &self.numbers {
+            if !known.iter().any(|number| number.name == name && (number.min..=number.max).contains(value)) {
+                let ranges = known.iter().map(|Number { name, min, max, .. }| format!("`{name}` from {min} to {max}"));
+                let help = format!("there are {}", ranges.collect::<Vec<_>>().join(", "));
                 problems.push(SettingProblem::config("numbers", format!("`{name}` cannot be {value}"), help));
             }
         }
         problems
     }
+}
 
-    fn cluster(config: &Config, _: &NoSettings) -> Cluster<W::Protocol> {
-        let version = W::part().find(&config.version).expect("settings are checked before they are used");
-        W::cluster(version, &Self::numbers(config))
+/// The pattern of a world, as in `Lesson::new(name, &Simulated::<Town>::PATTERN, &PART)`.
+pub(crate) struct Simulated<W, Load = NoSettings>(PhantomData<(W, Load)>);
+
+impl<W, Load> Simulated<W, Load> {
+    /// The only value.
+    pub(crate) const PATTERN: Self = Self(PhantomData);
+}
+
+impl<W: Small<Load>, Load: Settings> Pattern for Simulated<W, Load> {
+    type Protocol = Erased;
+    type Config = W::Config;
+    type Load = Load;
+
+    const NAME: &'static str = W::NAME;
+    const ROLES: &'static [&'static str] = W::ROLES;
+    const AIMS: &'static [&'static str] = W::AIMS;
+    const WORKS: bool = W::WORKS;
+
+    fn problems(config: &W::Config, _: &Load) -> Vec<SettingProblem> {
+        W::problems(config)
     }
 
-    fn load(_: &Config, _: &NoSettings) -> (Box<dyn Workload<W::Protocol>>, Pace) {
-        idle()
+    fn cluster(config: &W::Config, _: &Load) -> sim::Cluster<Erased> {
+        W::cluster(config).erase()
     }
 
-    fn monitors(config: &Config, _: &NoSettings) -> Vec<Box<dyn Monitor<W::Protocol>>> {
-        W::monitors(&Self::numbers(config))
+    fn load(config: &W::Config, load: &Load) -> (Box<dyn Workload<Erased>>, Pace) {
+        (Box::new(Asking::<W, Load> { config: config.clone(), load: load.clone() }), W::pace(config))
+    }
+
+    fn read_op(text: &str) -> Result<Value, String> {
+        W::read_op(text).map(Value::new)
+    }
+
+    fn monitors(config: &W::Config, _: &Load) -> Vec<AnyMonitor> {
+        W::monitors(config)
     }
 
     fn counters() -> &'static [Counter] {
         W::COUNTERS
+    }
+}
+
+/// The workload of a world.
+struct Asking<W: Small<Load>, Load: Settings> {
+    config: W::Config,
+    load: Load,
+}
+
+impl<W: Small<Load>, Load: Settings> Workload<Erased> for Asking<W, Load> {
+    fn next(&mut self, client: usize, number: u64, chance: &mut Stream) -> Option<Value> {
+        let turn = Turn { client: client as u64, number: number + 1, chance };
+        W::ask(&self.config, &self.load, turn).map(Value::new)
+    }
+
+    fn outcome(&self, ret: &Value) -> Outcome {
+        W::outcome(ret.get())
     }
 }

@@ -3,15 +3,20 @@
 use super::server::Server;
 use super::{Disk, Entry, Msg, NodeId, SERVERS};
 use crate::prelude::*;
-use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
-use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::trace::RecordId;
-use faultlab_core::sim::World;
 
-const KEPT: &str = "what-is-committed-stays";
-const SAME: &str = "all-commit-the-same";
-const FORWARD: &str = "commits-are-not-taken-back";
-const DONE: &str = "in-the-end-commands-are-done";
+properties! {
+    /// A server has every entry that it knows to be committed
+    KEPT = always("what-is-committed-stays", "Clients were told that the command is done, so no server may lose it.");
+    /// At each place of the log all servers commit the same entry
+    SAME = always(
+        "all-commit-the-same",
+        "Servers that execute different commands, or in another order, are not copies of each other."
+    );
+    /// What is committed stays committed
+    FORWARD = always("commits-are-not-taken-back", "What was done cannot be taken back.");
+    /// When the run ends, commands are being done
+    DONE = at_end("in-the-end-commands-are-done", "Otherwise servers that commit nothing would pass.");
+}
 
 /// How long before the end of a run the last command may have been done.
 const RECENT: Span = Span::from_secs(1);
@@ -37,7 +42,7 @@ pub(super) struct Logs {
 impl Logs {
     fn look(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
         let Some(server) = world.actor::<Server>(node) else { return };
-        let Disk { log, changes, .. } = world.node(node).disk();
+        let Disk { log, changes, .. } = world.disk(node);
         let now = Seen { incarnation: world.incarnation(node), changes: *changes, committed: server.committed() };
         let mut before = std::mem::replace(&mut self.servers[node.index()], now);
         if now.incarnation != before.incarnation {
@@ -71,38 +76,13 @@ impl Logs {
 }
 
 impl Monitor<Msg> for Logs {
-    fn claims(&self) -> Vec<Property> {
-        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
-        vec![
-            always(
-                KEPT,
-                "A server has every entry that it knows to be committed",
-                "Clients were told that the command is done, so no server may lose it.",
-            ),
-            always(
-                SAME,
-                "At each place of the log all servers commit the same entry",
-                "Servers that execute different commands, or in another order, are not copies of each other.",
-            ),
-            always(FORWARD, "What is committed stays committed", "What was done cannot be taken back."),
-            Property {
-                name: DONE,
-                claim: "When the run ends, commands are being done",
-                why: "Otherwise servers that commit nothing would pass.",
-                kind: Kind::AtEnd,
-            },
-        ]
-    }
-
-    fn memory(&self) -> Memory<'_, Msg> {
-        Memory::of(self)
-    }
+    const PROPERTIES: &'static [Property] = PROPERTIES;
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for node in world.changed() {
             self.look(world, *node, findings);
         }
-        if world.history().iter().any(|event| matches!(event, HistoryEvent::Return { ret: Some(()), .. })) {
+        if world.returned().any(|(_, _, ret)| ret.is_some()) {
             self.done = world.now();
         }
     }

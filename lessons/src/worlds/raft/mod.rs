@@ -17,17 +17,24 @@ pub use crate::append::Entry;
 pub use crate::election::{Promise, Term};
 pub use faultlab_core::engine::NodeId;
 
-use crate::part::{Part, REFERENCE, Version};
 use crate::prelude::*;
 use crate::{append, commit, election};
-use faultlab_check::Monitor;
-use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::trace::Outcome;
-use faultlab_core::sim::{Cluster, workload};
-use faultlab_scenario::{Counter, NoSettings, Pattern, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+
+counters! {
+    /// Elections with a winner
+    ELECTIONS = "elections";
+    /// Entries that leaders put into their logs
+    ENTRIES = "entries";
+    /// Entries that leaders sent, each time counted
+    COPIES = "copies";
+    /// Entries that leaders committed
+    COMMITTED = "committed";
+    /// Times that a leader spoke while an entry was not committed, for all entries together
+    ROUNDS = "rounds";
+}
 
 impl fmt::Debug for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -169,27 +176,19 @@ pub enum Missing {
     All,
 }
 
-/// `[config]`.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Config {
-    /// Which part the version is of: `append`, `commit` or `all`.
-    pub part: Missing,
-    /// Whose version runs.
-    pub version: String,
-    /// How long a server waits for a sign of a leader before it stands for election.
-    pub patience: SpanRange,
-    /// How many entries one message may carry.
-    #[schemars(range(min = 1))]
-    pub batch: u32,
-    /// How many servers there are: 3 to 5.
-    pub servers: u32,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        let patience = SpanRange::new(Span::from_millis(150), Span::from_millis(300));
-        Self { part: Missing::Append, version: REFERENCE.to_owned(), patience, batch: 100, servers: SERVERS }
+settings! {
+    /// `[config]`.
+    pub(crate) struct Config in "config" {
+        /// Which part the version is of: `append`, `commit` or `all`.
+        part: Missing = Missing::Append;
+        /// Whose version runs.
+        version: String = REFERENCE.into();
+        /// How long a server waits for a sign of a leader before it stands for election.
+        patience: SpanRange = SpanRange::new(Span::from_millis(150), Span::from_millis(300));
+        /// How many entries one message may carry.
+        batch: u32 = 100;
+        /// How many servers there are.
+        servers: u32 = SERVERS, from 3, to SERVERS;
     }
 }
 
@@ -197,58 +196,41 @@ impl Config {
     /// The versions of the parts: of `election`, of `append`, and of `commit`.
     fn versions(&self) -> [Version; 3] {
         let of = |parts: &[Missing]| if parts.contains(&self.part) { self.version.as_str() } else { REFERENCE };
-        let election = election::PART.version(of(&[Missing::All]));
-        let append = append::PART.version(of(&[Missing::Append, Missing::All]));
-        let commit = commit::PART.version(of(&[Missing::Commit, Missing::All]));
-        [election, append, commit].map(|version| version.expect("settings are checked before they are used"))
-    }
-}
-
-/// One command after the other.
-struct Commands;
-
-impl workload::Workload<Msg> for Commands {
-    fn next(&mut self, client: usize, number: u64, _: &mut Stream) -> Option<Do> {
-        Some(Do((number + 1) * 10 + client as u64 + 1))
-    }
-
-    fn outcome(&self, (): &()) -> Outcome {
-        Outcome::Ok
+        let election = election::PART.checked(of(&[Missing::All]));
+        let append = append::PART.checked(of(&[Missing::Append, Missing::All]));
+        let commit = commit::PART.checked(of(&[Missing::Commit, Missing::All]));
+        [election, append, commit]
     }
 }
 
 /// Five servers and two clients, as scenarios run them.
-pub struct Raft;
+pub(crate) struct Raft;
 
-impl Pattern for Raft {
+/// The pattern of the small Raft.
+pub(crate) static RAFT: Simulated<Raft> = Simulated::PATTERN;
+
+impl Small for Raft {
     type Protocol = Msg;
     type Config = Config;
-    type Load = NoSettings;
 
     const NAME: &'static str = "raft";
     const ROLES: &'static [&'static str] = &["leader", "candidate", "follower"];
     const AIMS: &'static [&'static str] = &["leader"];
+    const COUNTERS: &'static [Counter] = COUNTERS;
 
-    fn problems(config: &Config, _: &NoSettings) -> Vec<SettingProblem> {
-        fn problem<T: ?Sized + Sync>(part: &Part<T>, config: &Config) -> Vec<SettingProblem> {
-            part.problem(&config.version).into_iter().collect()
-        }
-        if let Some(problem) =
-            SettingProblem::unless_within(["config", "servers"], config.servers.into(), 3, SERVERS.into())
-        {
-            return vec![problem];
-        }
-        match config.part {
-            Missing::Append => problem(&append::PART, config),
-            Missing::Commit => problem(&commit::PART, config),
+    fn problems(config: &Config) -> Vec<SettingProblem> {
+        let name = &config.version;
+        let unknown = match config.part {
+            Missing::Append => append::PART.problems(name),
+            Missing::Commit => commit::PART.problems(name),
             Missing::All => {
-                let problems = [problem(&election::PART, config), problem(&append::PART, config)];
-                problems.into_iter().chain([problem(&commit::PART, config)]).flatten().take(1).collect()
+                [election::PART.problems(name), append::PART.problems(name), commit::PART.problems(name)].concat()
             }
-        }
+        };
+        unknown.into_iter().take(1).chain(config.problems()).collect()
     }
 
-    fn cluster(config: &Config, _: &NoSettings) -> Cluster<Msg> {
+    fn cluster(config: &Config) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
         for server in (0..config.servers).map(NodeId) {
             cluster.server(election::name(server), server::Server::new(config));
@@ -259,29 +241,20 @@ impl Pattern for Raft {
         cluster
     }
 
-    fn load(_: &Config, _: &NoSettings) -> (Box<dyn workload::Workload<Msg>>, workload::Pace) {
-        (Box::new(Commands), workload::Pace::Closed { think: (Span::ZERO..=Span::from_millis(50)).into() })
+    fn monitors(_: &Config) -> Vec<AnyMonitor> {
+        vec![claims::Logs::default().boxed()]
+    }
+
+    fn pace(_: &Config) -> Pace {
+        Pace::Closed { think: (Span::ZERO..=Span::from_millis(50)).into() }
+    }
+
+    fn ask(_: &Config, _: &NoSettings, turn: Turn) -> Option<Do> {
+        Some(Do(turn.number * 10 + turn.client + 1))
     }
 
     fn read_op(text: &str) -> Result<Do, String> {
         let command = text.strip_prefix("Do(").and_then(|rest| rest.strip_suffix(')')?.parse().ok());
         command.map(Do).ok_or_else(|| "write a command as `Do(7)`".into())
-    }
-
-    fn monitors(_: &Config, _: &NoSettings) -> Vec<Box<dyn Monitor<Msg>>> {
-        vec![Box::new(claims::Logs::default())]
-    }
-
-    fn counters() -> &'static [Counter] {
-        &[
-            Counter { name: "elections", about: "Elections with a winner" },
-            Counter { name: "entries", about: "Entries that leaders put into their logs" },
-            Counter { name: "copies", about: "Entries that leaders sent, each time counted" },
-            Counter { name: "committed", about: "Entries that leaders committed" },
-            Counter {
-                name: "rounds",
-                about: "Times that a leader spoke while an entry was not committed, for all entries together",
-            },
-        ]
     }
 }

@@ -1,10 +1,6 @@
 //! A server: leads, or copies the log of the leader.
 
-use super::{Alarm, Config, Disk, End, Entry, Msg, NodeId, Promise, Record, Short, Term};
-use crate::part::Version;
-use crate::prelude::*;
-use crate::{append, commit, election};
-use faultlab_core::actor::Line;
+use super::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How often a leader speaks.
@@ -119,7 +115,7 @@ impl Server {
 
     /// Begins to lead: says so, and then puts an entry of its own term into its log.
     fn lead(&mut self, ctx: &mut Context<Msg>) {
-        ctx.note("elections", 1);
+        ctx.count(ELECTIONS, 1);
         let next = vec![ctx.disk().log.len(); self.servers as usize];
         self.role = Role::Leader(Leader { agreed: vec![0; next.len()], next, waiting: BTreeMap::new() });
         ctx.disarm(Alarm::Silence);
@@ -130,7 +126,7 @@ impl Server {
     /// Puts a command at the end of the leader's log.
     fn add(&mut self, command: u64, ctx: &mut Context<Msg>) {
         let Role::Leader(leader) = &mut self.role else { return };
-        ctx.note("entries", 1);
+        ctx.count(ENTRIES, 1);
         let (end, term) = (ctx.disk().log.len(), ctx.disk().term());
         ctx.write(Record::Log(end, vec![Entry { term, command }]));
         leader.agreed[ctx.id().index()] = end + 1;
@@ -140,13 +136,13 @@ impl Server {
     fn speak(&mut self, ctx: &mut Context<Msg>) {
         let (me, term) = (ctx.id(), ctx.disk().term());
         let Role::Leader(leader) = &self.role else { return };
-        ctx.note("rounds", ctx.disk().log.len().saturating_sub(self.committed) as u64);
+        ctx.count(ROUNDS, ctx.disk().log.len().saturating_sub(self.committed) as u64);
         for other in (0..self.servers).map(NodeId).filter(|other| *other != me) {
             let before = leader.next[other.index()];
             let log = &ctx.disk().log;
             let entries: Vec<Entry> = log[before..].iter().take(self.batch).copied().collect();
             let before_term = before.checked_sub(1).map_or(0, |last| log[last].term);
-            ctx.note("copies", entries.len() as u64);
+            ctx.count(COPIES, entries.len() as u64);
             ctx.send(other, Msg::Append(term, self.committed, append::Entries { before, before_term, entries }));
         }
         ctx.arm(Alarm::Speak, SPEAK);
@@ -180,7 +176,7 @@ impl Server {
         let committed = commit::PART.get(self.commit).on_confirmed(self.committed, term, log, &leader.agreed);
         let done: Vec<Entry> = log.get(self.committed..committed).unwrap_or_default().to_vec();
         self.committed = committed;
-        ctx.note("committed", done.len() as u64);
+        ctx.count(COMMITTED, done.len() as u64);
         for Entry { command, .. } in done {
             if let Some(client) = leader.waiting.remove(&command) {
                 ctx.send(client, Msg::Done(command));

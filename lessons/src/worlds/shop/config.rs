@@ -1,9 +1,8 @@
 //! The settings of the shop.
 
 use super::policy::Policies;
-use crate::part::{AnyPart, REFERENCE, unknown_version};
+use crate::part::{AnyPart, unknown_version};
 use crate::prelude::*;
-use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -21,10 +21,6 @@ pub use config::{Bot, Config};
 pub use policy::{Endpoint, Fleet, Plug, Policy, Queue, Request, Retry, Status};
 
 use crate::prelude::*;
-use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::trace::Outcome;
-use faultlab_core::sim::workload::{Pace, Workload};
-use faultlab_scenario::{NoSettings, Pattern, SettingProblem};
 
 counters! {
     /// Customers who got their page in time
@@ -112,8 +108,6 @@ impl Protocol for Msg {
     type Ret = bool;
     type Disk = ();
 
-    const FAILS_REQUESTS: bool = true;
-
     fn kind(&self) -> &'static str {
         match self {
             Self::Call(_) => "call",
@@ -129,41 +123,31 @@ impl Protocol for Msg {
     }
 }
 
-/// So many customers, each as likely to come as the others.
-struct Customers(u64);
-
-impl Workload<Msg> for Customers {
-    fn next(&mut self, _: usize, _: u64, rng: &mut Stream) -> Option<Visit> {
-        Some(Visit { customer: 1 + rng.below(self.0) })
-    }
-
-    fn outcome(&self, served: &bool) -> Outcome {
-        if *served { Outcome::Ok } else { Outcome::Failed }
-    }
-}
-
 /// Whether something with this probability happens.
 fn happens(share: Share, ctx: &mut Context<Msg>) -> bool {
     share != Share::NEVER && ctx.choose(1_000_000) < u64::from(share.as_ppm())
 }
 
 /// The shop, as scenarios run it.
-pub struct Shop;
+pub(crate) struct Shop;
 
-impl Pattern for Shop {
+/// The pattern of the shop.
+pub(crate) static SHOP: Simulated<Shop> = Simulated::PATTERN;
+
+impl Small for Shop {
     type Protocol = Msg;
     type Config = Config;
-    type Load = NoSettings;
 
     const NAME: &'static str = "shop";
     const ROLES: &'static [&'static str] = &["server"];
+    const COUNTERS: &'static [Counter] = COUNTERS;
     const WORKS: bool = true;
 
-    fn problems(config: &Config, _: &NoSettings) -> Vec<SettingProblem> {
+    fn problems(config: &Config) -> Vec<SettingProblem> {
         config.problems()
     }
 
-    fn cluster(config: &Config, _: &NoSettings) -> Cluster<Msg> {
+    fn cluster(config: &Config) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
         // Servers come first, so the number of a server is that of its node.
         for number in 1..=config.servers {
@@ -175,15 +159,19 @@ impl Pattern for Shop {
         cluster
     }
 
-    fn load(config: &Config, _: &NoSettings) -> (Box<dyn Workload<Msg>>, Pace) {
-        (Box::new(Customers(config.customers)), Pace::Poisson { rate: Rate::per_second(config.rate) })
-    }
-
-    fn monitors(config: &Config, _: &NoSettings) -> Vec<Box<dyn Monitor<Msg>>> {
+    fn monitors(config: &Config) -> Vec<AnyMonitor> {
         config.recovery.into_iter().map(watch::customers_are_served).collect()
     }
 
-    fn counters() -> &'static [Counter] {
-        COUNTERS
+    fn pace(config: &Config) -> Pace {
+        Pace::Poisson { rate: Rate::per_second(config.rate) }
+    }
+
+    fn ask(config: &Config, _: &NoSettings, turn: Turn) -> Option<Visit> {
+        Some(Visit { customer: 1 + turn.chance.below(config.customers) })
+    }
+
+    fn outcome(served: &bool) -> Outcome {
+        if *served { Outcome::Ok } else { Outcome::Failed }
     }
 }

@@ -7,9 +7,9 @@ use super::*;
 const STREAK: usize = 10;
 
 /// The property `customers-are-served`, which holds from `recovery` after the last fault.
-pub(super) fn customers_are_served(recovery: Span) -> Box<dyn Monitor<Msg>> {
+pub(super) fn customers_are_served(recovery: Span) -> AnyMonitor {
     let claim = "Once the shop has had time to recover from faults, no ten customers in a row go without their page";
-    Box::new(always("customers-are-served", claim, move |world: &World<Msg>| {
+    always("customers-are-served", claim, move |world: &World<Msg>| {
         if world.fault_free_since().is_none_or(|since| world.now() < since + recovery) {
             return Ok(());
         }
@@ -21,5 +21,5 @@ pub(super) fn customers_are_served(recovery: Span) -> Box<dyn Monitor<Msg>> {
             }
         }
         Ok(())
-    }))
+    })
 }
