@@ -1,7 +1,6 @@
 //! The same exercises with other numbers.
 
 use super::*;
-use crate::cases::Cases;
 
 /// All cases, in the order of the exercises.
 pub(super) fn cases(part: &dyn WarmUp, cases: &mut Cases<'_>) {

@@ -2,7 +2,6 @@
 
 use super::Erasable;
 use super::value::ONE_PROTOCOL;
-use crate::worlds::{raft, shop};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
@@ -53,8 +52,9 @@ macro_rules! timers {
 // Most worlds have one timer for each node, which is `()`.
 timers! {
     Only(()),
-    Raft(raft::Alarm),
-    Shop(shop::Timer),
+    Raft(crate::worlds::raft::Alarm),
+    Shop(crate::worlds::shop::Timer),
+    WarmUp(crate::warm_up::world::Silence),
 }
 
 /// A timer, as the simulator has it.

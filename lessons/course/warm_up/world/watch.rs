@@ -1,23 +1,27 @@
 //! What must hold of the boards.
 
 use super::*;
-use faultlab_check::{Findings, Kind, Property};
-use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::trace::RecordId;
-use faultlab_core::sim::World;
 
-const EVERYWHERE: &str = "every-board-gets-every-headline";
-const ONCE: &str = "a-headline-is-posted-once";
-const LATEST: &str = "boards-show-the-latest-headline";
-const KEPT: &str = "what-is-confirmed-is-on-disk";
-const PUBLISHED: &str = "every-headline-is-published";
-const MOST: &str = "most-boards-have-what-is-published";
+properties! {
+    /// Every board that is up gets every headline within 100 ms
+    EVERYWHERE = always("every-board-gets-every-headline", "People read all of them.");
+    /// A board posts a headline once
+    ONCE = always("a-headline-is-posted-once", "The second one takes the place of other news.");
+    /// A board shows the latest headline that it has
+    LATEST = always("boards-show-the-latest-headline", "News gets old.");
+    /// A board has on its disk what it has confirmed
+    KEPT = always("what-is-confirmed-is-on-disk", "The editor never sends it again.");
+    /// Every headline is published within 100 ms
+    PUBLISHED = always("every-headline-is-published", "One board that is down must not stop the news.");
+    /// More than half of the boards have what is published
+    MOST = always("most-boards-have-what-is-published", "That is what published means.");
+}
 
 /// How long a headline may take.
 const SOON: Span = Span::from_millis(100);
 
 /// Reads the boards.
-#[derive(Default)]
+#[derive(Clone, Default, Hash)]
 pub(super) struct Reader {
     /// When each headline was written, and whether it is published.
     written: BTreeMap<Headline, (OpId, Time, bool)>,
@@ -29,24 +33,16 @@ pub(super) struct Reader {
 
 impl Reader {
     fn listen(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for event in world.history() {
-            match event {
-                HistoryEvent::Invoke { id, op: Publish(headline), time, .. } => {
-                    self.written.insert(*headline, (*id, *time, false));
-                }
-                HistoryEvent::Return { id, ret: Some(()), .. } => {
-                    let Some((headline, known)) = self.written.iter_mut().find(|(_, known)| known.0 == *id) else {
-                        continue;
-                    };
-                    known.2 = true;
-                    let have = boards().filter(|board| world.node(*board).disk().posted.contains(headline)).count();
-                    if have * 2 <= BOARDS as usize {
-                        let said =
-                            format!("headline {headline} is called published, and {have} of {BOARDS} boards have it");
-                        findings.broken(MOST, said);
-                    }
-                }
-                HistoryEvent::Return { .. } => {}
+        for (op, Publish(headline)) in world.invoked() {
+            self.written.insert(*headline, (op, world.now(), false));
+        }
+        for (op, ..) in world.returned().filter(|(_, _, ret)| ret.is_some()) {
+            let Some((headline, known)) = self.written.iter_mut().find(|(_, known)| known.0 == op) else { continue };
+            known.2 = true;
+            let have = boards().filter(|board| world.disk(*board).posted.contains(headline)).count();
+            if have * 2 <= BOARDS as usize {
+                let said = format!("headline {headline} is called published, and {have} of {BOARDS} boards have it");
+                findings.broken(MOST, said);
             }
         }
         for editor in world.ids() {
@@ -68,7 +64,7 @@ impl Reader {
         if !world.is_up(board) {
             return;
         }
-        let posted = &world.node(board).disk().posted;
+        let posted = &world.disk(board).posted;
         if let Some(twice) = posted.iter().enumerate().find(|(place, one)| posted[..*place].contains(one)) {
             findings.broken(ONCE, format!("{name} has posted headline {} twice", twice.1));
         }
@@ -91,7 +87,7 @@ impl Reader {
             }
             for board in boards().filter(|board| world.is_up(*board)) {
                 let since = self.up.get(&board).map_or(*written, |up| up.1.max(*written));
-                if world.now().since(since) > SOON && !world.node(board).disk().posted.contains(headline) {
+                if world.now().since(since) > SOON && !world.disk(board).posted.contains(headline) {
                     let name = &world.info(board).name;
                     findings.broken(EVERYWHERE, format!("{name} does not have headline {headline} after {SOON}"));
                 }
@@ -101,21 +97,7 @@ impl Reader {
 }
 
 impl Monitor<Msg> for Reader {
-    fn claims(&self) -> Vec<Property> {
-        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
-        vec![
-            always(EVERYWHERE, "Every board that is up gets every headline within 100 ms", "People read all of them."),
-            always(ONCE, "A board posts a headline once", "The second one takes the place of other news."),
-            always(LATEST, "A board shows the latest headline that it has", "News gets old."),
-            always(KEPT, "A board has on its disk what it has confirmed", "The editor never sends it again."),
-            always(
-                PUBLISHED,
-                "Every headline is published within 100 ms",
-                "One board that is down must not stop the news.",
-            ),
-            always(MOST, "More than half of the boards have what is published", "That is what published means."),
-        ]
-    }
+    const PROPERTIES: &'static [Property] = PROPERTIES;
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         self.listen(world, findings);
