@@ -1,7 +1,7 @@
 //! What client and till do in a few plain situations.
 
+use super::world::CLIENTS;
 use super::*;
-use crate::cases::Cases;
 
 /// A till with the memory that the part itself keeps: how it is kept is the part's own business.
 struct Counter<'a> {

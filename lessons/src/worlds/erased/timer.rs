@@ -52,6 +52,7 @@ macro_rules! timers {
 // Most worlds have one timer for each node, which is `()`.
 timers! {
     Only(()),
+    Ping(crate::ping::world::Alarm),
     Raft(crate::worlds::raft::Alarm),
     Shop(crate::worlds::shop::Timer),
     WarmUp(crate::warm_up::world::Silence),
