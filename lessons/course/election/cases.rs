@@ -1,7 +1,6 @@
 //! What a server and the bank do in a few plain situations.
 
 use super::*;
-use crate::cases::Cases;
 
 /// What a list of actions comes to: the answers, what was on disk before the first of them, and what is there in the end.
 struct Result {
