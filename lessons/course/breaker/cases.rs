@@ -3,7 +3,6 @@
 //! A breaker is judged by what it lets pass, not by the value that stands for it: how an answer uses [`Breaker`] is its own business.
 
 use super::*;
-use crate::cases::Cases;
 use std::fmt;
 
 /// What a breaker is like from outside. It is told by what passes, since the stored state may be another one.

@@ -52,6 +52,7 @@ macro_rules! timers {
 // Most worlds have one timer for each node, which is `()`.
 timers! {
     Only(()),
+    Breaker(crate::breaker::world::Alarm),
     Election(crate::election::world::Alarm),
     Ping(crate::ping::world::Alarm),
     Raft(crate::worlds::raft::Alarm),

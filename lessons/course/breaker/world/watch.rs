@@ -2,15 +2,17 @@
 
 use super::nodes::{Web, is_broken};
 use super::*;
-use faultlab_check::{Findings, Kind, Property};
-use faultlab_core::sim::World;
 
 /// How long the web servers may take to notice that the service runs again.
 const NEWS: Span = Span::from_secs(10);
 
-const IN: &str = "visitors-get-in";
+properties! {
+    /// When the login service has run for 10 s, no web server turns ten visitors away in a row
+    IN = always("visitors-get-in", "A service that runs and lets no visitor in is down.");
+}
 
 /// Counts the visitors whom each web server turns away.
+#[derive(Clone, Hash)]
 pub(super) struct Watch {
     broken: u64,
     /// When the service last stood still.
@@ -19,7 +21,7 @@ pub(super) struct Watch {
 }
 
 /// What was seen of a web server.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Hash)]
 struct Seen {
     gone: u64,
     /// How many of the last visitors it has turned away.
@@ -64,14 +66,7 @@ impl Watch {
 }
 
 impl Monitor<Msg> for Watch {
-    fn claims(&self) -> Vec<Property> {
-        vec![Property {
-            name: IN,
-            claim: "When the login service has run for 10 s, no web server turns ten visitors away in a row",
-            why: "A service that runs and lets no visitor in is down.",
-            kind: Kind::Always,
-        }]
-    }
+    const PROPERTIES: &'static [Property] = PROPERTIES;
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if !world.is_up(LOGIN) || world.is_paused(LOGIN) {

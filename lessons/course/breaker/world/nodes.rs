@@ -1,7 +1,6 @@
 //! The login service, and the web servers that ask it.
 
 use super::*;
-use faultlab_core::actor::Line;
 use std::collections::{BTreeMap, VecDeque};
 
 /// What it takes to log a visitor in.
@@ -76,7 +75,7 @@ impl Web {
             return self.leave(visitor, false, ctx);
         }
         if attempt > 1 {
-            ctx.note("sent_again", 1);
+            ctx.count(SENT_AGAIN, 1);
         }
         self.sent.push_back((now, attempt > 1));
         self.open.insert(visitor, attempt);
@@ -105,7 +104,7 @@ impl Web {
 
     fn leave(&mut self, visitor: u64, ok: bool, ctx: &mut Context<Msg>) {
         self.gone = (self.gone.0 + 1, visitor, ok);
-        ctx.note(if ok { "logged_in" } else { "turned_away" }, 1);
+        ctx.count(if ok { LOGGED_IN } else { TURNED_AWAY }, 1);
     }
 }
 
@@ -122,7 +121,7 @@ impl Actor<Msg> for Web {
             self.ended(visitor, ok, ctx);
         } else {
             self.late = (self.late.0 + 1, visitor);
-            ctx.note("too_late", 1);
+            ctx.count(TOO_LATE, 1);
         }
     }
 
@@ -135,7 +134,7 @@ impl Actor<Msg> for Web {
                 ctx.arm(Alarm::Visitor, Span::ZERO..=self.every.times(2));
             }
             Alarm::Late(visitor) => {
-                ctx.note("in_vain", 1);
+                ctx.count(IN_VAIN, 1);
                 self.ended(visitor, false, ctx);
             }
         }
