@@ -1,7 +1,7 @@
 //! What registry and shops do with a few lists.
 
 use super::*;
-use crate::cases::Cases;
+use std::collections::BTreeSet;
 
 const LENGTH: Span = Span::from_secs(2);
 

@@ -56,6 +56,7 @@ timers! {
     Election(crate::election::world::Alarm),
     Ping(crate::ping::world::Alarm),
     Raft(crate::worlds::raft::Alarm),
+    Registry(crate::registry::world::Alarm),
     Shop(crate::worlds::shop::Timer),
     WarmUp(crate::warm_up::world::Silence),
 }

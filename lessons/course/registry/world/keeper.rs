@@ -58,7 +58,7 @@ impl Actor<Msg> for Registry {
             },
             Msg::Goodbye(instance) => self.remove(instance, ctx),
             Msg::AskForAll => {
-                ctx.note("lists", 1);
+                ctx.count(LISTS, 1);
                 let list = self.leases.iter().map(|lease| lease.instance).collect();
                 ctx.send(from, Msg::List(self.changes.len() as u64, list));
             }
@@ -70,7 +70,7 @@ impl Actor<Msg> for Registry {
         let now = crate::bridge::rounded(ctx.clock());
         for instance in PART.get(self.version).expire(&self.leases, self.length, now) {
             if let Some(lease) = self.leases.iter().find(|lease| lease.instance == instance) {
-                ctx.note("struck_off", 1);
+                ctx.count(STRUCK_OFF, 1);
                 self.struck_off.push((instance, now.since(lease.renewed)));
                 self.remove(instance, ctx);
             }

@@ -4,22 +4,31 @@ use super::keeper::Registry;
 use super::machine::Machine;
 use super::shop::{PATIENCE, Shop};
 use super::*;
-use faultlab_check::{Findings, Kind, Property};
-use faultlab_core::sim::World;
 
 /// How long news may take, on top of what a lease takes.
 const NEWS: Span = Span::from_secs(1);
 
-const SERVED: &str = "every-customer-can-pay";
-const DEAD: &str = "the-dead-leave-the-list";
-const KEPT: &str = "a-lease-is-kept";
-const ALIVE: &str = "the-living-stay-on-the-list";
-const WHOLE: &str = "a-shops-list-is-one-that-the-registry-had";
-const FRESH: &str = "shops-keep-up";
-const RIGHT: &str = "calls-go-to-the-tenant-on-the-list";
-const PAID: &str = "a-customer-pays";
+properties! {
+    /// Every customer can pay within 500 ms
+    SERVED = always("every-customer-can-pay", "That is what the registry is for.");
+    /// An instance that is gone leaves the list within a lease and a second, unless hardly any renewals arrive
+    DEAD = always("the-dead-leave-the-list", "A customer waits for each call to a dead instance.");
+    /// No instance is struck off before its lease has ended
+    KEPT = always("a-lease-is-kept", "A lease is a promise.");
+    /// Half of the machines that are up, or more, are on the registry's list
+    ALIVE = always("the-living-stay-on-the-list", "If all instances seem dead at once, the fault is in the registry.");
+    /// A shop's list is one that the registry had
+    WHOLE = always("a-shops-list-is-one-that-the-registry-had", "The next change does not replace a missed one.");
+    /// A shop that hears the registry is no more than a second behind
+    FRESH = always("shops-keep-up", "A shop that has missed a change must ask.");
+    /// Payments go to the present tenant of an address, as far as the shop's list shows
+    RIGHT = always("calls-go-to-the-tenant-on-the-list", "Addresses are reused.");
+    /// A customer pays
+    PAYS = sometimes("a-customer-pays", "Otherwise a shop that never calls would pass.");
+}
 
 /// Looks at all lists.
+#[derive(Clone, Hash)]
 pub(super) struct Audit {
     lease: Span,
     /// How many were struck off.
@@ -34,7 +43,7 @@ pub(super) struct Audit {
 }
 
 /// What was seen of a shop.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Hash)]
 struct Seen {
     calls: u64,
     went_away: u64,
@@ -102,7 +111,7 @@ impl Audit {
         let (seen, name) = (&mut self.shops[(id.0 - SHOPS.start) as usize], &world.info(id).name);
         let [paid, went_away] = shop.ended;
         if paid > 0 {
-            findings.happened(PAID);
+            findings.happened(PAYS);
         }
         if went_away > seen.went_away {
             seen.went_away = went_away;
@@ -145,44 +154,7 @@ fn right(called: Instance, shop: &Shop, name: &str, findings: &mut Findings) {
 }
 
 impl Monitor<Msg> for Audit {
-    fn claims(&self) -> Vec<Property> {
-        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
-        vec![
-            always(SERVED, "Every customer can pay within 500 ms", "That is what the registry is for."),
-            always(
-                DEAD,
-                "An instance that is gone leaves the list within a lease and a second, unless hardly any renewals arrive",
-                "A customer waits for each call to a dead instance.",
-            ),
-            always(KEPT, "No instance is struck off before its lease has ended", "A lease is a promise."),
-            always(
-                ALIVE,
-                "Half of the machines that are up, or more, are on the registry's list",
-                "If all instances seem dead at once, the fault is in the registry.",
-            ),
-            always(
-                WHOLE,
-                "A shop's list is one that the registry had",
-                "The next change does not replace a missed one.",
-            ),
-            always(
-                FRESH,
-                "A shop that hears the registry is no more than a second behind",
-                "A shop that has missed a change must ask.",
-            ),
-            always(
-                RIGHT,
-                "Payments go to the present tenant of an address, as far as the shop's list shows",
-                "Addresses are reused.",
-            ),
-            Property {
-                name: PAID,
-                claim: "A customer pays",
-                why: "Otherwise a shop that never calls would pass.",
-                kind: Kind::Sometimes,
-            },
-        ]
-    }
+    const PROPERTIES: &'static [Property] = PROPERTIES;
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for node in world.changed() {

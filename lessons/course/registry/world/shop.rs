@@ -56,7 +56,7 @@ impl Shop {
     /// The call brought nothing: tries again.
     fn missed(&mut self, customer: u64, ctx: &mut Context<Msg>) {
         if let Some(instance) = self.open.get(&customer).copied().flatten() {
-            ctx.note("calls_in_vain", 1);
+            ctx.count(CALLS_IN_VAIN, 1);
             self.silent.insert(instance, ctx.clock());
         }
         self.call(customer, ctx);
@@ -67,7 +67,7 @@ impl Shop {
         ctx.disarm(Alarm::Silence(customer));
         ctx.disarm(Alarm::Leave(customer));
         self.ended[usize::from(!paid)] += 1;
-        ctx.note(if paid { "paid" } else { "went_away" }, 1);
+        ctx.count(if paid { PAID } else { WENT_AWAY }, 1);
     }
 }
 
