@@ -1,8 +1,8 @@
 //! The way of a few orders, and what shop and club do with an event.
 
 use super::*;
-use crate::cases::Cases;
 use Partner::{Agrees, IsSilent, Refuses, RefusesSilently};
+use std::fmt;
 
 /// What a service does when it is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -57,6 +57,7 @@ timers! {
     Ping(crate::ping::world::Alarm),
     Raft(crate::worlds::raft::Alarm),
     Registry(crate::registry::world::Alarm),
+    Saga(crate::saga::world::Alarm),
     Shop(crate::worlds::shop::Timer),
     WarmUp(crate::warm_up::world::Silence),
 }

@@ -43,8 +43,8 @@ impl Orchestrator {
             }
             Next::Undo(step) => ctx.send(service(step), Msg::Undo(order, step)),
             Next::End(end) => {
-                ctx.note("orders", 1);
-                ctx.note("delivered", (end == End::Delivered).into());
+                ctx.count(ORDERS, 1);
+                ctx.count(DELIVERED, (end == End::Delivered).into());
                 ctx.write(Record::Ended(order, end));
                 ctx.send(customer(order.id), Msg::Ended(order.id, end));
             }
@@ -133,7 +133,7 @@ impl Actor<Msg> for Service {
             }
             Msg::Undo(order, step) => {
                 if ctx.disk().taken.get(&order.id) != Some(&Line::Undone(step)) {
-                    ctx.note("given_back", 1);
+                    ctx.count(GIVEN_BACK, 1);
                     ctx.write(Record::Service(order.id, Line::Undone(step)));
                 }
                 ctx.send(SHOP, Msg::Answer(order.id, Line::Undone(step)));
