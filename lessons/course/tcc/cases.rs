@@ -1,7 +1,7 @@
 //! What becomes of a few places, and what a property says of a few houses.
 
 use super::*;
-use crate::cases::{Cases, said};
+use crate::cases::said;
 use Phase::{Cancel, Confirm, Try};
 use std::panic::{self, AssertUnwindSafe};
 

@@ -59,6 +59,7 @@ timers! {
     Registry(crate::registry::world::Alarm),
     Saga(crate::saga::world::Alarm),
     Shop(crate::worlds::shop::Timer),
+    Tcc(crate::tcc::world::Alarm),
     WarmUp(crate::warm_up::world::Silence),
 }
 

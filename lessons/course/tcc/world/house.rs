@@ -1,7 +1,6 @@
 //! A house: it has places, and writes down every call together with what the call did to them.
 
 use super::*;
-use faultlab_core::actor::Line as Shown;
 
 const LOOK: Span = Span::from_millis(100);
 const OLD: Span = Span::from_millis(500);
@@ -26,8 +25,8 @@ impl House {
                 part.on_confirm(&mut places, &mut row, wanted);
                 if let Some(Kept { row: Row::Reserved, first }) = kept {
                     let held = ctx.clock().since(first.at).as_nanos();
-                    ctx.note("held_ms", (held + 500_000) / 1_000_000);
-                    ctx.note("confirmed", 1);
+                    ctx.count(HELD_MS, (held + 500_000) / 1_000_000);
+                    ctx.count(CONFIRMED, 1);
                 }
                 true
             }
@@ -37,10 +36,10 @@ impl House {
             }
         };
         if phase == Phase::Try {
-            ctx.note(if could { "reserved" } else { "refused" }, 1);
+            ctx.count(if could { RESERVED } else { REFUSED }, 1);
         }
         let called = Called { order, agency, phase, wanted, could, at: ctx.clock(), places };
-        ctx.write(Line::Called(called, row));
+        ctx.write(Record::Called(called, row));
         could
     }
 }
@@ -67,7 +66,7 @@ impl Actor<Msg> for House {
                 Expiry::Wait => {}
                 Expiry::Release => drop(self.call(agency, (order, Phase::Cancel, wanted), ctx)),
                 Expiry::Ask => {
-                    ctx.note("asked", 1);
+                    ctx.count(ASKED, 1);
                     ctx.send(agency, Msg::Ask(order, wanted));
                 }
             }
@@ -79,12 +78,12 @@ impl Actor<Msg> for House {
         "house"
     }
 
-    fn show(&self, disk: &Disk) -> Vec<Shown> {
-        let Some(last) = disk.calls.last() else { return vec![Shown::new("calls", "none yet")] };
+    fn show(&self, disk: &Disk) -> Vec<Line> {
+        let Some(last) = disk.calls.last() else { return vec![Line::new("calls", "none yet")] };
         let Places { free, reserved, sold } = last.places;
         let places = [("free", free), ("reserved", reserved), ("sold", sold)];
         let row = |order| disk.rows.get(order).map_or_else(|| "no row".to_owned(), |kept| format!("{:?}", kept.row));
-        let places = places.into_iter().map(|(label, count)| Shown::new(label, count.to_string()));
-        places.chain([Shown::new(last.order.to_string(), row(&last.order))]).collect()
+        let places = places.into_iter().map(|(label, count)| Line::new(label, count.to_string()));
+        places.chain([Line::new(last.order.to_string(), row(&last.order))]).collect()
     }
 }

@@ -1,7 +1,6 @@
 //! An agency: it reserves at both houses, decides, and calls until both have answered.
 
 use super::*;
-use faultlab_core::actor::Line as Shown;
 
 const AGAIN: Span = Span::from_millis(40);
 const PATIENCE: Span = Span::from_millis(200);
@@ -39,7 +38,7 @@ impl Agency {
         open.answered = [false; 2];
         ctx.disarm(Alarm::GiveUp(order));
         // The decision is durable before it is sent.
-        ctx.write(Line::Decided(order, confirmed));
+        ctx.write(Record::Decided(order, confirmed));
         ctx.reply(order, confirmed);
         self.call(order, ctx);
     }
@@ -51,7 +50,7 @@ impl Agency {
             Some(false) => Phase::Cancel,
             None if self.open.contains_key(&order) => return,
             None => {
-                ctx.write(Line::Decided(order, false));
+                ctx.write(Record::Decided(order, false));
                 Phase::Cancel
             }
         };
@@ -88,7 +87,7 @@ impl Actor<Msg> for Agency {
     fn on_timer(&mut self, alarm: Alarm, ctx: &mut Context<Msg>) {
         match alarm {
             Alarm::Again(order) => {
-                ctx.note("called_again", 1);
+                ctx.count(CALLED_AGAIN, 1);
                 self.call(order, ctx);
             }
             Alarm::GiveUp(order) => self.decide(order, false, ctx),
@@ -100,11 +99,11 @@ impl Actor<Msg> for Agency {
         "agency"
     }
 
-    fn show(&self, _: &Disk) -> Vec<Shown> {
+    fn show(&self, _: &Disk) -> Vec<Line> {
         let open = |(order, open): (&OpId, &Open)| {
             let answered = open.answered.iter().filter(|answered| **answered).count();
-            Shown::new(order.to_string(), format!("{:?} {}, {answered} of 2 have answered", open.phase, open.wanted))
+            Line::new(order.to_string(), format!("{:?} {}, {answered} of 2 have answered", open.phase, open.wanted))
         };
-        [Shown::new("open", self.open.len().to_string())].into_iter().chain(self.open.iter().map(open)).collect()
+        [Line::new("open", self.open.len().to_string())].into_iter().chain(self.open.iter().map(open)).collect()
     }
 }
