@@ -1,7 +1,6 @@
 //! What desk, banks and customers do in a few plain situations.
 
 use super::*;
-use crate::cases::Cases;
 
 /// All cases, in the order in which the lesson needs them.
 pub(super) fn cases(part: &dyn Commitment, cases: &mut Cases<'_>) {

@@ -60,6 +60,7 @@ timers! {
     Saga(crate::saga::world::Alarm),
     Shop(crate::worlds::shop::Timer),
     Tcc(crate::tcc::world::Alarm),
+    TwoPhaseCommit(crate::two_phase_commit::world::Alarm),
     WarmUp(crate::warm_up::world::Silence),
 }
 

@@ -1,10 +1,6 @@
 //! What must hold: the banks' books agree, customers are told the truth, and no account stays locked.
 
 use super::*;
-use faultlab_check::{Findings, Kind, Memory, Property};
-use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::trace::RecordId;
-use faultlab_core::sim::World;
 
 /// Compares the banks' books with one another and with what customers were told.
 #[derive(Clone, Default, Hash)]
@@ -19,14 +15,20 @@ pub(super) struct Auditor {
     locked: BTreeMap<(NodeId, Id), (Time, RecordId)>,
 }
 
-const BOTH: &str = "both-banks-or-neither";
-const TRUE: &str = "customers-are-told-the-truth";
-const FREE: &str = "no-account-stays-locked";
-const MOVED: &str = "money-moves";
+properties! {
+    /// A transfer is carried out at both banks or at neither
+    BOTH = always("both-banks-or-neither", "Otherwise money is lost or created.");
+    /// No customer is told that a transfer is done or refused when it is not
+    TRUE = always("customers-are-told-the-truth", "A customer who is told that it failed will order it again.");
+    /// No account stays locked for more than 500 ms while its bank and the desk are up
+    FREE = always("no-account-stays-locked", "A locked account cannot be used.");
+    /// Money moves from one bank to the other
+    MOVED = sometimes("money-moves", "Otherwise a desk that does nothing would pass.");
+}
 
 impl Auditor {
     fn read_the_books(&mut self, place: usize, world: &World<Msg>, findings: &mut Findings) {
-        let books = &world.node(BANKS[place]).disk().settled;
+        let books = &world.disk(BANKS[place]).settled;
         for (id, decision) in books.iter().skip(self.read[place]) {
             let settled = self.settled.entry(*id).or_default();
             settled[place] = Some((*decision, world.last_record()));
@@ -47,23 +49,19 @@ impl Auditor {
     }
 
     fn listen(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for event in world.history() {
-            match event {
-                HistoryEvent::Invoke { id, op, .. } => drop(self.open.insert(*id, op.id)),
-                HistoryEvent::Return { id, ret, .. } => {
-                    let (Some(transfer), Some(told)) = (self.open.remove(id), *ret) else { continue };
-                    self.told.insert(transfer, (told, world.last_record()));
-                    let settled = self.settled.get(&transfer).copied().unwrap_or_default();
-                    for (decision, earlier) in settled.into_iter().flatten() {
-                        compare(transfer, told, decision, earlier, findings);
-                    }
-                }
+        self.open.extend(world.invoked().map(|(op, transfer)| (op, transfer.id)));
+        for (op, _, told) in world.returned() {
+            let (Some(transfer), Some(&told)) = (self.open.remove(&op), told) else { continue };
+            self.told.insert(transfer, (told, world.last_record()));
+            let settled = self.settled.get(&transfer).copied().unwrap_or_default();
+            for (decision, earlier) in settled.into_iter().flatten() {
+                compare(transfer, told, decision, earlier, findings);
             }
         }
     }
 
     fn look_for_locks(&mut self, bank: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        let promised = &world.node(bank).disk().promised;
+        let promised = &world.disk(bank).promised;
         self.locked.retain(|(node, id), _| *node != bank || promised.contains_key(id));
         for id in promised.keys() {
             let (since, promise) = self.locked.entry((bank, *id)).or_insert((world.now(), world.last_record()));
@@ -100,36 +98,7 @@ fn compare(id: Id, told: Told, decision: Decision, earlier: RecordId, findings: 
 }
 
 impl Monitor<Msg> for Auditor {
-    fn claims(&self) -> Vec<Property> {
-        let always = |name, claim, why| Property { name, claim, why, kind: Kind::Always };
-        vec![
-            always(
-                BOTH,
-                "A transfer is carried out at both banks or at neither",
-                "Otherwise money is lost or created.",
-            ),
-            always(
-                TRUE,
-                "No customer is told that a transfer is done or refused when it is not",
-                "A customer who is told that it failed will order it again.",
-            ),
-            always(
-                FREE,
-                "No account stays locked for more than 500 ms while its bank and the desk are up",
-                "A locked account cannot be used.",
-            ),
-            Property {
-                name: MOVED,
-                claim: "Money moves from one bank to the other",
-                why: "Otherwise a desk that does nothing would pass.",
-                kind: Kind::Sometimes,
-            },
-        ]
-    }
-
-    fn memory(&self) -> Memory<'_, Msg> {
-        Memory::of(self)
-    }
+    const PROPERTIES: &'static [Property] = PROPERTIES;
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for (place, bank) in BANKS.into_iter().enumerate() {

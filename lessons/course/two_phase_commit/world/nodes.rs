@@ -23,7 +23,7 @@ impl Coordinator {
         for what in what {
             match what {
                 Desk::Write(decision) => {
-                    ctx.note("aborts_written", (decision == Decision::Abort).into());
+                    ctx.count(ABORTS_WRITTEN, (decision == Decision::Abort).into());
                     ctx.write(Record::Decided(id, decision));
                 }
                 Desk::Tell(decision) => tell(id, decision, ctx),
@@ -125,8 +125,8 @@ impl Participant {
             ctx.disarm(Alarm::Silence(id));
         }
         if let Some(since) = self.doubts.remove(&id) {
-            ctx.note("doubts", 1);
-            ctx.note("doubt_ms", ctx.clock().since(since).as_nanos() / 1_000_000);
+            ctx.count(DOUBTS, 1);
+            ctx.count(DOUBT_MS, ctx.clock().since(since).as_nanos() / 1_000_000);
         }
         ctx.send(DESK, Msg::Settled(id));
     }
