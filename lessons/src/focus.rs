@@ -6,10 +6,10 @@
 
 use faultlab_check::{PropertyStatus, Violation};
 use faultlab_core::actor::Line;
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
 use faultlab_report::failure::Failure;
 use faultlab_scenario::RunReport;
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 /// Numbers below this are counts, terms and places, which all events share.
@@ -25,10 +25,15 @@ const LINES: usize = 5;
 const LAST: usize = 10;
 
 /// The whole numbers of a text. A number with letters around it is a name or a length of time; `op39` is an operation.
-fn numbers(text: &str) -> BTreeSet<u64> {
+fn numbers(text: &str) -> OrderedSet<u64> {
     let words = text.split(|letter: char| !(letter.is_alphanumeric() || matches!(letter, '.' | '%' | '@')));
     let number = |word: &str| word.trim_end_matches('.').trim_start_matches("op").parse().ok();
     words.filter_map(number).collect()
+}
+
+/// Whether a text has one of these numbers.
+fn mentions(text: &str, subject: &OrderedSet<u64>) -> bool {
+    numbers(text).iter().any(|number| subject.contains(number))
 }
 
 /// The texts of a record.
@@ -57,11 +62,11 @@ pub(crate) fn failure(report: &RunReport) -> Option<Failure> {
     let (PropertyStatus::Broken(violation), Some(trace)) = (&property.judged.standing, &report.trace) else {
         return Some(whole.clone());
     };
-    let subject: BTreeSet<u64> = numbers(&violation.text).into_iter().filter(|number| *number >= SUBJECT).collect();
+    let subject: OrderedSet<u64> = numbers(&violation.text).into_iter().filter(|number| *number >= SUBJECT).collect();
     let Some(records) = about(&subject, violation, &trace.records) else { return Some(whole.clone()) };
     let trace = Trace { header: trace.header.clone(), records, left_out: 0, gauges: Vec::new() };
     let mut scene = whole.scene.clone();
-    let is_about = |line: &Line| !numbers(&format!("{} {}", line.label, line.value)).is_disjoint(&subject);
+    let is_about = |line: &Line| mentions(&format!("{} {}", line.label, line.value), &subject);
     for node in &mut scene.nodes {
         if node.state.len() > LINES && node.state.iter().any(is_about) {
             node.state.retain(is_about);
@@ -76,9 +81,9 @@ pub(crate) fn failure(report: &RunReport) -> Option<Failure> {
 }
 
 /// The records that a story about this needs; none if it would have nothing to tell.
-fn about(subject: &BTreeSet<u64>, violation: &Violation, records: &[Record]) -> Option<Vec<Record>> {
+fn about(subject: &OrderedSet<u64>, violation: &Violation, records: &[Record]) -> Option<Vec<Record>> {
     let find = |id: RecordId| records.binary_search_by_key(&id, |record| record.id).ok().map(|place| &records[place]);
-    let mut kept: BTreeSet<RecordId> = BTreeSet::new();
+    let mut kept: OrderedSet<RecordId> = OrderedSet::new();
     for anchor in [Some(violation.record), violation.against].into_iter().flatten() {
         // The event itself, with all that it did at once.
         let place = records.partition_point(|record| record.id <= anchor).checked_sub(1)?;
@@ -89,18 +94,18 @@ fn about(subject: &BTreeSet<u64>, violation: &Violation, records: &[Record]) -> 
             next = record.cause.and_then(find);
         }
     }
-    let mut mentions = 0;
+    let mut mentioned = 0;
     for record in records.iter().take_while(|record| record.id <= violation.record) {
-        let told = texts(&record.what).iter().any(|text| !numbers(text).is_disjoint(subject));
+        let told = texts(&record.what).iter().any(|text| mentions(text, subject));
         let effect =
             matches!(record.what, RecordKind::Write { .. } | RecordKind::Role { .. } | RecordKind::Return { .. });
         let follows = effect && record.cause.is_some_and(|cause| kept.contains(&cause));
         if told || follows || !is_routine(&record.what) {
             kept.insert(record.id);
         }
-        mentions += usize::from(told);
+        mentioned += usize::from(told);
     }
-    (mentions > 1).then(|| records.iter().filter(|record| kept.contains(&record.id)).cloned().collect())
+    (mentioned > 1).then(|| records.iter().filter(|record| kept.contains(&record.id)).cloned().collect())
 }
 
 /// What a run was doing when it was stopped: its last events, a line each.

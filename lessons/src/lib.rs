@@ -3,7 +3,7 @@
 //! | module | its job |
 //! |---|---|
 //! | `course/` | one folder for each lesson; `README.md` tells how to write one |
-//! | [`worlds`] | simulated systems that several lessons share |
+//! | [`worlds`] | what a world is built with, and the worlds that several lessons share |
 //! | `macros`, [`part`], [`cases`] | what a lesson is written with |
 //! | [`syllabus`], [`folder`], [`graph`] | what its files say, and how lessons depend on each other |
 //! | [`job`], [`hunt`], [`checks`], [`grade`] | checks and runs of one version of a part |

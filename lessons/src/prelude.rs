@@ -2,6 +2,7 @@
 
 pub use faultlab_check::{Findings, Property};
 pub use faultlab_core::actor::{Counter, Durable, Line, OpId, Protocol};
+pub use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 pub use faultlab_core::engine::random::Stream;
 pub use faultlab_core::engine::trace::{Outcome, RecordId};
 pub use faultlab_core::engine::{LocalTime, NodeId, Rate, Share, Span, SpanRange, Time};

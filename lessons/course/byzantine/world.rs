@@ -3,7 +3,6 @@
 
 use super::{PART, Vote};
 use crate::prelude::*;
-use std::collections::BTreeMap;
 
 counters! {
     /// Rounds in which a validator decided
@@ -90,7 +89,7 @@ impl Actor<Msg> for Honest {
 /// Knows the first decision of each round, and the last round with another one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Auditor {
-    blocks: BTreeMap<u64, i64>,
+    blocks: OrderedMap<u64, i64>,
     forked: Option<u64>,
 }
 

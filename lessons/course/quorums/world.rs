@@ -2,7 +2,6 @@
 
 use super::{PART, Record};
 use crate::prelude::*;
-use std::collections::BTreeMap;
 
 const REPLICAS: u32 = 3;
 
@@ -51,7 +50,7 @@ struct Client {
     operation: i64,
     is_write: bool,
     /// The answers in the present phase of the operation.
-    answers: BTreeMap<NodeId, Record>,
+    answers: OrderedMap<NodeId, Record>,
     /// What the second phase stores.
     storing: Option<Record>,
     /// What the operation has read or written, once it is complete.
@@ -128,7 +127,7 @@ impl Small for Store {
             cluster.server(format!("replica{number}"), Replica { version, record: Record::default() });
         }
         for (operation, name) in [(1, "west"), (2, "east")] {
-            let answers = BTreeMap::new();
+            let answers = OrderedMap::new();
             cluster.client(name, Client { version, operation, is_write: false, answers, storing: None, result: None });
         }
         cluster
@@ -136,7 +135,7 @@ impl Small for Store {
 
     fn monitors(_: &Plain) -> Vec<AnyMonitor> {
         // The newest record of any complete operation, and what that was when each operation began.
-        let (mut newest, mut before) = (Record::default(), BTreeMap::new());
+        let (mut newest, mut before) = (Record::default(), OrderedMap::new());
         let claim = "No operation ends with an older record than one that was complete when it began";
         vec![always("nothing-is-stale", claim, move |world: &World<Msg>| {
             for client in world.changed().iter().filter_map(|id| world.actor::<Client>(*id)) {

@@ -9,7 +9,6 @@ pub use crate::bridge::Millis;
 use crate::prelude::*;
 use crate::worlds::shop::{Config, Policy, Request};
 use cases::cases;
-use std::collections::BTreeMap;
 
 exercise! {
     /// A bucket holds at most this many tokens.
@@ -44,11 +43,11 @@ pub static LESSON: Lesson = Lesson::in_shop("rate-limiting", &PART, plug);
 #[derive(Clone, Debug)]
 struct Buckets {
     version: Version,
-    by_caller: BTreeMap<u64, Bucket>,
+    by_caller: OrderedMap<u64, Bucket>,
 }
 
 fn plug(version: Version, _: &Config) -> Box<dyn Policy> {
-    Box::new(Buckets { version, by_caller: BTreeMap::new() })
+    Box::new(Buckets { version, by_caller: OrderedMap::new() })
 }
 
 impl Policy for Buckets {

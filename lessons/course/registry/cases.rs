@@ -1,7 +1,6 @@
 //! What registry and shops do with a few lists.
 
 use super::*;
-use std::collections::BTreeSet;
 
 const LENGTH: Span = Span::from_secs(2);
 
@@ -24,8 +23,8 @@ fn leases(part: &dyn Discovery, cases: &mut Cases<'_>) {
         let named = |machine: u32| instance(machine, 1, Service::Payments);
         let lease = |(machine, silence): (u32, &u64)| Lease { instance: named(machine), renewed: ago(*silence) };
         let leases: Vec<Lease> = (1..).zip(silences).map(lease).collect();
-        let right: BTreeSet<Instance> = right.iter().copied().map(named).collect();
-        let yours = || part.expire(&leases, LENGTH, now).into_iter().collect::<BTreeSet<Instance>>();
+        let right: OrderedSet<Instance> = right.iter().copied().map(named).collect();
+        let yours = || part.expire(&leases, LENGTH, now).into_iter().collect::<OrderedSet<Instance>>();
         cases.equal(case, format!("Leases last 2 s. {given}"), "what `expire` removes", right, yours);
     };
     let one = "Seven machines renewed theirs less than half a second ago, m6 has been silent for 2.1 s";
@@ -100,6 +99,6 @@ fn choices(part: &dyn Discovery, cases: &mut Cases<'_>) {
         });
         calls.collect::<Vec<Instance>>()
     };
-    let each = |calls: &Vec<Instance>| calls.iter().collect::<BTreeSet<_>>().len() == 3;
+    let each = |calls: &Vec<Instance>| calls.iter().collect::<OrderedSet<_>>().len() == 3;
     cases.accept("takes-turns", given, "three calls in a row", "one to each instance", yours, each);
 }

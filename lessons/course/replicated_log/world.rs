@@ -2,7 +2,6 @@
 
 use super::{Follower, PART};
 use crate::prelude::*;
-use std::collections::BTreeMap;
 
 const BROKERS: u32 = 3;
 const CONTROLLER: NodeId = NodeId(BROKERS);
@@ -32,7 +31,7 @@ struct Broker {
     end: i64,
     watermark: i64,
     /// At the leader: each follower, and how many records it has been sent.
-    followers: BTreeMap<NodeId, (Follower, i64)>,
+    followers: OrderedMap<NodeId, (Follower, i64)>,
 }
 
 impl Actor<Msg> for Broker {
@@ -116,7 +115,7 @@ impl Small for Brokers {
     fn cluster(config: &Plain) -> Cluster<Msg> {
         let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
-        let broker = Broker { version, leader: NodeId(0), end: 0, watermark: 0, followers: BTreeMap::new() };
+        let broker = Broker { version, leader: NodeId(0), end: 0, watermark: 0, followers: OrderedMap::new() };
         (1..=BROKERS).for_each(|number| cluster.server(format!("broker{number}"), broker.clone()));
         // A real leader waits until the controller has stored who is in sync. An environment hears it at once, which has the same effect.
         cluster.environment("controller", Controller(version, 0, Vec::new()));

@@ -3,7 +3,7 @@
 use super::{PART, Point};
 use crate::prelude::*;
 use faultlab_core::engine::digest::Digest;
-use std::collections::BTreeSet;
+use faultlab_core::engine::ordered::Sorting;
 
 const KEYS: u64 = 100;
 /// How many caches there are at first, and at most.
@@ -29,7 +29,7 @@ pub(super) enum Msg {
 protocol!(Msg);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Cache(BTreeSet<u64>);
+struct Cache(OrderedSet<u64>);
 
 impl Actor<Msg> for Cache {
     fn on_message(&mut self, shop: NodeId, message: Msg, ctx: &mut Context<Msg>) {
@@ -51,7 +51,7 @@ fn ring(servers: u64) -> Vec<Point> {
     let points =
         (0..servers * POINTS).map(|point| Point { position: hash(&("point", point)), server: (point / POINTS) as i64 });
     let mut ring: Vec<Point> = points.collect();
-    ring.sort_by_key(|point| point.position);
+    ring.order_by_key(|point| point.position);
     ring
 }
 
@@ -121,7 +121,7 @@ impl Small for Caches {
     fn cluster(config: &Numbered) -> Cluster<Msg> {
         let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
-        (0..MOST).for_each(|number| cluster.server(format!("cache{number}"), Cache(BTreeSet::new())));
+        (0..MOST).for_each(|number| cluster.server(format!("cache{number}"), Cache(OrderedSet::new())));
         let (servers_later, copies) = (config.get(SERVERS_LATER), config.get(COPIES) as i64);
         cluster.client("shop", Shop { version, ring: ring(AT_FIRST), servers_later, copies, reads: 0 });
         cluster

@@ -1,7 +1,7 @@
 //! The login service, and the web servers that ask it.
 
 use super::*;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// What it takes to log a visitor in.
 const WORK: Span = Span::from_millis(50);
@@ -54,7 +54,7 @@ pub(super) struct Web {
     visitors: u64,
     breaker: Breaker,
     /// The visitors who wait, each with the number of the attempt.
-    open: BTreeMap<u64, u32>,
+    open: OrderedMap<u64, u32>,
     /// The requests of the last ten seconds, and whether each was sent again.
     sent: VecDeque<(LocalTime, bool)>,
     /// How many visitors are gone, who was the last, and whether that one got in.
@@ -65,7 +65,7 @@ pub(super) struct Web {
 
 impl Web {
     pub(super) fn new(version: Version, every: Span) -> Self {
-        let (breaker, open, sent) = (Breaker::Closed { failures: 0 }, BTreeMap::new(), VecDeque::new());
+        let (breaker, open, sent) = (Breaker::Closed { failures: 0 }, OrderedMap::new(), VecDeque::new());
         Self { version, every, visitors: 0, breaker, open, sent, gone: (0, 0, true), late: (0, 0) }
     }
 

@@ -3,7 +3,6 @@
 mod watch;
 
 use super::*;
-use std::collections::BTreeSet;
 
 counters! {
     /// Times that a server stood for election
@@ -87,7 +86,7 @@ impl Protocol for Msg {
 enum Role {
     Follower,
     /// With the votes that it has.
-    Candidate(BTreeSet<NodeId>),
+    Candidate(OrderedSet<NodeId>),
     Leader(Term),
 }
 
@@ -158,7 +157,7 @@ impl Actor<Msg> for Server {
         ctx.count(CANDIDACIES, 1);
         let promise = PART.get(self.version).on_silence(ctx.id(), ctx.disk().promise);
         self.promise(promise, ctx);
-        self.role = Role::Candidate(BTreeSet::from([ctx.id()]));
+        self.role = Role::Candidate(OrderedSet::from([ctx.id()]));
         self.tell_others(&Msg::AskVote(promise.term), ctx);
         ctx.arm(Alarm::Silence, self.patience);
     }

@@ -1,7 +1,6 @@
 //! What must hold: one leader in a term, no payment for an earlier one, and salaries in the end.
 
 use super::*;
-use std::collections::BTreeMap;
 
 properties! {
     /// A term has at most one leader
@@ -19,7 +18,7 @@ const RECENT: Span = Span::from_secs(1);
 #[derive(Clone, Default, Hash)]
 pub(super) struct Auditor {
     /// Who leads each term, and since which event.
-    leaders: BTreeMap<Term, (NodeId, RecordId)>,
+    leaders: OrderedMap<Term, (NodeId, RecordId)>,
     /// The latest term for whose leader the bank has paid, and the event.
     paid: (Term, RecordId),
     /// How many salaries it has paid, and when the last one.

@@ -1,7 +1,6 @@
 //! What must hold: each coin is in the till once, and its customer has the receipt for it.
 
 use super::*;
-use std::collections::BTreeSet;
 
 properties! {
     /// No coin is counted twice
@@ -21,9 +20,9 @@ properties! {
 pub(super) struct Books {
     /// The coins in the till that have been looked at.
     seen: usize,
-    coins: BTreeSet<u64>,
+    coins: OrderedSet<u64>,
     /// The coin of each open operation.
-    open: BTreeMap<OpId, u64>,
+    open: OrderedMap<OpId, u64>,
 }
 
 impl Books {

@@ -34,11 +34,11 @@ pub(super) struct Audit {
     /// How many were struck off.
     struck_off: usize,
     /// Since when instances on the list are known to be dead.
-    dead: BTreeMap<Instance, Time>,
+    dead: OrderedMap<Instance, Time>,
     /// When the registry last missed the renewals of several who live: then it cannot tell who is dead.
     deaf: Time,
     /// The registry's list after each number of changes.
-    lists: Vec<BTreeSet<Instance>>,
+    lists: Vec<OrderedSet<Instance>>,
     shops: Vec<Seen>,
 }
 
@@ -54,7 +54,7 @@ struct Seen {
 impl Audit {
     pub(super) fn new(lease: Span) -> Self {
         let shops = vec![Seen::default(); SHOPS.len()];
-        Self { lease, struck_off: 0, dead: BTreeMap::new(), deaf: Time::ZERO, lists: vec![BTreeSet::new()], shops }
+        Self { lease, struck_off: 0, dead: OrderedMap::new(), deaf: Time::ZERO, lists: vec![OrderedSet::new()], shops }
     }
 
     fn look_at_the_registry(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -6,7 +6,6 @@ mod machine;
 mod shop;
 
 use super::*;
-use std::collections::{BTreeMap, BTreeSet};
 
 counters! {
     /// Customers who paid
@@ -31,7 +30,7 @@ pub(super) enum Change {
 }
 
 impl Change {
-    fn make(self, list: &mut BTreeSet<Instance>) {
+    fn make(self, list: &mut OrderedSet<Instance>) {
         match self {
             Self::Joined(instance) => list.insert(instance),
             Self::Left(instance) => list.remove(&instance),
@@ -51,7 +50,7 @@ pub(super) enum Msg {
     /// A shop wants the whole list.
     AskForAll,
     /// The list, and the number of the last change that it contains.
-    List(u64, BTreeSet<Instance>),
+    List(u64, OrderedSet<Instance>),
     /// A shop calls a service for a customer.
     Call(u64, Service),
     /// Whether it was the right one.

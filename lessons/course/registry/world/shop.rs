@@ -12,15 +12,15 @@ pub(super) const PATIENCE: Span = Span::from_millis(500);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Shop {
     version: Version,
-    pub(super) list: BTreeSet<Instance>,
+    pub(super) list: OrderedSet<Instance>,
     /// The last change that the list contains; none before there is a list.
     pub(super) known: Option<u64>,
     /// The last change of which it was told, and when it last heard the registry.
     pub(super) told: (u64, LocalTime),
     /// Who did not answer, and when that was noticed.
-    silent: BTreeMap<Instance, LocalTime>,
+    silent: OrderedMap<Instance, LocalTime>,
     /// The customers who wait, and whom it called for each of them last.
-    open: BTreeMap<u64, Option<Instance>>,
+    open: OrderedMap<u64, Option<Instance>>,
     customers: u64,
     /// How many paid, and how many went away.
     pub(super) ended: [u64; 2],
@@ -31,7 +31,7 @@ pub(super) struct Shop {
 
 impl Shop {
     pub(super) fn new(version: Version) -> Self {
-        let (list, silent, open) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
+        let (list, silent, open) = (OrderedSet::new(), OrderedMap::new(), OrderedMap::new());
         let (told, called) = ((0, LocalTime::default()), (None, 0));
         Self { version, list, known: None, told, silent, open, customers: 0, ended: [0; 2], turn: 0, called }
     }

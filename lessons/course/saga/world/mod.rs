@@ -6,7 +6,7 @@ mod points;
 
 use super::*;
 use nodes::{Consumer, Customer, Orchestrator, Service};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::fmt;
 
 counters! {
@@ -67,11 +67,11 @@ pub(crate) enum Alarm {
 /// What is on a disk: the shop has orders and an outbox, a service what it took, the club its points.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Disk {
-    open: BTreeMap<Order, Vec<Line>>,
+    open: OrderedMap<Order, Vec<Line>>,
     accepted: Vec<Id>,
     ended: Vec<(Id, End)>,
-    outbox: BTreeSet<Id>,
-    taken: BTreeMap<Id, Line>,
+    outbox: OrderedSet<Id>,
+    taken: OrderedMap<Id, Line>,
     points: Vec<Id>,
 }
 
@@ -181,7 +181,7 @@ impl Small<Shopping> for Market {
     fn cluster(config: &Plain) -> Cluster<Msg> {
         let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
-        cluster.server("shop", Orchestrator { version, accepting: BTreeMap::new(), asked: BTreeMap::new() });
+        cluster.server("shop", Orchestrator { version, accepting: OrderedMap::new(), asked: OrderedMap::new() });
         for name in ["bank", "stock", "courier"] {
             cluster.server(name, Service);
         }

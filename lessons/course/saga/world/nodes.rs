@@ -7,9 +7,9 @@ use super::*;
 pub(super) struct Orchestrator {
     pub(super) version: Version,
     /// What is still to be done with new orders.
-    pub(super) accepting: BTreeMap<Order, VecDeque<Shop>>,
+    pub(super) accepting: OrderedMap<Order, VecDeque<Shop>>,
     /// How often the step whose turn it is has been asked for.
-    pub(super) asked: BTreeMap<Id, u32>,
+    pub(super) asked: OrderedMap<Id, u32>,
 }
 
 impl Orchestrator {

@@ -27,8 +27,8 @@ const BOUND: Span = Span::from_secs(2);
 pub(super) struct Orders {
     /// How many accepted and ended orders have been looked at.
     read: (usize, usize),
-    since: BTreeMap<Id, Time>,
-    ended: BTreeMap<Id, End>,
+    since: OrderedMap<Id, Time>,
+    ended: OrderedMap<Id, End>,
 }
 
 /// Which steps of an order are in force.

@@ -18,15 +18,15 @@ properties! {
 pub(super) struct Points {
     /// How many orders and points have been looked at.
     read: (usize, usize),
-    credited: BTreeSet<Id>,
-    accepted: BTreeSet<Id>,
+    credited: OrderedSet<Id>,
+    accepted: OrderedSet<Id>,
     /// Orders without a point, points without an order, and events in the outbox, each since when.
-    unpaired: BTreeMap<Id, Time>,
-    waiting: BTreeMap<Id, Time>,
+    unpaired: OrderedMap<Id, Time>,
+    waiting: OrderedMap<Id, Time>,
     /// The event in which something last happened to an order, its point or its event in the outbox.
-    last: BTreeMap<Id, RecordId>,
+    last: OrderedMap<Id, RecordId>,
     /// How many orders and points there were, and what was in the outbox, before this event.
-    before: (usize, usize, BTreeSet<Id>),
+    before: (usize, usize, OrderedSet<Id>),
 }
 
 impl Points {
@@ -76,7 +76,7 @@ impl Points {
 }
 
 /// The first that has waited for too long.
-fn first_late(since: &BTreeMap<Id, Time>, world: &World<Msg>) -> Option<Id> {
+fn first_late(since: &OrderedMap<Id, Time>, world: &World<Msg>) -> Option<Id> {
     since.iter().find(|(_, since)| world.now().since(**since) > PATIENCE).map(|(id, _)| *id)
 }
 

@@ -8,7 +8,7 @@ const PATIENCE: Span = Span::from_millis(200);
 /// Sells trips.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Agency {
-    open: BTreeMap<OpId, Open>,
+    open: OrderedMap<OpId, Open>,
 }
 
 /// An order on which it works.

@@ -34,7 +34,7 @@ struct Books {
     seen: usize,
     capacity: i64,
     places: Places,
-    orders: BTreeMap<OpId, Share>,
+    orders: OrderedMap<OpId, Share>,
 }
 
 /// What an order has of a house, by what its calls did.
@@ -49,7 +49,7 @@ struct Share {
 impl Books {
     fn new(capacity: i64) -> Self {
         let places = Places { free: capacity, reserved: 0, sold: 0 };
-        Self { seen: 0, capacity, places, orders: BTreeMap::new() }
+        Self { seen: 0, capacity, places, orders: OrderedMap::new() }
     }
 
     fn look(&mut self, house: NodeId, called: &Called, world: &World<Msg>, findings: &mut Findings) {

@@ -23,7 +23,7 @@ struct Heard {
     seen: usize,
     orders: Vec<Order>,
     /// Where in `orders` an order stands.
-    place: BTreeMap<OpId, usize>,
+    place: OrderedMap<OpId, usize>,
 }
 
 impl Judge {

@@ -6,7 +6,6 @@ mod house;
 mod judge;
 
 use super::*;
-use std::collections::BTreeMap;
 use std::fmt;
 
 counters! {
@@ -55,10 +54,10 @@ pub(super) struct Book(i64);
 pub(super) struct Disk {
     /// The places; none before the first call.
     places: Option<Places>,
-    rows: BTreeMap<OpId, Kept>,
+    rows: OrderedMap<OpId, Kept>,
     calls: Vec<Called>,
     /// Whether an order is confirmed.
-    decisions: BTreeMap<OpId, bool>,
+    decisions: OrderedMap<OpId, bool>,
 }
 
 /// A call that a house has dealt with.

@@ -5,7 +5,6 @@ mod watch;
 
 use super::*;
 use nodes::{Coordinator, Customer, Participant};
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 counters! {
@@ -72,11 +71,11 @@ pub(crate) enum Alarm {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Disk {
     /// The decisions of the desk that the banks have not both carried out yet.
-    log: BTreeMap<Id, Decision>,
+    log: OrderedMap<Id, Decision>,
     /// What each account has won or lost.
-    accounts: BTreeMap<u64, i64>,
+    accounts: OrderedMap<u64, i64>,
     /// What the bank has promised: what it would add to the account.
-    promised: BTreeMap<Id, i64>,
+    promised: OrderedMap<Id, i64>,
     settled: Vec<(Id, Decision)>,
 }
 
@@ -174,9 +173,9 @@ impl Small for Banks {
     fn cluster(config: &Plain) -> Cluster<Msg> {
         let version = PART.checked(&config.version);
         let mut cluster = Cluster::new();
-        cluster.server("desk", Coordinator { version, voting: BTreeMap::new(), done: BTreeSet::new() });
+        cluster.server("desk", Coordinator { version, voting: OrderedMap::new(), done: OrderedSet::new() });
         for name in ["north", "south"] {
-            cluster.server(name, Participant { version, doubts: BTreeMap::new() });
+            cluster.server(name, Participant { version, doubts: OrderedMap::new() });
         }
         for number in 1..=CUSTOMERS {
             cluster.client(format!("c{number}"), Customer { version, open: None });

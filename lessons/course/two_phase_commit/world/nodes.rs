@@ -6,9 +6,9 @@ use super::*;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Coordinator {
     pub(super) version: Version,
-    pub(super) voting: BTreeMap<Id, [Option<Vote>; 2]>,
+    pub(super) voting: OrderedMap<Id, [Option<Vote>; 2]>,
     /// Who has done what was decided.
-    pub(super) done: BTreeSet<(Id, NodeId)>,
+    pub(super) done: OrderedSet<(Id, NodeId)>,
 }
 
 impl Coordinator {
@@ -99,7 +99,7 @@ impl Actor<Msg> for Coordinator {
 pub(super) struct Participant {
     pub(super) version: Version,
     /// Since when it has been in doubt about what it has not heard of in time.
-    pub(super) doubts: BTreeMap<Id, LocalTime>,
+    pub(super) doubts: OrderedMap<Id, LocalTime>,
 }
 
 impl Participant {

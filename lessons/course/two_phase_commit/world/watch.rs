@@ -7,12 +7,12 @@ use super::*;
 pub(super) struct Auditor {
     /// How many settled transfers of each bank have been looked at.
     read: [usize; 2],
-    settled: BTreeMap<Id, [Option<(Decision, RecordId)>; 2]>,
-    told: BTreeMap<Id, (Told, RecordId)>,
+    settled: OrderedMap<Id, [Option<(Decision, RecordId)>; 2]>,
+    told: OrderedMap<Id, (Told, RecordId)>,
     /// The transfer of each open operation.
-    open: BTreeMap<OpId, Id>,
+    open: OrderedMap<OpId, Id>,
     /// Since when each promise could have been settled, because desk and bank were up; and when it was made.
-    locked: BTreeMap<(NodeId, Id), (Time, RecordId)>,
+    locked: OrderedMap<(NodeId, Id), (Time, RecordId)>,
 }
 
 properties! {

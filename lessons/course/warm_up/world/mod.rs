@@ -3,7 +3,6 @@
 mod watch;
 
 use super::*;
-use std::collections::BTreeMap;
 
 /// What editor and boards say.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -123,14 +122,14 @@ const BOARDS: u32 = 3;
 struct Open {
     /// The operation, until the headline is published.
     op: Option<OpId>,
-    confirmed: BTreeSet<NodeId>,
+    confirmed: OrderedSet<NodeId>,
 }
 
 /// Sends headlines to all boards.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Editor {
     answers: Answers,
-    open: BTreeMap<Headline, Open>,
+    open: OrderedMap<Headline, Open>,
 }
 
 fn boards() -> impl Iterator<Item = NodeId> {
@@ -139,7 +138,7 @@ fn boards() -> impl Iterator<Item = NodeId> {
 
 impl Actor<Msg> for Editor {
     fn on_op(&mut self, op: OpId, Publish(headline): Publish, ctx: &mut Context<Msg>) {
-        self.open.insert(headline, Open { op: Some(op), confirmed: BTreeSet::new() });
+        self.open.insert(headline, Open { op: Some(op), confirmed: OrderedSet::new() });
         boards().for_each(|board| ctx.send(board, Msg::Headline(headline)));
         ctx.arm(Silence(headline), SILENCE);
     }
@@ -202,7 +201,7 @@ impl Small for Town {
         for number in 1..=BOARDS {
             cluster.server(format!("b{number}"), Board { answers, shown: 0 });
         }
-        cluster.client("editor", Editor { answers, open: BTreeMap::new() });
+        cluster.client("editor", Editor { answers, open: OrderedMap::new() });
         cluster
     }
 

@@ -24,11 +24,11 @@ const SOON: Span = Span::from_millis(100);
 #[derive(Clone, Default, Hash)]
 pub(super) struct Reader {
     /// When each headline was written, and whether it is published.
-    written: BTreeMap<Headline, (OpId, Time, bool)>,
+    written: OrderedMap<Headline, (OpId, Time, bool)>,
     /// Which boards have confirmed which headline, and in which event.
-    confirmed: BTreeMap<(NodeId, Headline), RecordId>,
+    confirmed: OrderedMap<(NodeId, Headline), RecordId>,
     /// Since when each board is up.
-    up: BTreeMap<NodeId, (u32, Time)>,
+    up: OrderedMap<NodeId, (u32, Time)>,
 }
 
 impl Reader {

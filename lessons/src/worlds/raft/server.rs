@@ -1,7 +1,6 @@
 //! A server: leads, or copies the log of the leader.
 
 use super::*;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// How often a leader speaks.
 const SPEAK: Span = Span::from_millis(20);
@@ -11,7 +10,7 @@ const SPEAK: Span = Span::from_millis(20);
 enum Role {
     Follower,
     /// With the votes that it has.
-    Candidate(BTreeSet<NodeId>),
+    Candidate(OrderedSet<NodeId>),
     Leader(Leader),
 }
 
@@ -23,7 +22,7 @@ struct Leader {
     /// How many entries it takes each server to have: what it sends next begins there.
     next: Vec<usize>,
     /// Who waits for which command.
-    waiting: BTreeMap<u64, NodeId>,
+    waiting: OrderedMap<u64, NodeId>,
 }
 
 /// A server's memory.
@@ -86,7 +85,7 @@ impl Server {
         let promise = election::PART.get(self.election).on_silence(me, ctx.disk().promise);
         let term = promise.term;
         ctx.write(Record::Promise(promise));
-        self.role = Role::Candidate(BTreeSet::from([me]));
+        self.role = Role::Candidate(OrderedSet::from([me]));
         for other in (0..self.servers).map(NodeId).filter(|other| *other != me) {
             ctx.send(other, Msg::AskVote(term, ctx.disk().end()));
         }
@@ -117,7 +116,7 @@ impl Server {
     fn lead(&mut self, ctx: &mut Context<Msg>) {
         ctx.count(ELECTIONS, 1);
         let next = vec![ctx.disk().log.len(); self.servers as usize];
-        self.role = Role::Leader(Leader { agreed: vec![0; next.len()], next, waiting: BTreeMap::new() });
+        self.role = Role::Leader(Leader { agreed: vec![0; next.len()], next, waiting: OrderedMap::new() });
         ctx.disarm(Alarm::Silence);
         self.speak(ctx);
         self.add(0, ctx);

@@ -3,7 +3,6 @@
 use super::fleet::Servers;
 use super::policy::Policies;
 use super::*;
-use std::collections::BTreeMap;
 
 /// The most attempts of a call, whatever the policies say.
 const ATTEMPTS: u32 = 10;
@@ -43,8 +42,8 @@ pub(super) struct Gateway {
     /// How many requests each bot has sent.
     bots: Vec<u64>,
     /// By the number of their first call.
-    pages: BTreeMap<u64, Page>,
-    calls: BTreeMap<u64, Call>,
+    pages: OrderedMap<u64, Page>,
+    calls: OrderedMap<u64, Call>,
     /// The pages of the last customers, as long as none of them was served.
     pub(super) unserved: Vec<u64>,
 }
@@ -58,8 +57,8 @@ impl Gateway {
             count: 0,
             last: 0,
             bots: vec![0; config.bots.len()],
-            pages: BTreeMap::new(),
-            calls: BTreeMap::new(),
+            pages: OrderedMap::new(),
+            calls: OrderedMap::new(),
             unserved: Vec::new(),
         }
     }
