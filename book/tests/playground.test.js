@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import fs from 'node:fs';
 import { chromium } from 'playwright-core';
-import { faultlab, inScratchFolder } from '../generator/faultlab.js';
+import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 
 let browser;
@@ -141,6 +141,20 @@ test('a link is a stranger\'s input', async (t) => {
   await go(linkTo('title = "Bad"\npattern = "raft"\nduration = "900h"\nlimits.events = 100000000000\n'));
   await notice(page, /stopped|seconds|memory/);
   assert.equal(await page.evaluate(() => localStorage.getItem('faultlab-playground')), null, 'links do not replace the reader\'s own text');
+});
+
+const RELEASED = JSON.parse(read('tests/cli/stored/0.4.0/browser.json'));
+
+test('links of version 0.4.0 repeat their runs', async (t) => {
+  for (const link of RELEASED.links) await notice(await open(t, `playground.html#${link}`), 'it is the same run');
+});
+
+test('what version 0.4.0 kept in the browser opens', async (t) => {
+  const prepare = (fresh) => fresh.addInitScript((kept) => { Object.assign(localStorage, kept); }, RELEASED.storage);
+  assert.equal(await ran(await open(t, 'playground.html', { prepare })), RELEASED.storage['faultlab-playground']);
+  const challenge = await open(t, 'playground.html#challenge=restless-cluster', { prepare });
+  await challenge.locator('option:checked', { hasText: 'solved' }).waitFor({ state: 'attached' });
+  await challenge.locator('.cm-content', { hasText: 'My second try' }).waitFor();
 });
 
 test('without WebAssembly the recorded run remains', async (t) => {

@@ -29,6 +29,7 @@ mod mistakes;
 mod new;
 mod parts;
 mod programs;
+mod promises;
 mod released;
 mod repeats;
 mod runs;

@@ -1,0 +1,3 @@
+services:
+  web: { image: nginx, depends_on: [db] }
+  db: { image: postgres }
