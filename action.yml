@@ -9,14 +9,17 @@ inputs:
     description: More options of `faultlab run`
     default: ""
   version:
-    description: A published version to install from PyPI, such as ==0.2.0. Without it the action compiles its own source
+    description: A published version to install from PyPI, such as 0.5.0 or >=0.5. Without it the action compiles its own source
     default: ""
 runs:
   using: composite
   steps:
     - if: inputs.version != ''
       shell: bash
-      run: python3 -m pip install --quiet --user "faultlab$VERSION"
+      # A bare version needs an operator before it.
+      run: |
+        case $VERSION in [0-9]* | v[0-9]*) VERSION="==$VERSION" ;; esac
+        python3 -m pip install --quiet --user "faultlab$VERSION"
       env:
         VERSION: ${{ inputs.version }}
     # `hashFiles` sees only the workspace, and the action's source lies outside of it.
@@ -25,7 +28,8 @@ runs:
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        files=$(find Cargo.toml Cargo.lock src crates scenarios -type f | LC_ALL=C sort)
+        # All files count: the command also contains the lessons, pages of the book and their translations.
+        files=$(find . \( -name .git -o -name target -o -name node_modules -o -path ./out \) -prune -o -type f -print | LC_ALL=C sort)
         contents=$(git hash-object --no-filters --stdin-paths <<< "$files")
         # A binary needs the system libraries of the image that built it.
         echo "key=faultlab-$RUNNER_OS-$RUNNER_ARCH-${ImageOS:-}-$(git hash-object --stdin <<< "$files $contents")" >> "$GITHUB_OUTPUT"

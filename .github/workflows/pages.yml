@@ -24,14 +24,14 @@ jobs:
         id: modules
         with:
           path: target/modules
-          key: modules-${{ hashFiles('Cargo.*', 'crates/**', 'src/**', 'lessons/**', 'book/modules/**') }}
+          key: modules-${{ hashFiles('Cargo.*', 'build.rs', '.cargo/**', 'crates/**', 'src/**', 'lessons/**', 'book/modules/**') }}
       - run: book/modules/build
         if: steps.modules.outputs.cache-hit != 'true'
       - run: book/build
       - name: Every scenario has its recorded digest in WebAssembly
         run: node --test book/tests/modules.test.js
       - name: The lessons work in a browser
-        run: CHROMIUM=$(command -v google-chrome) node --test book/tests/all-modules/*.test.js
+        run: CHROMIUM=$(command -v google-chrome) node --test book/tests/lessons.test.js
       - uses: actions/upload-pages-artifact@v3
         with:
           path: out/book

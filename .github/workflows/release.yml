@@ -1,5 +1,6 @@
-# Builds all packages when a tag such as v0.2.0 is pushed, and attaches them to a release. It needs no secrets but the token that GitHub gives
-# to every workflow. Publishing on PyPI uses a trusted publisher, which is set up there once; until then the last job fails alone.
+# Builds all packages when a tag such as v0.2.0 is pushed, and attaches them to a release if the gate passes.
+# It needs no secrets but the token that GitHub gives to every workflow.
+# Publishing on PyPI uses a trusted publisher, which is set up there once; until then the last job fails alone.
 name: release
 on:
   push:
@@ -10,6 +11,9 @@ permissions:
   contents: read
 
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+
   build:
     strategy:
       fail-fast: false
@@ -63,7 +67,7 @@ jobs:
           path: faultlab-image.tar.gz
 
   release:
-    needs: [build, image]
+    needs: [gate, build, image]
     if: startsWith(github.ref, 'refs/tags/')
     runs-on: ubuntu-latest
     permissions:

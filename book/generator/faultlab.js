@@ -18,7 +18,7 @@ import { Mistake } from './text.js';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-const BINARY = resolve(process.env.FAULTLAB ?? join(ROOT, 'target/release/faultlab'));
+export const BINARY = resolve(process.env.FAULTLAB ?? join(ROOT, 'target/release/faultlab'));
 const CACHES = join(ROOT, 'target/book-cache');
 
 /** A file of the repository. @param {string} path From the root. */

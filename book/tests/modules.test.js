@@ -1,9 +1,11 @@
-// The modules that were built give the recorded digests. Words of 32 bits and another maths library are a hard test of determinism.
+// All modules give the recorded digests. Words of 32 bits and another maths library are a hard test of determinism.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { ask, read } from '../generator/faultlab.js';
+import { inflateSync } from 'node:zlib';
+import { BINARY, ROOT, ask, inScratchFolder, read } from '../generator/faultlab.js';
 import { MODULES } from '../generator/site.js';
 import { groupBy } from '../generator/text.js';
 import { start } from '../web/simulator/module.js';
@@ -13,21 +15,42 @@ const recorded = [...lines].map(([, digest, file, pattern, variant]) => ({ diges
 const groups = groupBy(recorded, ({ pattern }) => ask('list').patterns.find(({ name }) => name === pattern).group);
 const fileOf = (name) => join(MODULES, `${name}.wasm`);
 const started = async (name) => start(await WebAssembly.compile(fs.readFileSync(fileOf(name))));
-const ifBuilt = (name) => ({ skip: !fs.existsSync(fileOf(name)) && 'the module was not built' });
 
-test('there is a module to test', () => {
-  assert.ok([...groups.keys()].some((group) => fs.existsSync(fileOf(group))), 'run book/modules/build');
+test('every group has its module, and runs to compare', () => {
+  const names = JSON.parse(/^patterns = (.*)$/m.exec(read('Cargo.toml'))[1]);
+  assert.deepEqual([...groups.keys()].sort(), names.sort());
+  assert.deepEqual(names.filter((name) => !fs.existsSync(fileOf(name))), [], 'run book/modules/build');
 });
 
 for (const [group, runs] of groups) {
-  test(`${runs.length} runs of the group ${group} have their recorded digests`, ifBuilt(group), async () => {
+  test(`${runs.length} runs of the group ${group} have their recorded digests`, async () => {
     const answer = await started(group);
     const digestOf = ({ file, variant }) => answer({ do: 'run', source: { text: read(`scenarios/${file}`), variant } }).summary?.digest;
     assert.deepEqual(runs.filter((run) => digestOf(run) !== run.digest), []);
   });
 }
 
-test('a compose file is imported, and a history is judged', ifBuilt('files'), async () => {
+/** The digest of a lesson's scenario in the command, which writes it only into the run's page. */
+function nativeDigest(lesson, scenario) {
+  return inScratchFolder((folder) => {
+    spawnSync(BINARY, ['lab', 'run', lesson, scenario, '--as', 'reference'], { cwd: folder });
+    const page = fs.readdirSync(folder, { recursive: true }).find((name) => name.endsWith('_reference.html'));
+    const [, block] = /class="run">([^<]*)</.exec(fs.readFileSync(join(folder, page), 'utf8'));
+    return /"digest":"(\w+)"/.exec(inflateSync(Buffer.from(block, 'base64')).toString('latin1'))[1];
+  });
+}
+
+test('the first scenario of each lesson has the digest that the command gives', async () => {
+  const answer = await started('lessons');
+  const texts = fs.readdirSync(join(ROOT, 'lessons/course'), { recursive: true }).filter((name) => name.endsWith('/lesson.md'));
+  assert.ok(texts.length > 0);
+  for (const lesson of texts.map((name) => dirname(name).replaceAll('_', '-'))) {
+    const [{ name: scenario }] = answer({ do: 'describe', lesson }).scenarios;
+    assert.equal(answer({ do: 'run', lesson, scenario, version: 'reference' }).digest, nativeDigest(lesson, scenario), lesson);
+  }
+});
+
+test('a compose file is imported, and a history is judged', async () => {
   const answer = await started('files');
   const [compose, history] = ['book/compose.yml', 'book/register.edn'].map((name) => ({ name, text: read(name) }));
   assert.deepEqual([compose, history].map((file) => answer({ do: 'recognise', file }).kind), ['import', 'history']);

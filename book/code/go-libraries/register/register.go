@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"go.etcd.io/etcd/clientv3"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // Register keeps key in etcd until ctx ends. If the process dies, etcd deletes

@@ -1,14 +1,14 @@
-// The lessons in a real browser. They need the module `lessons`, which `book/test` does not build: the workflow `pages` runs this file.
+// The lessons in a real browser. They need the module `lessons`.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { chromium } from 'playwright-core';
-import { load } from '../../../lessons/src/language/hosts/host.js';
-import { ROOT, read } from '../../generator/faultlab.js';
-import { serve } from '../../generator/server.js';
-import { MODULES } from '../../generator/site.js';
-import { start } from '../../web/simulator/module.js';
+import { load } from '../../lessons/src/language/hosts/host.js';
+import { ROOT, read } from '../generator/faultlab.js';
+import { serve } from '../generator/server.js';
+import { MODULES } from '../generator/site.js';
+import { start } from '../web/simulator/module.js';
 
 let browser;
 let server;
@@ -75,6 +75,17 @@ test('a visitor passes the warm-up, and finds answer and progress again', async 
   await page.goto(`${server.url}lessons/index.html`);
   assert.match(await page.locator('.lab-overview').innerText(), /^1 of \d+ lessons passed/);
   assert.equal(await page.locator('main [data-lesson=passed]').first().innerText(), 'warm-up');
+});
+
+test('the answers and the progress that version 0.4.0 kept in the browser open', async (t) => {
+  const page = await newPage(t);
+  const { storage } = JSON.parse(read('tests/cli/stored/0.4.0/browser.json'));
+  await page.addInitScript((kept) => { Object.assign(localStorage, kept); }, storage);
+  await visit(page, 'ping');
+  await page.locator('.cm-content', { hasText: 'My answer' }).waitFor();
+  await page.goto(`${server.url}lessons/index.html`);
+  assert.equal(await page.locator('main [data-lesson=passed]').first().innerText(), 'warm-up');
+  assert.equal(await page.locator('main [data-lesson=begun]').first().innerText(), 'ping');
 });
 
 test('a bad answer gets a finding with its line', async (t) => {
