@@ -1,4 +1,4 @@
-//! The book tells the truth: every command in it prints what the page says, every complete scenario passes, every link leads
+//! The book tells the truth: every command in it and in README.md prints what the page says, every complete scenario passes, every link leads
 //! somewhere, and every picture is the one that its scenario draws.
 //!
 //! After a change, `TRYCMD=overwrite cargo test --profile thorough --test book -- --ignored` writes the outputs anew, and
@@ -6,6 +6,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 fn book() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("book/src")
@@ -61,7 +62,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
-#[ignore = "long"]
+#[ignore = "long, and needs Go"]
 fn commands_print_what_the_pages_say() {
     let folder = clone();
     std::env::set_current_dir(folder.path()).unwrap();
@@ -69,6 +70,13 @@ fn commands_print_what_the_pages_say() {
     cases.env("COLUMNS", "100").env("NO_COLOR", "1");
     for (path, _) in pages() {
         cases.case(path);
+    }
+    // The README's Go program repeats its run only where programs get simulated time.
+    if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let program = root.join("examples/nodes/broadcast/main.go");
+        assert!(Command::new("go").args(["build", "-o", "node"]).arg(program).status().unwrap().success());
+        cases.case(root.join("README.md"));
     }
     cases.run();
 }
