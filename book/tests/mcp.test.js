@@ -1,7 +1,8 @@
 // `faultlab mcp`, driven by the protocol's official client library, which checks each reply against the schema of its revision.
 // It needs the command, and not the site.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -181,6 +182,27 @@ test('a run without end is stopped by the limit or by the client, and the server
   await assert.rejects(client.callTool({ name: 'sweep', arguments: ENDLESS }, { signal: AbortSignal.timeout(100) }));
   // It would wait for 25 seconds if the sweep went on.
   await client.callTool({ name: 'run', arguments: { text: LOSSY } }, { timeout: 10_000 });
+});
+
+test('cancelling a call leaves the next one alone, and the server ends when its client leaves', async () => {
+  const server = spawn(COMMAND, ['mcp', inside, '--within', '600']);
+  const send = (message) => server.stdin.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+  const sweep = (id, input) => send({ id, method: 'tools/call', params: { name: 'sweep', arguments: input } });
+  let output = '';
+  server.stdout.on('data', (data) => {
+    output += data;
+    if (output.includes('"id":2')) server.stdin.end();
+  });
+  send({ id: 0, method: 'initialize', params: { protocolVersion: '2025-03-26' } });
+  sweep(1, ENDLESS);
+  sweep(2, { text: LOSSY, seeds: 6 });
+  sweep(3, ENDLESS);
+  send({ method: 'notifications/cancelled', params: { requestId: 1 } });
+  assert.deepEqual(await once(server, 'close'), [0, null]);
+  const [, second, third] = output.trim().split('\n').map((line) => JSON.parse(line));
+  assert.deepEqual([second.id, third.id], [2, 3]);
+  assert.match(second.result.content[0].text, /of 6 seeds broke/);
+  assert.match(third.result.content[0].text, /standard input was closed/);
 });
 
 test('a run that takes too much memory is stopped', { skip: process.platform !== 'linux' }, async () => {

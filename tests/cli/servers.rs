@@ -155,7 +155,10 @@ fn redis_loses_a_write_unless_it_syncs_and_the_run_replays() {
 fn etcd_repeats_its_stale_read_and_fails_over_as_its_model_does() {
     let place = Place::new();
     says(&on_examples(&place, "run @etcd.toml#serializable --verify --no-page").exits(PASSED), "Verified");
-    let compared = on_examples(&place, "compare @raft_model.toml @etcd.toml --same-faults").exits(PASSED);
+    // At the rate of the files a run has so few operations that under some seeds no `cas` succeeds, and its verdict is unknown.
+    let compared =
+        on_examples(&place, "compare @raft_model.toml @etcd.toml --same-faults --set workload.pace.rate=40/s")
+            .exits(PASSED);
     says(&compared, "runs that passed 1 of 1 1 of 1");
     assert!(!compared.out.contains("none"), "{}", compared.out);
     says(&on_examples(&place, "compare @raft_model.toml @redis.toml --same-faults").exits(BAD_INPUT), "same number");

@@ -11,7 +11,6 @@ use serde_json::{Value, json};
 use std::ops::ControlFlow;
 use std::sync::mpsc;
 
-// ANCHOR: impact
 #[test]
 fn the_database_is_the_only_single_point_of_failure() -> ops::Result<()> {
     let shop = r#"
@@ -31,7 +30,6 @@ fn the_database_is_the_only_single_point_of_failure() -> ops::Result<()> {
     assert_eq!(ranking.single_points(), ["db"]);
     Ok(())
 }
-// ANCHOR_END: impact
 
 /// One worker that needs 10 ms can answer 100 requests a second.
 const SHOP: &str = r#"

@@ -105,7 +105,7 @@ export const WORDS = {
     damaged: t`This link is damaged, or was cut short. Ask for it again.`,
     large: t`This link unpacks to more than 256 KiB, so it was not opened.`,
     same: t`This run has the digest that the link names: it is the same run.`,
-    differs: t`This run has another digest than the link names, so it is not the same run.`,
+    differs: t`This run has another digest than the link names, so it may not be the same run.`,
     version: (/** @type {string} */ theirs, /** @type {string} */ ours) => t`The link was made with Faultlab ${theirs}, and this is ${ours}.`,
   },
 

@@ -8,8 +8,8 @@ export { catalogue, scenarioText, site } from './files.js';
 export { Refusal };
 
 /**
- * @import { Finished, Imported, Judged, Loaded, Mistake, Options, Panicked, ShrinkProgress, Shrunk, Source, SweepProgress, Swept, TextFile }
- *   from './types.js'
+ * @import { Finished, Imported, Judged, Loaded, Mistake, Options, Panicked, ShrinkProgress, Shrunk, Source, StepProgress, SweepProgress, Swept,
+ *   TextFile } from './types.js'
  * @typedef {{ message: string, help: string, mistakes: Mistake[], elsewhere?: string }} Refused
  */
 
@@ -101,6 +101,24 @@ export class Simulator {
       // The search was lost with the module's memory. The plan itself still shows the failure.
       return { text: (await this.load(source, { signal: options.signal })).text, summary: null };
     }
+  }
+
+  /**
+   * The ranking of single failures, as `faultlab impact --json` prints it.
+   * @param {Source} source @param {Options<StepProgress> & { lasts?: string, cures?: number }} [options]
+   * @returns {Promise<{ summary: Record<string, unknown> }>}
+   */
+  impact(source, { lasts, cures, ...options } = {}) {
+    return this.#ask(patternOf(source), { do: 'impact', source, for: lasts, cures }, options);
+  }
+
+  /**
+   * The highest rate that meets the objective, as `faultlab capacity --json` prints it.
+   * @param {Source} source @param {Options<StepProgress> & { vary?: string, seeds?: number }} [options]
+   * @returns {Promise<{ summary: Record<string, unknown> }>}
+   */
+  capacity(source, { vary, seeds, ...options } = {}) {
+    return this.#ask(patternOf(source), { do: 'capacity', source, vary, seeds }, options);
   }
 
   /** The JSON Schema of a pattern's files. @param {string} pattern @param {Options} [options] @returns {Promise<Record<string, unknown>>} */

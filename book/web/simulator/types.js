@@ -34,6 +34,7 @@
  *
  * @typedef {{ seed: number, class: string, done: number, failed: number }} SweepProgress
  * @typedef {{ pass: string, runs: number, accepted: number, faults: number }} ShrinkProgress
+ * @typedef {{ done: number, planned: number | null }} StepProgress
  */
 
 /**

@@ -11,7 +11,7 @@
 //! | `import()` | Which scenario do these traces or manifests describe? |
 //! | [`judge()`] | Is this history linearizable, or serializable? |
 //!
-//! The first six take a scenario that [`load`] has read. Each operation also takes its `Options`, and a [`Control`] with the [`Limits`], a
+//! The first six take a scenario that [`load()`] has read. Each operation also takes its `Options`, and a [`Control`] with the [`Limits`], a
 //! callback for the [`Progress`] and a [`Cancellation`] token. It returns a typed result, or an [`Error`] with a cause and a cure.
 //!
 //! No operation prints, writes a file or looks at a clock. To limit its time, look at the clock in the callback, or cancel the token from

@@ -5,10 +5,8 @@ use crate::grade::Grade;
 use crate::graph::Graph;
 use crate::part::YOURS;
 use faultlab_check::Verdict;
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc;
-use std::thread;
+use faultlab_search::explore::parallel;
+use std::ops::ControlFlow;
 
 /// What to grade, and how to say it.
 #[derive(clap::Args)]
@@ -37,31 +35,17 @@ impl Lab<'_> {
             self.say("lesson,verdict,score,safety,liveness,cost,runs,note");
         }
         // Lessons do not depend on one another, so each core takes one. They are printed in their order.
-        let (next, chosen, lab) = (AtomicUsize::new(0), &chosen, &self.clone());
-        thread::scope(|scope| {
-            let (sender, graded) = mpsc::channel();
-            for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
-                let (sender, next) = (sender.clone(), &next);
-                scope.spawn(move || {
-                    loop {
-                        let place = next.fetch_add(1, Ordering::Relaxed);
-                        let Some(lesson) = chosen.get(place) else { break };
-                        // If no thread listens any more, another lesson had an error.
-                        let _ = sender.send((place, grade(lab, lesson, &arguments.version)));
-                    }
-                });
+        let lab = self.clone();
+        let grade_one = |index: u64| grade(&lab, &chosen[index as usize], &arguments.version);
+        let mut worst = Ok(Exit::Passed);
+        let _ = parallel::in_order(0..chosen.len() as u64, parallel::cores(), &grade_one, &mut |index, grade| {
+            match grade.and_then(|grade| self.conclude(&chosen[index as usize], &grade, arguments)) {
+                Ok(exit) => worst.iter_mut().for_each(|worst| *worst = exit.max(*worst)),
+                Err(error) => worst = Err(error),
             }
-            drop(sender);
-            let (mut exit, mut waiting, mut due) = (Exit::Passed, BTreeMap::new(), 0);
-            for (place, grade) in graded {
-                waiting.insert(place, grade);
-                while let Some(grade) = waiting.remove(&due) {
-                    exit = exit.max(self.conclude(&chosen[due], &grade?, arguments)?);
-                    due += 1;
-                }
-            }
-            Ok(exit)
-        })
+            if worst.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        });
+        worst
     }
 
     /// Notes the grade of a lesson and prints it.

@@ -256,7 +256,7 @@ mod tests {
             } else {
                 assert_eq!(timers.remove(timer).map(|armed| armed.serial), plain.remove(timer));
             }
-            assert!(timers.armed().map(|armed| (armed.timer, armed.serial)).eq(plain.0.iter().copied()));
+            assert!(timers.armed().iter().map(|armed| (armed.timer, armed.serial)).eq(plain.0.iter().copied()));
         }
         assert_eq!(timers.take_all().len(), plain.0.len());
         assert!(timers.find(1).is_none());

@@ -42,7 +42,7 @@ impl Default for Options {
 
 /// Slows, breaks, crashes and cuts off each service, instance and zone of a `services` scenario in turn, and tries cures for the worst.
 ///
-/// The faults and expectations of the file itself are left out.
+/// The faults and expectations of the file itself are left out, and the class of the source plays no part.
 ///
 /// # Errors
 /// If the scenario has another pattern or fails without any fault, an option is out of range, or the caller stops the operation.

@@ -214,13 +214,13 @@ mod tests {
     }];
 
     /// The node of each track, and its values.
-    fn seen(is_summed: bool) -> Vec<(u32, Vec<u64>)> {
+    fn seen(is_summed: fn(&str) -> bool) -> Vec<(u32, Vec<u64>)> {
         let mut cluster = Cluster::new();
         for (name, requests) in [("shop-1", 2), ("db", 1), ("shop-2", 3)] {
             cluster.server(name, Instance(requests));
         }
         let mut world = World::new(Setup::new(cluster, 1, Span::from_millis(5)));
-        let mut watch = Watch::new(GAUGES, |_| is_summed, &world);
+        let mut watch = Watch::new(GAUGES, is_summed, &world);
         while world.step().is_some() {
             watch.step(&world);
         }
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn a_gauge_is_of_each_node_or_of_a_whole_service() {
-        assert_eq!(seen(false), [(0, vec![2, 1, 0]), (1, vec![1, 0]), (2, vec![3, 2, 1, 0])]);
-        assert_eq!(seen(true), [(0, vec![5, 3, 1, 0]), (1, vec![1, 0])]);
+        assert_eq!(seen(|_| false), [(0, vec![2, 1, 0]), (1, vec![1, 0]), (2, vec![3, 2, 1, 0])]);
+        assert_eq!(seen(|_| true), [(0, vec![5, 3, 1, 0]), (1, vec![1, 0])]);
     }
 }
