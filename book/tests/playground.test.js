@@ -131,7 +131,7 @@ test('a link is a stranger\'s input', async (t) => {
   const page = await open(t, `playground.html#version=${markup}&digest=00000000&${linkTo(`about = "${markup}"\n${SHORT.replace('Short', markup)}`)}`);
   const go = (fragment) => page.evaluate((hash) => { location.hash = hash; }, fragment);
   await notice(page, `was made with Faultlab ${markup}`);
-  await notice(page, 'not the same run');
+  await notice(page, 'may not be the same run');
   assert.equal(await page.locator('h1').textContent(), markup);
   assert.equal(await page.locator('img[src="x"]').count(), 0);
   await go(linkTo(Buffer.alloc(1 << 26)));
