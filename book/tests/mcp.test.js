@@ -205,6 +205,13 @@ test('cancelling a call leaves the next one alone, and the server ends when its 
   assert.match(third.result.content[0].text, /standard input was closed/);
 });
 
+test('all requests of a file are answered, however many there are', () => {
+  const calls = Array.from({ length: 50 }, (_, id) => ({ id, method: 'tools/call', params: { name: 'run', arguments: { text: LOSSY } } }));
+  const requests = [{ id: 'first', method: 'initialize', params: { protocolVersion: '2025-03-26' } }, ...calls];
+  const replies = shell('faultlab mcp < requests', { requests: requests.map((request) => `${JSON.stringify({ jsonrpc: '2.0', ...request })}\n`).join('') });
+  assert.equal(replies.match(/"isError":false/g).length, calls.length);
+});
+
 test('a run that takes too much memory is stopped', { skip: process.platform !== 'linux' }, async () => {
   const small = await connect('legacy', '--memory', '64');
   const set = ['workload.pace.rate=100000/s', 'config.services.shop.queue=10000000', 'config.calls.timeout=1h', 'duration=1h'];

@@ -16,6 +16,7 @@ fn the_database_is_the_only_single_point_of_failure() -> ops::Result<()> {
     let shop = r#"
         title = "A shop"
         pattern = "services"
+        duration = "10s"
         [config.services]
         shop = { instances = 2, time = "2ms", calls = ["db"] }
         db = { time = "1ms" }
@@ -107,7 +108,7 @@ fn limits_hold_for_a_scenario_that_was_loaded_without_them() {
 #[test]
 fn a_token_stops_its_own_operation_and_no_other() {
     let endless = load(SHOP, &["duration=10000h", "limits.events=1000000000000"]);
-    let raft = load("title = 'Raft'\npattern = 'raft'\n", &[]);
+    let raft = load("title = 'Raft'\npattern = 'raft'\nduration = '1s'\n", &[]);
     let mut rising = exhaustive::Options::default();
     rising.raise_bounds = true;
     let mut long_faults = ops::impact::Options::default();

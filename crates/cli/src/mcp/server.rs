@@ -119,6 +119,8 @@ struct Server {
     session: Session,
     queues: [Queue; 2],
     events: SyncSender<Event>,
+    /// False if the requests come from a file, which can neither leave nor wait for answers. Then no call is given up or turned away.
+    has_client: bool,
 }
 
 /// Serves until the input has ended and every request has its reply, which is an error if its time of [`GRACE`] is over.
@@ -133,8 +135,8 @@ pub(super) fn serve(settings: Settings) -> Result<()> {
         }
         let _ = reader.send(Event::Closed);
     })?;
-    let mut server = Server { settings, session: Session::default(), queues: Default::default(), events };
     let has_client = !is_reading_a_file();
+    let mut server = Server { settings, session: Session::default(), queues: Default::default(), events, has_client };
     let mut closed: Option<Instant> = None;
     while closed.is_none() || server.open().next().is_some() {
         let is_idle = server.open().next().is_none();
@@ -183,7 +185,7 @@ impl Server {
             Asked::Call(request, tool, input) => {
                 let open = Open { request, replies: Rc::clone(replies) };
                 let queue = &mut self.queues[if tool.simulates { SIMULATIONS } else { LOOKUPS }];
-                match queue.waiting.len() < MOST_WAITING {
+                match queue.waiting.len() < MOST_WAITING || !self.has_client {
                     true => queue.waiting.push_back(Waiting { open, tool, input, since: Instant::now() }),
                     false => open.close(Err(busy())),
                 }
@@ -229,7 +231,7 @@ impl Server {
         let Queue { running, waiting } = &mut self.queues[queue];
         let Some(running) = running else { return };
         // A call may wait a little longer than one other call can take. Clients give up after about a minute.
-        while waiting.front().is_some_and(|first| first.since.elapsed() > time + time / 5) {
+        while self.has_client && waiting.front().is_some_and(|first| first.since.elapsed() > time + time / 5) {
             waiting.pop_front().expect("there is a first one").open.close(Err(busy()));
         }
         let limit = if running.since.elapsed() > time {
@@ -270,7 +272,7 @@ impl Server {
     }
 }
 
-/// Whether the requests come from a file, as in `faultlab mcp < requests.jsonl`. Its end does not mean that a client has left.
+/// Whether the requests come from a file, as in `faultlab mcp < requests.jsonl`.
 fn is_reading_a_file() -> bool {
     std::fs::metadata("/dev/stdin").is_ok_and(|input| input.is_file())
 }

@@ -29,11 +29,10 @@ pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
         ("Messages", indented(messages(report))),
         ("Machines", indented(machines(report))),
         ("Counters", indented(counters(report))),
-        ("Faults", indented(faults(report))),
     ];
     out.extend(facts.iter().map(|(name, text)| fact(name, text)));
     out.extend(report.stats.remarks().iter().map(|remark| fact(remark.about, &wrapped(&remark.text, FACT))));
-    out
+    out + &fact("Faults", &indented(faults(report)))
 }
 
 /// The verdict with its reason.

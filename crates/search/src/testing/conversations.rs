@@ -21,7 +21,7 @@
 //! use faultlab::testing::conversations::Conversations;
 //!
 //! // In a test: #[test] fn nodes_answer_as_recorded() {
-//! Conversations::of(&Lock, "../consensus/src/lock/conversations").check();
+//! Conversations::of(&Lock, "../patterns/consensus/src/lock/conversations").check();
 //! // }
 //! ```
 //!
