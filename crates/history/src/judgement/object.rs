@@ -193,5 +193,10 @@ fn broken(history: &History, violation: &Violation) -> Judgement {
         detail["failed"] = one(failed);
     }
     let headline = format!("not linearizable: {}", violation.conflict);
+    if !violation.is_located() {
+        detail["located"] = false.into();
+        let text = format!("{}\n{} A larger `--budget` may find it.\n", violation.conflict, violation.state);
+        return Judgement { verdict: Verdict::Fail, headline, text, detail, picture: None };
+    }
     Judgement { verdict: Verdict::Fail, headline, text, detail, picture: Some(Picture::Lanes(story)) }
 }

@@ -34,6 +34,32 @@ pub struct Violation {
     pub window: Vec<u32>,
 }
 
+/// The `state` of a violation whose cause was not found.
+const UNLOCATED: &str = "The search reached its limit before it found the operation at fault.";
+
+impl Violation {
+    /// The operations up to the end of `last` have no legal order, and no more is known.
+    pub(super) fn unlocated<Op>(history: &History, part: &Part<'_, Op>, last: u32) -> Self {
+        let culprit = part.sources[last as usize];
+        let told = history.tell(&history.operations[culprit as usize]);
+        Self {
+            key: part.key.cloned(),
+            order: Vec::new(),
+            culprit,
+            conflict: format!("No legal order explains the operations up to the end of this one: {told}."),
+            state: UNLOCATED.into(),
+            operations: part.calls.len(),
+            window: vec![culprit],
+        }
+    }
+
+    /// Whether the operation at fault was found. Otherwise a limit ended that search: `order` is empty, and the violation lies
+    /// somewhere before the end of `culprit`.
+    pub fn is_located(&self) -> bool {
+        self.state != UNLOCATED
+    }
+}
+
 /// Explains what a search found.
 pub fn explain<M: Model>(
     model: &M,

@@ -81,7 +81,10 @@ pub fn examine<M: Model>(
             match settle::find(model, &object.calls, &mut own) {
                 Found::Order(_) => {}
                 Found::Stuck { order, culprit } => {
-                    let violation = explain(model, history, object, &order, culprit);
+                    let violation = match own.cut_short {
+                        true => Violation::unlocated(history, object, culprit),
+                        false => explain(model, history, object, &order, culprit),
+                    };
                     return Ok((Linearizability::Broken(Box::new(violation)), None));
                 }
                 Found::Exhausted => {

@@ -41,7 +41,7 @@ pub enum Reach {
     Whole,
     /// To an operation that fits nowhere.
     Stuck(Box<Violation>),
-    /// Nowhere: the search reached a limit before it had an order. The check may know by a short way that there is one.
+    /// Nowhere: the search reached a limit before it had an order. The check may know by a short way whether there is one.
     Unknown,
 }
 
@@ -64,6 +64,7 @@ pub fn orders<M: Model>(model: &M, history: &History, limits: Limits) -> Result<
         let part = elements.iter().find(is_stuck).unwrap_or(part);
         let (reach, places) = match find(model, part, &mut own) {
             Found::Order(order) => (Reach::Whole, order),
+            Found::Stuck { .. } if own.cut_short => (Reach::Unknown, Vec::new()),
             Found::Stuck { order, culprit } => {
                 (Reach::Stuck(Box::new(explain(model, history, part, &order, culprit))), order)
             }

@@ -92,11 +92,13 @@ pub(super) struct Budget {
     pub(super) bytes: usize,
     /// The operation that ends first among those that were never placed.
     pub(super) reached: Option<u32>,
+    /// Whether there is certainly no order, but the limits ended the search for the operation at fault.
+    pub(super) cut_short: bool,
 }
 
 impl From<Limits> for Budget {
     fn from(limits: Limits) -> Self {
-        Self { steps: limits.steps, bytes: limits.bytes, reached: None }
+        Self { steps: limits.steps, bytes: limits.bytes, reached: None, cut_short: false }
     }
 }
 

@@ -29,6 +29,7 @@ pub(super) enum Settled {
 /// Searches for a legal order of `calls` on the shortest way, and takes the steps from `budget`. An order that is not
 /// needed is empty.
 pub(super) fn find<M: Model>(model: &M, calls: &[Call<'_, M::Op>], budget: &mut Budget) -> Found {
+    budget.cut_short = false;
     match settle(model, calls, budget) {
         None => explore(&Recorded::new(model, calls), budget),
         Some(Settled::Legal(order)) => Found::Order(order.unwrap_or_default()),
@@ -72,7 +73,8 @@ pub(super) fn settle<M: Model>(model: &M, calls: &[Call<'_, M::Op>], budget: &mu
     Some(if legal { Settled::Legal(None) } else { Settled::Illegal })
 }
 
-/// The first end that leaves no legal order, and a legal order up to there.
+/// The first end that leaves no legal order, and a legal order up to there. If the budget does not suffice, it is some such end with
+/// an empty order, and the budget says so.
 fn stuck<M: Model>(model: &M, calls: &[Call<'_, M::Op>], budget: &mut Budget) -> Found {
     let mut ends: Vec<(u32, u32)> = (0..).zip(calls).map(|(place, call)| (call.end, place)).collect();
     ends.retain(|(end, _)| *end != NEVER);
@@ -86,6 +88,7 @@ fn stuck<M: Model>(model: &M, calls: &[Call<'_, M::Op>], budget: &mut Budget) ->
         let (beginning, _) = until(model, calls, ends[middle - 1].0 + 1);
         match settle(model, &beginning, budget) {
             Some(Settled::Illegal) => high = middle,
+            Some(Settled::Exhausted) => return cut_short(ends[high - 1].1, budget),
             _ => low = middle,
         }
     }
@@ -95,10 +98,15 @@ fn stuck<M: Model>(model: &M, calls: &[Call<'_, M::Op>], budget: &mut Budget) ->
         Some(Settled::Legal(Some(order))) => order,
         _ => match explore(&Recorded::new(model, &beginning), budget) {
             Found::Order(order) | Found::Stuck { order, .. } => order,
-            Found::Exhausted => Vec::new(),
+            Found::Exhausted => return cut_short(culprit, budget),
         },
     };
     Found::Stuck { order: order.into_iter().map(|place| places[place as usize]).collect(), culprit }
+}
+
+fn cut_short(culprit: u32, budget: &mut Budget) -> Found {
+    budget.cut_short = true;
+    Found::Stuck { order: Vec::new(), culprit }
 }
 
 /// What had begun before this moment, as it stood then, with its places among all calls.

@@ -17,6 +17,7 @@ use crate::models::sample::Sample;
 use crate::models::set::Set;
 use crate::models::starting::Starting;
 use faultlab_core::engine::trace::Outcome;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Tries every order of what is left, with no memory and no cleverness.
@@ -55,6 +56,7 @@ fn compare<M: Model>(model: &M, count: u64) -> u64 {
         let legal = seed % 4 == 0;
         let history = if legal { sample.legal(model, seed) } else { sample.mutated(model, seed) };
         let whole = check(model, &history, Limits::default()).expect("a made-up history can be read");
+        check_small_budgets(model, &history, &whole);
         for part in parts(model, &history).expect("a made-up history can be read") {
             let mut all: Vec<usize> = (0..part.calls.len()).collect();
             let expected = any_order(model, &part.calls, &mut all, &model.initial());
@@ -84,6 +86,36 @@ fn compare<M: Model>(model: &M, count: u64) -> u64 {
         }
     }
     holds
+}
+
+/// With few steps less is known, but nothing else: the same operation is at fault, unless the answer says that it was not found.
+fn check_small_budgets<M: Model>(model: &M, history: &History, whole: &Linearizability) {
+    for steps in [1, 4] {
+        let found = check(model, history, Limits { steps, ..Limits::default() }).expect("it was read before");
+        match (&found, whole) {
+            (Linearizability::Unknown { .. }, _) => {}
+            (Linearizability::Broken(found), Linearizability::Broken(_)) if !found.is_located() => {}
+            (Linearizability::Broken(found), Linearizability::Broken(whole)) => {
+                // The elements of a set are judged one by one, and the first of them may be undecided.
+                if model.collection().is_none() {
+                    assert_eq!(found.culprit, whole.culprit, "{history:?}");
+                    assert_eq!(ended_before_the_culprit(history, found), ended_before_the_culprit(history, whole));
+                }
+            }
+            _ => assert_eq!(found, *whole, "{history:?}"),
+        }
+    }
+}
+
+/// What every legal order has. An operation that is still under way may be in it or not.
+fn ended_before_the_culprit(history: &History, violation: &Violation) -> BTreeSet<u32> {
+    let end = |place: u32| {
+        let completion = history.operations[place as usize].completion.as_ref();
+        completion
+            .filter(|completion| completion.outcome != Outcome::Unknown)
+            .map_or(NEVER, |completion| completion.at.order)
+    };
+    violation.order.iter().copied().filter(|place| end(*place) < end(violation.culprit)).collect()
 }
 
 /// An order that was found is legal, respects time and leaves nothing out that must be in.
