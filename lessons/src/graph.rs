@@ -5,6 +5,7 @@
 
 use crate::folder::{Files, Folder};
 use crate::{ALL, Lesson};
+use faultlab_core::engine::ordered::Sorting;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
@@ -63,7 +64,7 @@ impl Graph {
                 return Err(format!("{}: there is no lesson `{name}`", folder.name()));
             }
         }
-        waiting.sort_by_key(|folder| folder.syllabus.topic);
+        waiting.order_by_key(|folder| folder.syllabus.topic);
         let mut lessons: Vec<Folder> = Vec::new();
         while let Some(first) = waiting.first() {
             let is_read = |name: &String| lessons.iter().any(|folder| folder.name() == name);

@@ -75,7 +75,7 @@ macro_rules! exercise {
             fn to_json(&self) -> serde_json::Value {
                 match self {
                     $(Self::$variant $((binding!(inner, $inner)))? $({ $($field),+ })? => {
-                        $crate::bridge::variant::<Self>(stringify!($variant), vec![
+                        $crate::bridge::variant(&<Self as $crate::bridge::ToJson>::SHAPE, stringify!($variant), vec![
                             $(<$inner as $crate::bridge::ToJson>::to_json(inner))?
                             $($($crate::bridge::ToJson::to_json($field)),+)?
                         ])

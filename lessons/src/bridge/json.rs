@@ -78,12 +78,17 @@ pub trait FromJson: ToJson + Sized {
 
 /// The JSON of a struct.
 pub(crate) fn object(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
-    Value::Object(fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect())
+    // `collect` would compile a sort for each caller.
+    let mut object = serde_json::Map::new();
+    for (name, value) in fields {
+        object.insert(name.to_owned(), value);
+    }
+    Value::Object(object)
 }
 
-/// The JSON of a variant of `T`.
-pub(crate) fn variant<T: ToJson>(name: &str, values: Vec<Value>) -> Value {
-    match T::SHAPE {
+/// The JSON of a variant of the enum that has this shape.
+pub(crate) fn variant(shape: &Shape, name: &str, values: Vec<Value>) -> Value {
+    match shape {
         Shape::Enum(choice) if !choice.is_plain() => {
             let fields = choice.variants.iter().filter(|variant| variant.name == name).flat_map(|found| found.fields);
             let fields = fields.map(|field| field.key()).zip(values);

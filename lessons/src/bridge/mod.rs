@@ -124,16 +124,33 @@ pub(crate) fn take_defect() -> Option<Defect> {
 
 /// Calls a function of the connected answer. `None` if this or an earlier call has shown a defect.
 pub(crate) fn call<T: FromJson>(interface: &Interface, name: &str, arguments: &mut [&mut dyn Argument]) -> Option<T> {
+    // All that needs no `T` is compiled once.
+    let mut result = None;
+    let keep = &mut |value: &Value| T::from_json(value).map(|read| result = Some(read));
+    call_for(interface, name, arguments, keep);
+    result
+}
+
+/// Reads the result of a call.
+type ReadResult<'a> = &'a mut dyn FnMut(&Value) -> Result<(), Mismatch>;
+
+fn call_for(interface: &Interface, name: &str, arguments: &mut [&mut dyn Argument], read_result: ReadResult) {
     if DEFECT.with_borrow(Option::is_some) {
-        return None;
+        return;
     }
-    let function = interface.functions.iter().find(|function| function.name == name)?;
-    let result = with_answer(interface, |answer| answer.call(function, arguments))?;
-    result.map_err(|defect| DEFECT.set(Some(defect))).ok()
+    let Some(function) = interface.functions.iter().find(|function| function.name == name) else { return };
+    if let Some(Err(defect)) = with_answer(interface, |answer| answer.call(function, arguments, read_result)) {
+        DEFECT.set(Some(defect));
+    }
 }
 
 impl Answer {
-    fn call<T: FromJson>(&mut self, function: &Function, arguments: &mut [&mut dyn Argument]) -> Result<T, Defect> {
+    fn call(
+        &mut self,
+        function: &Function,
+        arguments: &mut [&mut dyn Argument],
+        read_result: ReadResult,
+    ) -> Result<(), Defect> {
         let language = self.source.language;
         let given: Vec<Value> = arguments.iter().map(|argument| argument.write()).collect();
         let mut read = |reply: Value, source: &Source| {
@@ -145,7 +162,7 @@ impl Answer {
                 }
             }
             let result = wire::from_language(language, &reply["result"], function.result);
-            T::from_json(&result).map_err(|mismatch| source.mismatch(function, None, &mismatch))
+            read_result(&result).map_err(|mismatch| source.mismatch(function, None, &mismatch))
         };
         let reply = self.reply(function, wire::request(language, function, &given));
         let result = reply.and_then(|reply| read(reply, &self.source));

@@ -108,14 +108,16 @@ pub(super) struct Driver<P: Protocol> {
     haste: Haste,
     from: Time,
     until: Time,
-    clients: Vec<Asked<P>>,
+    clients: Vec<Asked>,
+    /// The listed operations. Each is taken out when it is asked.
+    operations: Vec<Option<P::Op>>,
 }
 
 /// One client, as its driver knows it.
-struct Asked<P: Protocol> {
+struct Asked {
     node: NodeId,
-    /// What was listed for it and is still to be asked.
-    list: VecDeque<(Time, P::Op)>,
+    /// When it is still to be asked a listed operation, and the place of that in the list.
+    list: VecDeque<(Time, usize)>,
     rng: Stream,
     key: u64,
     number: u64,
@@ -126,14 +128,10 @@ struct Asked<P: Protocol> {
     missed: bool,
 }
 
-impl<P: Protocol> Driver<P> {
-    pub(super) fn new(load: Load<P>, mut operations: Vec<Asking<P>>, clients: &[NodeId], seed: u64) -> Self {
-        let (closed, gap) = match load.pace {
-            Pace::Closed { think } => (true, Distribution::from(think)),
-            Pace::Constant { rate } => (false, Distribution::Constant(rate.interval().times(clients.len() as u64))),
-            Pace::Poisson { rate } => (false, Distribution::exponential(rate.interval().times(clients.len() as u64))),
-        };
-        let asked = |node: &NodeId| Asked {
+impl Asked {
+    /// These clients. The timetable has the time, the place and the client of each listed operation.
+    fn all(nodes: &[NodeId], mut timetable: Vec<(Time, usize, NodeId)>, seed: u64) -> Vec<Self> {
+        let asked = |node: &NodeId| Self {
             node: *node,
             list: VecDeque::new(),
             rng: Stream::new(seed, Domain::Client, u64::from(node.0)),
@@ -143,17 +141,35 @@ impl<P: Protocol> Driver<P> {
             next: (Time::ZERO, None),
             missed: false,
         };
-        let mut clients: Vec<Asked<P>> = clients.iter().map(asked).collect();
-        let listed = !operations.is_empty();
-        operations.order_by_key(|asking| asking.at);
-        for Asking { at, client, op } in operations {
-            if let Some(client) = clients.iter_mut().find(|asked| asked.node == client) {
-                client.list.push_back((at, op));
+        let mut clients: Vec<Self> = nodes.iter().map(asked).collect();
+        timetable.order_by_key(|(at, ..)| *at);
+        for (at, place, node) in timetable {
+            if let Some(client) = clients.iter_mut().find(|client| client.node == node) {
+                client.list.push_back((at, place));
             }
         }
+        clients
+    }
+}
+
+impl<P: Protocol> Driver<P> {
+    pub(super) fn new(load: Load<P>, asked: Vec<Asking<P>>, clients: &[NodeId], seed: u64) -> Self {
+        let (closed, gap) = match load.pace {
+            Pace::Closed { think } => (true, Distribution::from(think)),
+            Pace::Constant { rate } => (false, Distribution::Constant(rate.interval().times(clients.len() as u64))),
+            Pace::Poisson { rate } => (false, Distribution::exponential(rate.interval().times(clients.len() as u64))),
+        };
+        let listed = !asked.is_empty();
+        let mut timetable = Vec::new();
+        let mut operations = Vec::new();
+        for Asking { at, client, op } in asked {
+            timetable.push((at, operations.len(), client));
+            operations.push(Some(op));
+        }
+        let clients = Asked::all(clients, timetable, seed);
         let closed = closed && !listed;
         let Load { workload, from, until, .. } = load;
-        Self { workload, closed, listed, gap, haste: Haste::default(), from, until, clients }
+        Self { workload, closed, listed, gap, haste: Haste::default(), from, until, clients, operations }
     }
 
     /// Whether clients are asked again only after they answered.
@@ -255,7 +271,8 @@ impl<P: Protocol> Driver<P> {
     pub(super) fn next(&mut self, client: usize) -> Option<P::Op> {
         let asked = &mut self.clients[client];
         if self.listed {
-            return asked.list.pop_front().map(|(_, op)| op);
+            let (_, place) = asked.list.pop_front()?;
+            return self.operations[place].take();
         }
         let number = asked.number;
         asked.number += 1;

@@ -151,6 +151,11 @@ impl Diagnostic for Located {
 /// half of them would have to be changed.
 #[doc(hidden)]
 pub fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    nearest_of(written, &mut known.into_iter())
+}
+
+/// The same, compiled once for all callers.
+fn nearest_of<'a>(written: &str, known: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     let written = written.to_lowercase();
     let length = written.chars().count();
     let score = |name: &'a str| {
@@ -162,23 +167,22 @@ pub fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> O
     };
     // A name three times as long is another one, and long texts take long to compare.
     let comparable = |name: &&str| length <= 3 * name.len() + 3;
-    let near = known.into_iter().filter(comparable).map(score).filter(|(.., near)| *near);
+    let near = known.filter(comparable).map(score).filter(|(.., near)| *near);
     near.max_by(|a, b| a.1.total_cmp(&b.1)).map(|(name, ..)| name)
 }
 
 /// Help for a name that is not known: what was probably meant, or all there is.
 #[doc(hidden)]
 pub fn help_for<'a>(what: &str, written: &str, known: impl IntoIterator<Item = &'a str> + Clone) -> String {
-    match nearest(written, known.clone()) {
-        Some(name) => format!("did you mean `{name}`?"),
-        None => {
-            let mut all = known.into_iter();
-            let first: Vec<&str> = all.by_ref().take(MOST_NAMES).collect();
-            let more = match all.count() {
-                0 => String::new(),
-                more => format!(" and {more} more"),
-            };
-            format!("the {what} are: {}{more}", first.join(", "))
-        }
+    help_among(what, written, &mut known.into_iter())
+}
+
+fn help_among(what: &str, written: &str, known: &mut dyn Iterator<Item = &str>) -> String {
+    let known: Vec<&str> = known.collect();
+    if let Some(name) = nearest(written, known.iter().copied()) {
+        return format!("did you mean `{name}`?");
     }
+    let (first, more) = known.split_at(known.len().min(MOST_NAMES));
+    let more = if more.is_empty() { String::new() } else { format!(" and {} more", more.len()) };
+    format!("the {what} are: {}{more}", first.join(", "))
 }

@@ -2,9 +2,10 @@
 //!
 //! Most of what is done with a scenario concerns its network, disks and faults, not its pattern. That code works on
 //! [`Common`](crate::file::own::Common), asks [`AnyConfigured`] for the rest, and is compiled once. What this file contains
-//! is compiled again for each pattern, like the simulator itself, so it does no more than call the pattern and hand on what it gets.
+//! is compiled again for each pattern, so it does no more than call the pattern and hand on what it gets.
 
 use super::blueprint::Blueprint;
+use super::simulation::{self, Onlookers, Ran};
 use crate::file::write;
 use crate::pattern::about::About;
 use crate::pattern::added::Added;
@@ -15,18 +16,14 @@ use crate::pattern::tradeoff::Tradeoff;
 use crate::pattern::{Pattern, Tolerance};
 use crate::reading::findings::Findings;
 use crate::reading::reader;
-use faultlab_check::exhaustive::replay::Replay;
 use faultlab_check::exhaustive::subject::{Subject, Typed};
 use faultlab_check::violation::{Scene, events_of};
-use faultlab_check::{Judge, Judged, Monitor, Progress, Property, Settling, properties_of};
-use faultlab_core::engine::cancel::Cancellation;
-use faultlab_core::engine::digest::Digest;
+use faultlab_check::{Monitor, Property, properties_of};
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::trace::{NodeInfo, Record, RecordId, RecordKind, Recorder, Sink, Track};
-use faultlab_core::engine::{NodeId, Span, Time};
-use faultlab_core::sim::workload::{Asking, Load};
-use faultlab_core::sim::{End, FaultEffect, Setup, Stats, World};
-use faultlab_history::history::History;
+use faultlab_core::engine::trace::{NodeInfo, RecordId};
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
+use faultlab_core::sim::workload::Load;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
 use std::any::Any;
@@ -41,28 +38,6 @@ pub(crate) enum Refusal {
     Unread(String),
     /// The settings rule it out.
     Impossible(String),
-}
-
-/// What a run leaves before its scenario judges it.
-pub(crate) struct Ran {
-    pub(crate) end: End,
-    pub(super) ended: Time,
-    pub(crate) judged: Vec<Judged>,
-    pub(crate) stats: Stats,
-    pub(super) digest: Digest,
-    pub(crate) fault_effects: Vec<FaultEffect>,
-    pub(super) last_record: RecordId,
-    /// What only a run with records has.
-    pub(crate) kept: Option<Kept>,
-}
-
-/// What a run leaves if its records are kept.
-pub(crate) struct Kept {
-    pub(super) recorder: Recorder,
-    /// The targets of each fault, in groups.
-    pub(crate) targets: Vec<Vec<Vec<NodeId>>>,
-    pub(crate) gauges: Vec<Track>,
-    pub(crate) history: Option<History>,
 }
 
 /// A pattern with its settings.
@@ -167,57 +142,17 @@ impl<P: Pattern> Configured<P> {
     }
 
     fn bare_world(&self, run: &Blueprint) -> World<P::Protocol> {
-        let mut cluster = P::cluster(&self.config, &self.load);
-        for (info, placed) in cluster.infos_mut().zip(&run.nodes) {
-            info.region.clone_from(&placed.region);
-        }
         let (workload, pace) = P::load(&self.config, &self.load);
         let until = P::load_until(&self.load).map_or(run.load_until, |until| run.load_until.min(Time::ZERO + until));
-        let mut operations = Vec::new();
-        for (at, client, ask) in &run.operations {
-            operations.push(Asking { at: *at, client: *client, op: P::read_op(ask).expect("operations were checked") });
-        }
-        let mut world = World::new(Setup {
-            cluster,
-            seed: run.seed,
-            duration: run.duration,
-            network: run.network.clone(),
-            links: run.links.clone(),
-            order: run.order.clone(),
-            sync: run.sync.clone(),
-            disks: Vec::new(),
-            nodes: run.machines.clone(),
-            faults: run.faults.clone(),
-            settle: run.settle.clone(),
-            load: Some(Load { workload, pace, from: Time::ZERO, until }),
-            operations,
-            limits: run.limits,
-        });
-        for (fault, moment) in &run.moments {
-            world.begin_upon(*fault, moment.clone());
-        }
-        for (fault, by) in &run.late_copies {
-            world.delay_copies(*fault, *by);
-        }
-        if let Some(schedule) = &run.schedule {
-            world.follow(schedule);
-        }
-        world
+        let load = Load { workload, pace, from: Time::ZERO, until };
+        simulation::world(run, P::cluster(&self.config, &self.load), load, P::read_op)
     }
 
     /// The pattern's properties and those that the scenario adds.
     fn monitors(&self, run: &Blueprint) -> Vec<Box<dyn Monitor<P::Protocol>>> {
         let mut monitors = P::monitors(&self.config, &self.load);
         self.added.add_monitors(&mut monitors);
-        if let Some(schedule) = &run.schedule {
-            monitors.push(Box::new(Replay::new(schedule.repeats_after, P::unsettled)));
-        }
-        if run.settle.is_some() {
-            monitors.push(Box::new(Settling::new(P::unsettled)));
-        }
-        if let Some((settled, bound)) = run.progress {
-            monitors.push(Box::new(Progress::new(settled, bound)));
-        }
+        simulation::add_monitors(run, &mut monitors, P::unsettled);
         monitors
     }
 }
@@ -287,74 +222,15 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     }
 
     fn run(&self, run: &Blueprint, records: Option<usize>, graph: bool) -> Ran {
-        let mut world = self.world(run);
-        if let Some(most) = records {
-            world.record_into(Box::new(Recorder::new(most)));
-        }
-        let mut judge = Judge::new(self.monitors(run));
-        let mut watch =
-            (records.is_some() && !P::gauges().is_empty()).then(|| Watch::new(P::gauges(), P::is_summed, &world));
-        let mut observer = if graph { P::graph_observer(&self.config, &self.load, &world) } else { None };
-        let mut painter = records.and_then(|_| P::drawing(&self.config, &self.load, &world));
-        let mut cutoff = Time::MAX;
-        let cancellation = Cancellation::current();
-        while let Some(step) = world.step()
-            && step.time <= cutoff
-            && !cancellation.is_cancelled()
-        {
-            if let Some(painter) = &mut painter {
-                painter.step(&world);
-            }
-            if let Some(observer) = &mut observer {
-                observer.step(&world);
-            }
-            if let Some(watch) = &mut watch {
-                if world.sink_mut::<Recorder>().is_some_and(|recorder| recorder.left_out() == 0) {
-                    watch.step(&world);
-                } else {
-                    watch.sample(&world);
-                }
-            }
-            for (property, text) in judge.step(&world, step.record) {
-                if run.awaited.is(property) {
-                    cutoff = step.time;
-                }
-                let what = RecordKind::Violation { property: property.into(), text };
-                let cause = Some(step.record);
-                if let Some(recorder) = world.sink_mut::<Recorder>() {
-                    recorder.record(Record { id: step.remark, time: step.time, cause, node: None, what });
-                }
-            }
-        }
-        let history = records.and_then(|_| judge.history().cloned());
-        let (judged, remarks) = judge.conclude(&world);
-        let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
-        let kept = recorder.map(|recorder| Kept {
-            recorder,
-            targets: targets(run, &|fault| world.fault_targets(fault)),
-            gauges: watch.map(Watch::tracks).unwrap_or_default(),
-            history,
-        });
-        let graph = observer.map(|observer| observer.finish(&world));
-        let drawing = painter.map(|painter| painter.finish(&world).until(world.until()));
-        let mut ran = Ran {
-            // Only a cutoff or a cancellation leaves a world that has not ended.
-            end: world.end().unwrap_or(End::EventLimit),
-            ended: world.now(),
-            judged,
-            digest: world.digest(),
-            fault_effects: world.fault_effects().collect(),
-            last_record: world.last_record(),
-            kept,
-            stats: world.into_stats().with_remarks(remarks),
+        let world = self.world(run);
+        let is_watched = records.is_some() && !P::gauges().is_empty();
+        let onlookers = Onlookers {
+            monitors: self.monitors(run),
+            watch: if is_watched { Some(Watch::new(P::gauges(), P::is_summed, &world)) } else { None },
+            observer: if graph { P::graph_observer(&self.config, &self.load, &world) } else { None },
+            painter: if records.is_some() { P::drawing(&self.config, &self.load, &world) } else { None },
         };
-        if let Some(graph) = graph {
-            ran.stats.attach(graph);
-        }
-        if let Some(drawing) = drawing {
-            ran.stats.attach(drawing);
-        }
-        ran
+        simulation::run(run, world, onlookers, records)
     }
 
     fn events_of(&self, run: &Blueprint, records: &BTreeSet<RecordId>) -> BTreeMap<RecordId, u64> {
@@ -395,11 +271,6 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     fn states(&self, run: &Blueprint, window: Interval, last: RecordId) -> States {
         States::replay(self.world(run), window, last)
     }
-}
-
-/// The targets of each fault of a run, in groups.
-fn targets<'w>(run: &Blueprint, of_fault: &dyn Fn(usize) -> &'w [Vec<NodeId>]) -> Vec<Vec<Vec<NodeId>>> {
-    (0..run.faults.len()).map(|fault| of_fault(fault).to_vec()).collect()
 }
 
 /// The settings without those that have their defaults, unless what is left means something else: where one setting changes the

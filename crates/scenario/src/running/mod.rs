@@ -1,8 +1,8 @@
 //! Running a scenario: what the run is, the run itself, and the report on it.
 //!
-//! `blueprint` is made once for a run. `configured` builds the world of a pattern from it; it is the only part that is compiled for
-//! each pattern. `run` judges what the run left, `effects` and `troubles` say which faults had an effect, and `summary` is the report
-//! for programs. `weak` finds the settings that explain a violation. `cutoff` ends a run early for a search.
+//! `blueprint` is made once for a run. `configured` asks a pattern for its parts, and `simulation` builds their world and runs it; only
+//! these two are compiled more than once. `run` judges what the run left, `effects` and `troubles` say which faults had an effect, and
+//! `summary` is the report for programs. `weak` finds the settings that explain a violation. `cutoff` ends a run early for a search.
 
 pub(super) mod blueprint;
 pub(super) mod checking;
@@ -10,6 +10,7 @@ pub(super) mod configured;
 pub(super) mod cutoff;
 pub(super) mod effects;
 pub(super) mod run;
+pub(super) mod simulation;
 pub(super) mod summary;
 pub mod troubles;
 pub(super) mod weak;

@@ -1,9 +1,10 @@
 //! Running a scenario: from its world to a report.
 
 use super::blueprint::Blueprint;
-use super::configured::{AnyConfigured, Ran};
+use super::configured::AnyConfigured;
 use super::cutoff::Cutoff;
 use super::effects::{self, DrawnFault, FaultReport};
+use super::simulation::Ran;
 use super::{troubles, weak};
 use crate::file::own::Common;
 use crate::pattern::about::About;

@@ -6,6 +6,7 @@ mod traits;
 pub(super) use iter::Iter;
 
 use std::borrow::Borrow;
+use std::cmp::Ordering;
 use std::ops::{Bound, RangeBounds};
 
 /// How many entries a chunk has at most. Adding one moves at most so many.
@@ -116,53 +117,81 @@ impl<K, V> OrderedMap<K, V> {
         self.len = len;
     }
 
+    /// The entry at a place. Indexing a slice needs no code for each type, unlike indexing a `Vec`.
+    fn at(&self, (chunk, place): Place) -> &(K, V) {
+        &self.chunks.as_slice()[chunk].as_slice()[place]
+    }
+
+    fn value_mut(&mut self, (chunk, place): Place) -> &mut V {
+        &mut self.rows_mut(chunk).as_mut_slice()[place].1
+    }
+
+    fn rows_mut(&mut self, chunk: usize) -> &mut Vec<(K, V)> {
+        &mut self.chunks.as_mut_slice()[chunk]
+    }
+
     fn take(&mut self, (chunk, place): Place) -> (K, V) {
         self.len -= 1;
-        let taken = self.chunks[chunk].remove(place);
-        if self.chunks[chunk].is_empty() && self.len > 0 {
+        let rows = self.rows_mut(chunk);
+        let taken = rows.remove(place);
+        if rows.is_empty() && self.len > 0 {
             self.chunks.remove(chunk);
         }
         taken
     }
 
     /// Adds an entry where it belongs, and returns where it lies then.
-    fn put(&mut self, (chunk, place): Place, entry: (K, V)) -> Place {
+    fn put(&mut self, (mut chunk, mut place): Place, entry: (K, V)) -> Place {
         self.len += 1;
-        let Some(rows) = self.chunks.get_mut(chunk) else {
-            self.chunks.push(vec![entry]);
-            return (chunk, 0);
-        };
-        if rows.len() < CHUNK {
-            rows.insert(place, entry);
-            return (chunk, place);
+        if self.chunks.is_empty() {
+            self.chunks.insert(0, Vec::with_capacity(1));
+        } else if self.rows_mut(chunk).len() == CHUNK {
+            // Keys often come in their order: then full chunks stay full.
+            let half = if place == CHUNK { CHUNK } else { CHUNK / 2 };
+            let upper = self.rows_mut(chunk).split_off(half);
+            self.chunks.insert(chunk + 1, upper);
+            if place > half || half == CHUNK {
+                chunk += 1;
+                place -= half;
+            }
         }
-        // Keys often come in their order: then full chunks stay full.
-        let half = if place == CHUNK { CHUNK } else { CHUNK / 2 };
-        let mut upper = rows.split_off(half);
-        let at = if place > half || half == CHUNK {
-            upper.insert(place - half, entry);
-            (chunk + 1, place - half)
-        } else {
-            rows.insert(place, entry);
-            (chunk, place)
-        };
-        self.chunks.insert(chunk + 1, upper);
-        at
+        self.rows_mut(chunk).insert(place, entry);
+        (chunk, place)
     }
 }
 
 impl<K: Ord, V> OrderedMap<K, V> {
-    /// Where a key is, or else where it belongs.
+    /// Where a key is, or else where it belongs. The searches are written out: those of the standard library would add a dozen functions
+    /// for each type of entry.
     fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
     where
         K: Borrow<Q>,
     {
-        let last = self.chunks.len().saturating_sub(1);
-        let before = |chunk: &Vec<(K, V)>| chunk.last().is_some_and(|(last, _)| last.borrow() < key);
-        let chunk = if last == 0 { 0 } else { self.chunks[..last].partition_point(before) };
-        let rows = self.chunks.get(chunk).map_or(&[][..], Vec::as_slice);
-        let place = rows.binary_search_by(|(other, _)| other.borrow().cmp(key));
-        place.map(|place| (chunk, place)).map_err(|place| (chunk, place))
+        if self.len == 0 {
+            return Err((0, 0));
+        }
+        let chunks = self.chunks.as_slice();
+        let mut chunk = 0;
+        let mut last = chunks.len() - 1;
+        while chunk < last {
+            let middle = (chunk + last) / 2;
+            match chunks[middle].as_slice() {
+                [.., (greatest, _)] if greatest.borrow().cmp(key).is_lt() => chunk = middle + 1,
+                _ => last = middle,
+            }
+        }
+        let rows = chunks[chunk].as_slice();
+        let mut low = 0;
+        let mut high = rows.len();
+        while low < high {
+            let middle = (low + high) / 2;
+            match rows[middle].0.borrow().cmp(key) {
+                Ordering::Less => low = middle + 1,
+                Ordering::Equal => return Ok((chunk, middle)),
+                Ordering::Greater => high = middle,
+            }
+        }
+        Err((chunk, low))
     }
 
     /// The value of a key.
@@ -170,7 +199,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(chunk, place)| &self.chunks[chunk][place].1)
+        Some(&self.at(self.find(key).ok()?).1)
     }
 
     /// The value of a key, to change it.
@@ -178,7 +207,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(chunk, place)| &mut self.chunks[chunk][place].1)
+        Some(self.value_mut(self.find(key).ok()?))
     }
 
     /// A key as the map has it, and its value.
@@ -186,7 +215,8 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(chunk, place)| &self.chunks[chunk][place]).map(|(key, value)| (key, value))
+        let (key, value) = self.at(self.find(key).ok()?);
+        Some((key, value))
     }
 
     /// Whether a key has a value.
@@ -200,7 +230,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     /// Gives a key a value, and returns the one that it had.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
-            Ok((chunk, place)) => Some(std::mem::replace(&mut self.chunks[chunk][place].1, value)),
+            Ok(place) => Some(std::mem::replace(self.value_mut(place), value)),
             Err(place) => {
                 self.put(place, (key, value));
                 None
@@ -213,7 +243,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.remove_entry(key).map(|(_, value)| value)
+        Some(self.take(self.find(key).ok()?).1)
     }
 
     /// Takes out a key and its value.
@@ -221,7 +251,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|place| self.take(place))
+        Some(self.take(self.find(key).ok()?))
     }
 
     /// The entry of a key, whether it has a value or not.
@@ -289,11 +319,11 @@ pub struct Entry<'a, K, V> {
 impl<'a, K, V> Entry<'a, K, V> {
     /// Its value, after this became its value if there was none.
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
-        let (chunk, place) = match self.place {
+        let place = match self.place {
             Ok(place) => place,
             Err(place) => self.map.put(place, (self.key, value())),
         };
-        &mut self.map.chunks[chunk][place].1
+        self.map.value_mut(place)
     }
 
     /// Its value, after this became its value if there was none.
@@ -311,8 +341,8 @@ impl<'a, K, V> Entry<'a, K, V> {
 
     /// Changes its value, if there is one.
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
-        if let Ok((chunk, place)) = self.place {
-            change(&mut self.map.chunks[chunk][place].1);
+        if let Ok(place) = self.place {
+            change(self.map.value_mut(place));
         }
         self
     }

@@ -128,8 +128,8 @@ fn nth_largest_among<const MOST: usize>(slots: Slots, need: usize, mark: impl Fn
         count += 1;
     }
     let marks = &mut marks[..count];
-    marks.sort_unstable_by(|a, b| b.cmp(a));
-    marks.get(need.saturating_sub(1)).copied().unwrap_or(0)
+    marks.sort_unstable();
+    count.checked_sub(need.max(1)).map_or(0, |place| marks[place])
 }
 
 /// The memberships in a server's log, the one that it started with first.
