@@ -23,6 +23,8 @@ pub(super) fn fails_over(mut fork: Fork<Msg>, node: NodeId, config: &Config) -> 
     let first = fork.input(node, PUT);
     let waits = first.armed(Timer::Retry).is_some() && first.arms(Timer::GiveUp, config.give_up);
     fork.demand(waits, &PERSISTS, node, "wait for an answer without its timeouts")?;
+    let gives_up = fork.clone().fire(node, Timer::GiveUp).reply == Some(Answer::TimedOut);
+    fork.demand(gives_up, &PERSISTS, node, "go on after its time is over")?;
 
     let second = fork.fire(node, Timer::Retry);
     let repeated = second.sent.first().filter(|_| second.armed(Timer::Retry).is_some());
@@ -31,8 +33,8 @@ pub(super) fn fails_over(mut fork: Fork<Msg>, node: NodeId, config: &Config) -> 
     };
     let refusal = Msg::Reply { number: *number, life: 1, reply: Reply::Unavailable };
     let answer = fork.send(coordinator, node, refusal).reply;
-    let is_true = write.is_none() || answer != Some(Answer::Refused);
-    fork.demand(is_true, &PERSISTS, node, "report a write as refused that its first coordinator may still accept")?;
+    let is_honest = write.is_none() || answer != Some(Answer::Refused);
+    fork.demand(is_honest, &PERSISTS, node, "report a write as refused that its first coordinator may still accept")?;
 
     let third = fork.input(node, PUT);
     let stays = config.sticky || config.nodes == 1;

@@ -10,8 +10,8 @@ use faultlab_core::sim::World;
 
 const ROUTED: Property = Property::always(
     "requests-go-to-healthy-servers",
-    "A coordinator asks the replicas of a key or their stand-ins, waits for a bounded time, and refuses only if too many servers are silent",
-    "A store that waits for failed servers, or refuses too soon, loses no data. It is only less available than its settings promise.",
+    "A coordinator asks the replicas of a key or their fallback nodes, waits for a bounded time, and refuses only if too many servers are silent",
+    "A store that waits without a bound, or refuses too soon, loses no data. It is only less available than its settings promise.",
 );
 
 const LOOK_EVERY: Span = Span::from_millis(50);

@@ -5,7 +5,7 @@ use crate::replication::log::{Position, Term};
 use crate::replication::message::Call;
 use crate::shards::map::Shard;
 use crate::shards::message::{Gossip, Msg, Timer};
-use crate::shards::server::{Candidacy, Server};
+use crate::shards::server::{Candidacy, RESTART_DELAY, Server};
 use faultlab_check::{Fork, Lookahead, Output, Property, Ruling};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub(super) fn monitor() -> Lookahead<Msg> {
         let primary = fork.disk(node).map.terms[shard].primary;
         if primary == node {
             votes(fork.clone(), node, server)?;
-            return restarts(fork, node);
+            return restarts(fork, node, server);
         }
         if !server.is_fresh(fork.world().steady_clock(node)) {
             return Ok(());
@@ -68,16 +68,17 @@ fn votes(mut fork: Fork<Msg>, node: NodeId, server: &Server) -> Ruling {
     Ok(())
 }
 
-/// A primary restarts, and gets a write before it has heard any other server.
-fn restarts(mut fork: Fork<Msg>, node: NodeId) -> Ruling {
+/// A primary restarts, hears no other server, and gets a write when half of its delay is over.
+fn restarts(mut fork: Fork<Msg>, node: NodeId, server: &Server) -> Ruling {
     fork.restart(node);
+    fork.wait(server.config.node_timeout.min(RESTART_DELAY) / 2);
     let disk = fork.disk(node);
     let before = disk.log.position();
     // After a migration its shard may own few slots, or none.
     let Some(key) = (0..100).map(Key).find(|key| disk.map.server(*key) == node) else { return Ok(()) };
     let client = NodeId(fork.world().len() as u32 - 1);
     fork.send(client, node, Msg::Call(Call::Request(UNUSED, Op::Put(key, Value(0)), None)));
-    fork.demand(fork.disk(node).log.position() == before, &WAITS, node, "execute a write right after its restart")
+    fork.demand(fork.disk(node).log.position() == before, &WAITS, node, "execute a write too soon after its restart")
 }
 
 /// A server tells a replica the latest epoch that it knows, and where its log ends.

@@ -89,7 +89,7 @@ const EFFECT: Property = Property::always(
 );
 const FRUGAL: Property = Property::always(
     "no-needless-messages",
-    "While nothing goes wrong, no question times out. Until something changes, instances ask only as often as their intervals say",
+    "While nothing goes wrong, no question times out. Between changes, instances ask only as often as their intervals say",
     "Thousands of instances that ask without a pause overload the centre.",
 );
 

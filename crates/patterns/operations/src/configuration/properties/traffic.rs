@@ -39,8 +39,9 @@ impl Watchman {
         }
         let spreads = config.known_within() + delays.times(config.servers.into());
         let (changes, _) = self.account.changes_after(before.since, spreads, config.retention);
-        // How many questions a change costs is the choice of an implementation.
+        // How many questions a change costs is the choice of an implementation, so the count begins anew.
         if changes > 0 {
+            self.traffic = Traffic { since: now, questions, timeouts };
             return;
         }
         let intervals =
