@@ -54,7 +54,8 @@ impl Monitor<Msg> for Auditor {
             } else if paid > latest {
                 self.paid = (paid, world.last_record());
             }
-            (self.salaries, self.payday) = (salaries, world.now());
+            self.salaries = salaries;
+            self.payday = world.now();
         }
     }
 

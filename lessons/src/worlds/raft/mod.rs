@@ -186,7 +186,7 @@ settings! {
         /// How long a server waits for a sign of a leader before it stands for election.
         patience: SpanRange = SpanRange::new(Span::from_millis(150), Span::from_millis(300));
         /// How many entries one message may carry.
-        batch: u32 = 100;
+        batch: u32 = 100, from 1;
         /// How many servers there are.
         servers: u32 = SERVERS, from 3, to SERVERS;
     }
