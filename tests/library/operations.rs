@@ -95,6 +95,16 @@ fn a_sweep_that_is_interrupted_and_continued_finds_what_a_whole_one_does() {
 }
 
 #[test]
+fn a_run_that_fails_only_a_bound_is_not_said_to_pass() {
+    let shrink = |changes| {
+        ops::shrink(&load(SHOP, changes), &ops::shrink::Options::default(), &mut Control::default()).unwrap_err()
+    };
+    assert!(matches!(shrink(&[]), Error::Shrink(_)));
+    assert!(shrink(&["expect.latency_p99='< 1ms'"]).to_string().starts_with("this run fails without"));
+    assert!(shrink(&["limits.events=100"]).to_string().starts_with("this run is undecided"));
+}
+
+#[test]
 fn limits_hold_for_a_scenario_that_was_loaded_without_them() {
     let shop = load(SHOP, &[]);
     let run = |mut control| ops::run(&shop, &ops::run::Options::default(), &mut control);

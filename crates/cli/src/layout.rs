@@ -37,14 +37,6 @@ pub(super) fn one_line(text: &str) -> String {
     text.trim_end_matches('\n').replace(['\n', '\t'], " ")
 }
 
-/// A text of at most so many letters, with `…` in the place of the rest.
-pub(super) fn clipped(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
-        return text.to_owned();
-    }
-    text.chars().take(most.saturating_sub(1)).chain(['…']).collect()
-}
-
 /// A line, or several, that begin with what they are about; nothing if there is nothing to say.
 pub(super) fn fact(name: &str, text: &str) -> String {
     if text.is_empty() {

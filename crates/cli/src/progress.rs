@@ -1,13 +1,16 @@
 //! How the command follows an operation on a terminal. Elsewhere the bars are not drawn.
 
 use faultlab_ops::{Control, Limits, Progress};
+use faultlab_search::explore::parallel::cores;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressState, ProgressStyle};
 use std::fmt;
 use std::ops::ControlFlow;
 
+pub(super) use faultlab_search::explore::parallel::stop_if;
+
 /// As many threads as `--jobs` asks for, or as the machine has cores.
 pub(super) fn threads(jobs: Option<u32>) -> usize {
-    jobs.map_or_else(|| Limits::default().threads, |jobs| jobs as usize)
+    jobs.map_or_else(cores, |jobs| jobs as usize)
 }
 
 /// The control of an operation with these threads.
@@ -50,11 +53,6 @@ pub(super) fn seeds(seeds: u64, done: u64, quiet: bool) -> ProgressBar {
     bar.set_position(done);
     bar.reset_eta();
     bar
-}
-
-/// What a callback answers if the operation is to stop, or not.
-pub(super) fn stop_if(is_over: bool) -> ControlFlow<()> {
-    if is_over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
 }
 
 fn style(template: &str) -> ProgressStyle {

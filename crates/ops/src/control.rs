@@ -111,13 +111,7 @@ impl<'a> Control<'a> {
         work: &(dyn Fn(usize) -> T + Sync),
         hear: &mut dyn FnMut(&mut Self, T) -> Result<()>,
     ) -> Result<()> {
-        let mut heard = Ok(());
-        let threads = self.limits.threads;
-        let _ = parallel::in_order(0..count as u64, threads, &|number| work(number as usize), &mut |_, result| {
-            heard = hear(self, result);
-            if heard.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        });
-        heard
+        parallel::try_each(count, self.limits.threads, work, &mut |_, result| hear(self, result))
     }
 
     /// Does the work of an operation under the token. Whatever it returns after a cancellation may rest on runs that were cut short.

@@ -105,7 +105,7 @@ impl Error {
             Self::TooLarge(_) => "run it with `faultlab run`",
             Self::StartsPrograms(_) => "read its commands, and run it with `faultlab run` if you trust them",
             Self::Shrink(ShrinkError::NothingBreaks) => "a sweep can find seeds that fail",
-            Self::Shrink(ShrinkError::OtherBreaks { .. }) => "name one of those with --property, or leave it out",
+            Self::Shrink(ShrinkError::OtherBreaks { .. }) => "ask for one of those properties, or for none",
             Self::History(_, BadHistory { help, .. }) | Self::NoModel { help, .. } | Self::Input { help, .. } => help,
             Self::Cancelled => "start it again to get a result",
         }

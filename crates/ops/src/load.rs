@@ -2,7 +2,7 @@
 
 use crate::{Error, Limits, Result, changes};
 use faultlab_scenario::{AnyPattern, AnyScenario, Catalogue, Class, LimitsTable, Orders, Problem, nearest};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use toml::de::DeTable;
 use toml::{Table, Value};
 
@@ -57,6 +57,8 @@ pub struct Loaded {
     /// The text of the whole file with the changes, if there are any.
     changed: Option<String>,
     plan: Mutex<Option<Arc<dyn AnyScenario>>>,
+    /// How many events the scenario allows, once a limit has asked.
+    events: OnceLock<u64>,
 }
 
 /// Reads a source with the pattern that it names. If it allows more events than `limits` do, one more change lowers them.
@@ -82,7 +84,8 @@ pub fn load(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<Loa
     let pattern = *pattern.expect("a scenario is read by a pattern of the catalogue");
     let variants = file.variants().into_iter().map(str::to_owned).collect();
     let scenario = choose_variant(file, &source)?;
-    let loaded = Loaded { source, pattern, scenario, variants, changed, plan: Mutex::default() };
+    let loaded =
+        Loaded { source, pattern, scenario, variants, changed, plan: Mutex::default(), events: OnceLock::new() };
     Ok(loaded.bounded(limits)?.unwrap_or(loaded))
 }
 
@@ -139,16 +142,19 @@ impl Loaded {
             return Err(Error::StartsPrograms(None));
         }
         // No file can name more, and writing the document takes time.
-        if i64::try_from(limits.events).is_err() {
-            return Ok(None);
-        }
-        let own = changes::get(&self.scenario.document().0, &["limits", "events"]).and_then(Value::as_integer);
-        if own.map_or(LimitsTable::default().events, i64::unsigned_abs) <= limits.events {
+        if i64::try_from(limits.events).is_err() || self.events() <= limits.events {
             return Ok(None);
         }
         let mut source = self.source.clone();
         source.changes.push(format!("limits.events={}", limits.events));
         load(&[self.pattern], source, &Limits { events: u64::MAX, ..*limits }).map(Some)
+    }
+
+    fn events(&self) -> u64 {
+        *self.events.get_or_init(|| {
+            let own = changes::get(&self.scenario.document().0, &["limits", "events"]).and_then(Value::as_integer);
+            own.map_or(LimitsTable::default().events, i64::unsigned_abs)
+        })
     }
 }
 

@@ -1,7 +1,9 @@
 //! The smallest scenario that still breaks the same property.
 
 use crate::{Control, Error, Loaded, Progress, Result};
-use faultlab_search::explore::shrink::{self, Budget, Shrunk};
+use faultlab_check::Verdict;
+use faultlab_scenario::RunOptions;
+use faultlab_search::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 
 /// What must still break, and what the search may cost.
 #[derive(Clone, Debug)]
@@ -32,6 +34,25 @@ pub fn shrink(loaded: &Loaded, options: &Options, control: &mut Control) -> Resu
         let budget = Budget { runs: options.runs };
         let mut watch = |progress: &shrink::Progress| control.report(Progress::Shrinking(progress)).is_continue();
         let found = shrink::shrink_on(threads, pattern, &*plan, options.property.as_deref(), budget, &mut watch);
-        found.map(|(shrunk, _)| shrunk).map_err(Error::Shrink)
+        match found {
+            Ok((shrunk, _)) => Ok(shrunk),
+            Err(ShrinkError::NothingBreaks) => Err(nothing_breaks(plan.run(&RunOptions::default()).verdict)),
+            Err(error) => Err(Error::Shrink(error)),
+        }
     })
+}
+
+/// A run in which no property breaks need not pass.
+fn nothing_breaks(verdict: Verdict) -> Error {
+    match verdict {
+        Verdict::Pass => Error::Shrink(ShrinkError::NothingBreaks),
+        Verdict::Fail => Error::input(
+            "this run fails without breaking a property, and only a broken property can be shrunk",
+            "run the scenario to see what it expects in vain, such as a bound of [expect]",
+        ),
+        Verdict::Unknown => Error::input(
+            "this run is undecided, and only a broken property can be shrunk",
+            "run the scenario to see why it is undecided",
+        ),
+    }
 }

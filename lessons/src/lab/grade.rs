@@ -6,7 +6,6 @@ use crate::graph::Graph;
 use crate::part::YOURS;
 use faultlab_check::Verdict;
 use faultlab_search::explore::parallel;
-use std::ops::ControlFlow;
 
 /// What to grade, and how to say it.
 #[derive(clap::Args)]
@@ -36,16 +35,13 @@ impl Lab<'_> {
         }
         // Lessons do not depend on one another, so each core takes one. They are printed in their order.
         let lab = self.clone();
-        let grade_one = |index: u64| grade(&lab, &chosen[index as usize], &arguments.version);
-        let mut worst = Ok(Exit::Passed);
-        let _ = parallel::in_order(0..chosen.len() as u64, parallel::cores(), &grade_one, &mut |index, grade| {
-            match grade.and_then(|grade| self.conclude(&chosen[index as usize], &grade, arguments)) {
-                Ok(exit) => worst.iter_mut().for_each(|worst| *worst = exit.max(*worst)),
-                Err(error) => worst = Err(error),
-            }
-            if worst.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        });
-        worst
+        let grade_one = |index: usize| grade(&lab, &chosen[index], &arguments.version);
+        let mut worst = Exit::Passed;
+        parallel::try_each(chosen.len(), parallel::cores(), &grade_one, &mut |index, grade| -> Result<()> {
+            worst = worst.max(self.conclude(&chosen[index], &grade?, arguments)?);
+            Ok(())
+        })?;
+        Ok(worst)
     }
 
     /// Notes the grade of a lesson and prints it.

@@ -10,8 +10,8 @@ mod studies;
 use crate::refusal::{self, Refusal, Result};
 use faultlab_ops::{Control, capacity, shrink};
 use faultlab_scenario::{AnyPattern, Catalogue, LimitsTable, help_for};
+use faultlab_search::explore::parallel::stop_if;
 use request::{Action, Request};
-use std::ops::ControlFlow;
 
 /// Receives a line of JSON before each step of a long request, and says whether to go on. A sweep or shrinking then answers with what it
 /// has found, and `impact` and `capacity` with an error.
@@ -91,7 +91,10 @@ impl<'a> Simulator<'a> {
         let load = |source| self.load(source, &patterns);
         match &action {
             Action::Load { source } => Ok(source::describe(&load(source)?, source)),
-            Action::Run { source, wanted } => run::run(&load(source)?, wanted, &mut Control::default()),
+            Action::Run { source, wanted } => {
+                let mut control = Control::default().with_limits(self.limits.of_operations());
+                run::run(&load(source)?, wanted, &mut control)
+            }
             Action::Sweep { source, from, seeds, fail_fast } => {
                 let seeds = u64::from(self.runs("seeds", *seeds, 1_000)?);
                 let seeds = *from..from.saturating_add(seeds);
@@ -119,7 +122,7 @@ impl<'a> Simulator<'a> {
     fn control<'p>(&self, progress: Progress<'p>) -> Control<'p> {
         Control::default().with_limits(self.limits.of_operations()).with_progress(move |now| {
             let goes_on = search::progress(now).is_none_or(|now| progress(&now.to_string()));
-            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            stop_if(!goes_on)
         })
     }
 

@@ -6,9 +6,10 @@
 use super::book::{Book, Entry, plain, words};
 use crate::catalogue;
 use crate::files::carried;
-use crate::layout::{clipped, one_line};
+use crate::layout::one_line;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_render::text::Dictionary;
+use faultlab_report::words::clip;
 use faultlab_scenario::{AnyPattern, SettingInfo};
 use std::cmp::Reverse;
 use std::sync::LazyLock;
@@ -109,7 +110,7 @@ impl Found {
         Self {
             kind,
             name: name.to_owned(),
-            about: clipped(&one_line(about), 240),
+            about: clip(&one_line(about), 240),
             scenarios: Vec::new(),
             patterns: Vec::new(),
             names: names.iter().map(|name| terms(name)).collect(),

@@ -1,8 +1,9 @@
 //! The text that a tool returns. An assistant's context is small, so a reply stays below 8,000 bytes with all its JSON.
 
 use crate::Result;
-use crate::layout::{clipped, fact};
+use crate::layout::fact;
 use crate::output::{Failure, Report as _, plain};
+use faultlab_report::words::clip;
 
 /// The most bytes of a text as JSON writes it. The rest of a reply has less than 500.
 const MOST_BYTES: usize = 7_400;
@@ -76,7 +77,7 @@ fn pages(text: &str, most: usize) -> Vec<String> {
     let mut pages = Vec::new();
     let mut page = String::new();
     for line in text.lines() {
-        let line = clipped(line, LONGEST_LINE.min(most / 4 - 1)) + "\n";
+        let line = clip(line, LONGEST_LINE.min(most / 4 - 1)) + "\n";
         if size(&page) + size(&line) > most {
             pages.push(std::mem::take(&mut page));
         }

@@ -1,9 +1,9 @@
 //! The arguments of a call. One table for each tool gives both their JSON Schema and their checks.
 
 use crate::Result;
-use crate::layout::clipped;
 use crate::output::Failure;
 use crate::text::quoted;
+use faultlab_report::words::clip;
 use faultlab_scenario::help_for;
 use serde_json::{Map, Value, json};
 
@@ -75,7 +75,7 @@ impl Input {
     pub(super) fn check(&self, parameters: &[&Parameter]) -> Result<()> {
         let names = || parameters.iter().map(|parameter| parameter.name);
         if let Some(unknown) = self.0.keys().find(|given| names().all(|name| name != *given)) {
-            let unknown = clipped(unknown, 80);
+            let unknown = clip(unknown, 80);
             let message = format!("this tool has no argument `{unknown}`");
             return Err(Failure::input(message, help_for("arguments", &unknown, names())));
         }
@@ -110,7 +110,7 @@ impl Input {
         parse: impl FnOnce(&str) -> std::result::Result<T, String>,
     ) -> Result<Option<T>> {
         let Some(text) = self.text(name) else { return Ok(None) };
-        let message = |why| format!("`{name}` cannot be `{}`: {why}", clipped(text, 80));
+        let message = |why| format!("`{name}` cannot be `{}`: {why}", clip(text, 80));
         parse(text).map(Some).map_err(|why| Failure::input(message(why), "correct the argument, or leave it out"))
     }
 

@@ -5,7 +5,7 @@
 use super::input::Input;
 use super::lines::{MOST_BYTES, Unreadable};
 use super::tools::{self, TOOLS, Tool};
-use crate::layout::clipped;
+use faultlab_report::words::clip;
 use faultlab_scenario::help_for;
 use serde_json::{Value, json};
 
@@ -101,7 +101,7 @@ impl Session {
             }
             "tools/call" => return call(request, params),
             _ => {
-                let message = format!("there is no method `{}`: use tools/list and tools/call", clipped(method, 80));
+                let message = format!("there is no method `{}`: use tools/list and tools/call", clip(method, 80));
                 request.error(METHOD_NOT_FOUND, &message)
             }
         };
@@ -115,7 +115,7 @@ impl Session {
             None if self.is_initialized => Ok(false),
             Some(revision) if !REVISIONS.contains(&revision) => {
                 let mut refusal = refuse(UNSUPPORTED_REVISION, "Unsupported protocol version");
-                refusal["error"]["data"] = json!({ "supported": REVISIONS, "requested": clipped(revision, 80) });
+                refusal["error"]["data"] = json!({ "supported": REVISIONS, "requested": clip(revision, 80) });
                 Err(refusal)
             }
             Some(_) if meta[CAPABILITIES].is_object() => Ok(true),
@@ -128,7 +128,7 @@ impl Session {
 }
 
 fn call(request: Request, params: &Value) -> Result<Asked, Value> {
-    let name = clipped(params["name"].as_str().unwrap_or_default(), 80);
+    let name = clip(params["name"].as_str().unwrap_or_default(), 80);
     let Some(tool) = TOOLS.iter().find(|tool| tool.name == name) else {
         let help = help_for("tools", &name, TOOLS.iter().map(|tool| tool.name));
         return Err(request.error(INVALID_PARAMS, &format!("there is no tool `{name}`: {help}")));

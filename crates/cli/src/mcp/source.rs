@@ -11,6 +11,7 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use faultlab_core::engine::digest::Digest;
 use faultlab_ops::{Limits, Loaded, Source};
 use faultlab_scenario::{Class, RunReport};
+use faultlab_search::explore::parallel;
 use flate2::{Compression, write::ZlibEncoder};
 use std::collections::VecDeque;
 use std::io::Write as _;
@@ -51,7 +52,7 @@ fn kept(name: &str) -> Option<String> {
 /// The limits of the playground, so that a link gives the same run, but with all cores.
 pub(super) fn limits() -> Limits {
     let mut limits = faultlab_api::Limits::default().of_operations();
-    limits.threads = Limits::default().threads;
+    limits.threads = parallel::cores();
     limits
 }
 

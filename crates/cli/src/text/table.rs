@@ -3,11 +3,12 @@
 use super::columns::{Column, columns, fit};
 use super::{causes, setting, verdict};
 use crate::files;
-use crate::layout::{self, Columns, clipped, one_line, wrapped};
+use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::{PropertyStatus, Verdict};
 use faultlab_core::sim::Remark;
+use faultlab_report::words::clip;
 use faultlab_scenario::{RunReport, Status};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -139,7 +140,7 @@ impl<'a> Table<'a> {
         let changes = self.file.as_ref().zip(files::name_of(path)).map(|(file, name)| setting::changes(file, name));
         if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
             let room = layout::width() - INDENT.len() - 2;
-            notes.push(format!("  {}", styled(DIM, &clipped(&one_line(&changes.join(", ")), room))));
+            notes.push(format!("  {}", styled(DIM, &clip(&one_line(&changes.join(", ")), room))));
         }
         let expected: Vec<(&str, String)> = broken_as_expected(report).collect();
         if let Some((first, seen)) = expected.first() {

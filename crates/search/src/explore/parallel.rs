@@ -7,7 +7,7 @@ use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedMap;
 use std::ops::{ControlFlow, Range};
 use std::panic::{self, AssertUnwindSafe};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 
 /// How many results for each thread may wait for an earlier one. This bounds the memory of a sweep.
@@ -19,9 +19,16 @@ pub type Work<'a, T> = &'a (dyn Fn(u64) -> T + Sync);
 /// Takes the result of a number, and decides whether to go on.
 pub type Hear<'a, T> = &'a mut dyn FnMut(u64, T) -> ControlFlow<()>;
 
+/// What a listener answers if the work is over, or not.
+pub fn stop_if(is_over: bool) -> ControlFlow<()> {
+    if is_over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+}
+
 /// How many threads can run at once. In WebAssembly that is one.
 pub fn cores() -> usize {
-    thread::available_parallelism().map_or(1, usize::from)
+    // Linux reads several files to answer.
+    static CORES: OnceLock<usize> = OnceLock::new();
+    *CORES.get_or_init(|| thread::available_parallelism().map_or(1, usize::from))
 }
 
 /// The results of `work` for the numbers below `count`.
@@ -39,7 +46,25 @@ pub fn in_order<T: Send>(numbers: Range<u64>, jobs: usize, work: Work<T>, hear: 
     Pool::new(numbers, jobs, work, |_| false).run(jobs, hear)
 }
 
-/// The same for a search that ends at its first hit, so that tasks after a hit are wasted. It begins with two threads, and adds one with
+/// Does the tasks for the numbers below `count` until `hear` fails.
+///
+/// # Errors
+/// The first error of `hear`.
+pub fn try_each<T: Send, E>(
+    count: usize,
+    jobs: usize,
+    work: &(dyn Fn(usize) -> T + Sync),
+    hear: &mut dyn FnMut(usize, T) -> Result<(), E>,
+) -> Result<(), E> {
+    let mut heard = Ok(());
+    let _ = in_order(0..count as u64, jobs, &|number| work(number as usize), &mut |number, result| {
+        heard = hear(number as usize, result);
+        stop_if(heard.is_err())
+    });
+    heard
+}
+
+/// [`in_order`] for a search that ends at its first hit, so that tasks after a hit are wasted. It begins with two threads, and adds one with
 /// each miss.
 pub fn until_hit<T: Send>(numbers: Range<u64>, jobs: usize, work: Work<T>, is_hit: fn(&T) -> bool, hear: Hear<T>) {
     let _ = Pool::new(numbers, jobs, work, is_hit).run(2, hear);
@@ -176,7 +201,7 @@ mod tests {
             let work = |number| if number <= 40 { number } else { panic::resume_unwind(Box::new(())) };
             until_hit(3..u64::MAX, jobs, &work, |number| *number == 40, &mut |number, _| {
                 heard.push(number);
-                if number == 40 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+                stop_if(number == 40)
             });
             assert!(heard.into_iter().eq(3..=40));
         }

@@ -1,7 +1,7 @@
 //! `validate`, `run`, `sweep` and `shrink`.
 
 use super::Call;
-use crate::layout::{clipped, one_line};
+use crate::layout::one_line;
 use crate::mcp::answer::Answer;
 use crate::mcp::source::{self, attest, command};
 use crate::numbers::{count, thousands};
@@ -13,6 +13,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
 use faultlab_ops::sweep::Swept;
 use faultlab_ops::{self as ops, Loaded};
+use faultlab_report::words::clip;
 use faultlab_scenario::RunReport;
 use faultlab_search::explore::tally::Verdicts;
 use std::cmp::Reverse;
@@ -57,7 +58,7 @@ pub(super) fn run(call: &Call) -> Result<Answer> {
 }
 
 fn variants(loaded: &Loaded) -> String {
-    clipped(&loaded.variants().join("; "), 400)
+    clip(&loaded.variants().join("; "), 400)
 }
 
 fn simulate(call: &Call, loaded: &Loaded, trace: bool) -> Result<RunReport> {
