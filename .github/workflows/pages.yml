@@ -25,7 +25,7 @@ jobs:
         with:
           path: target/modules
           key: modules-${{ hashFiles('Cargo.*', 'build.rs', '.cargo/**', 'crates/**', 'src/**', 'lessons/**', 'book/modules/**') }}
-      - run: book/modules/build
+      - run: sudo apt-get update && sudo apt-get install --yes binaryen && book/modules/build
         if: steps.modules.outputs.cache-hit != 'true'
       - run: book/build
       - name: Every scenario has its recorded digest in WebAssembly
