@@ -2,7 +2,7 @@
 
 use crate::patterns;
 use crate::scenario::AnyPattern;
-use faultlab_cli::Build;
+use faultlab_cli::{Build, Texts};
 use faultlab_lessons::folder::Files;
 use faultlab_lessons::lab::Console;
 use std::process::ExitCode;
@@ -12,13 +12,13 @@ pub use faultlab_cli::carry;
 
 /// Runs the command with the arguments of this process.
 pub fn main() -> ExitCode {
-    run(None, &[])
+    run(None, Vec::new, Vec::new)
 }
 
-/// The same for Faultlab's own program, whose `explain` also knows the files of the book's catalogue.
+/// The same for Faultlab's own program, whose `explain` also knows the files of the book's catalogue and their translations.
 #[doc(hidden)]
-pub fn main_with_book(book: Vec<(String, &'static str)>) -> ExitCode {
-    run(None, book.leak())
+pub fn main_with_book(book: fn() -> Texts, chinese: fn() -> Texts) -> ExitCode {
+    run(None, book, chinese)
 }
 
 /// Runs the command for a program that has patterns of its own, beside those of Faultlab.
@@ -33,13 +33,13 @@ pub fn main_with_book(book: Vec<(String, &'static str)>) -> ExitCode {
 /// `cargo run -- run FILE` then runs a scenario of `MyStore`, and `sweep`, `shrink`, `explain` and all other commands know it too.
 /// `faultlab new` writes a crate that has this.
 pub fn main_with(patterns: &'static [&'static dyn AnyPattern]) -> ExitCode {
-    run(Some(patterns), &[])
+    run(Some(patterns), Vec::new, Vec::new)
 }
 
-fn run(own: Option<&'static [&'static dyn AnyPattern]>, book: &'static [(String, &'static str)]) -> ExitCode {
+fn run(own: Option<&'static [&'static dyn AnyPattern]>, book: fn() -> Texts, chinese: fn() -> Texts) -> ExitCode {
     let lab = |words| {
         let chinese = || faultlab_cli::chinese().map(String::from).collect();
         faultlab_lessons::lab::run(words, &Files::Embedded, &Console::new("faultlab lab").with_chinese(chinese))
     };
-    faultlab_cli::main(Build { groups: patterns::GROUPS, own, source: env!("CARGO_MANIFEST_DIR"), book, lab })
+    faultlab_cli::main(Build { groups: patterns::GROUPS, own, source: env!("CARGO_MANIFEST_DIR"), book, chinese, lab })
 }

@@ -21,7 +21,7 @@ fn an_empty_folder_has_all_scenarios_of_the_repository() {
     carried.sort();
     let mut there = there;
     there.sort();
-    assert_eq!(carried, there, "src/main.rs has a line for each folder of scenarios");
+    assert_eq!(carried, there, "Cargo notices no new file: touch src/main.rs");
 }
 
 #[test]

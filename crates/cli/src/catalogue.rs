@@ -5,6 +5,9 @@ use faultlab_search::explore::mix::Mix;
 use std::ffi::OsString;
 use std::sync::OnceLock;
 
+/// The names of files, and what they say.
+pub type Texts = Vec<(String, &'static str)>;
+
 /// What a program with the command was built from.
 #[derive(Clone, Copy)]
 pub struct Build {
@@ -14,8 +17,10 @@ pub struct Build {
     pub own: Option<&'static Catalogue>,
     /// The folder in which the package `faultlab` was compiled.
     pub source: &'static str,
-    /// The files of the book's catalogue, by names such as `saga/page.toml`, and its translations.
-    pub book: &'static [(String, &'static str)],
+    /// Unpacks the files of the book's catalogue, by names such as `saga/page.toml`. Few commands need them.
+    pub book: fn() -> Texts,
+    /// Unpacks the Chinese translations.
+    pub chinese: fn() -> Texts,
     /// Runs the lab with the words after `lab`, and returns its exit code.
     pub lab: fn(Vec<OsString>) -> u8,
 }
@@ -53,9 +58,16 @@ pub(super) fn build() -> Build {
     known().build
 }
 
+/// The files of the book's catalogue.
+pub(super) fn book() -> &'static Texts {
+    static BOOK: OnceLock<Texts> = OnceLock::new();
+    BOOK.get_or_init(build().book)
+}
+
 /// The texts of the gettext files that the program carries.
 pub fn chinese() -> impl Iterator<Item = &'static str> {
-    build().book.iter().filter(|(name, _)| name.starts_with("zh-CN/") && name.ends_with(".po")).map(|(_, text)| *text)
+    static CHINESE: OnceLock<Texts> = OnceLock::new();
+    CHINESE.get_or_init(build().chinese).iter().filter(|(name, _)| name.ends_with(".po")).map(|(_, text)| *text)
 }
 
 /// Every pattern.

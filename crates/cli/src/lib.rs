@@ -61,7 +61,7 @@ use files::changes::WithChanges;
 use output::{Failure, Report as _};
 use std::process::ExitCode;
 
-pub use catalogue::{Build, chinese};
+pub use catalogue::{Build, Texts, chinese};
 
 /// Simulate distributed systems, find what breaks, and see why.
 ///

@@ -79,7 +79,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 /// The challenges of the book, the easy ones first.
 fn all() -> super::Result<Vec<Entry>> {
     let mut all = Vec::new();
-    for (path, text) in catalogue::build().book {
+    for (path, text) in catalogue::book() {
         let Some(name) = path.strip_prefix("challenges/").and_then(|file| file.strip_suffix(".toml")) else { continue };
         let challenge = Challenge::read(path, text).map_err(mistakes)?;
         all.push(Entry { name, file: format!("{name}.toml").into(), challenge });

@@ -180,7 +180,7 @@ impl<'b> Entry<'b> {
 }
 
 fn file(name: &str) -> Option<&'static str> {
-    catalogue::build().book.iter().find(|(known, _)| known == name).map(|(_, text)| *text)
+    catalogue::book().iter().find(|(known, _)| known == name).map(|(_, text)| *text)
 }
 
 /// The words that matter, in lower case and without their endings.
