@@ -128,6 +128,16 @@ fn a_stage_is_short_on_a_fast_clock() {
 }
 
 #[test]
+fn a_stage_and_a_poll_are_long_on_a_slow_clock() {
+    let slow =
+        "clock = [{ node = 'all', drift = '-45%' }]\noperation = [{ at = '4s', client = 'c1', ask = 'Publish(Good)' }]";
+    let stages = "config = { stages = ['20%', '100%'], stage_time = '1s', stalls_after = '1s' }\n\
+        fault = [{ at = '1s', crash = 'app-2' }]";
+    passes("configuration", "15s", &format!("{stages}\n{slow}"));
+    passes("configuration", "60s", &format!("config = {{ follow = 'poll', poll_every = '10s' }}\n{slow}"));
+}
+
+#[test]
 fn a_tick_that_splits_every_vote_is_named() {
     let text = "title = 'Ticks'\npattern = 'raft'\nduration = '10s'\nconfig.tick = '2s'";
     let weak = scenario::load(patterns::ALL, "case.toml", text).unwrap().weak_settings();

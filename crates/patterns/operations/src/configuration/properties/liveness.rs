@@ -23,11 +23,13 @@ impl Watchman {
     pub(super) fn look_for_progress(&self, world: &World<Msg>, findings: &mut Findings) {
         let Some(healed) = world.fault_free_since().filter(|_| self.can_spread(world)) else { return };
         let delays = world.slowest().times(STEPS);
-        let in_touch = (healed + self.config.in_touch_within() + delays).max(self.in_touch(healed, world));
+        let in_touch =
+            (healed + world.on_slowest_clock(self.config.in_touch_within()) + delays).max(self.in_touch(healed, world));
         // An instance whose questions time out goes from server to server, also to those that are down.
         let wanders = is_repeated(world) || world.stats().note(TIMEOUTS.name) > 0 && !self.answers_in_time(world);
-        let detour = if wanders { in_touch.since(healed) + self.config.cycle() } else { Span::ZERO };
-        let arrives = self.config.known_within() + detour + delays;
+        let cycle = world.on_slowest_clock(self.config.cycle());
+        let detour = if wanders { in_touch.since(healed) + cycle } else { Span::ZERO };
+        let arrives = world.on_slowest_clock(self.config.known_within()) + detour + delays;
         if world.now() < in_touch + arrives {
             return;
         }
@@ -136,7 +138,7 @@ impl Watchman {
         let Some(stand) = self.account.stand(world.now()).filter(|it| it.stage < self.config.last_stage()) else {
             return;
         };
-        if world.now() > healed.max(stand.since) + self.config.stage_within() + delays {
+        if world.now() > healed.max(stand.since) + world.on_slowest_clock(self.config.stage_within()) + delays {
             let text = format!("stage {} has lasted since {}, and nothing goes wrong", stand.stage + 1, stand.since);
             findings.violated(&MOVING, text);
         }
