@@ -86,6 +86,8 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     asked("an-earlier-term", (5, Some(n1)), (n3, 4), false);
     asked("an-earlier-term", (5, None), (n3, 4), false);
     asked("an-earlier-term", (5, Some(n3)), (n3, 4), false);
+    asked("an-earlier-term", (5, Some(n1)), (n3, 3), false);
+    asked("an-earlier-term", (90, None), (n3, 1), false);
     asked("the-vote-is-free", (2, None), (n3, 2), true);
     asked("asks-again", (2, Some(n3)), (n3, 2), true);
 
@@ -96,8 +98,13 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
         cases.equal(case, given, "whether it wins", right, || part.wins(votes, servers));
     }
 
-    let table =
-        [("the-first-payment", 0, 1), ("the-same-leader", 4, 4), ("a-new-leader", 4, 5), ("an-old-leader", 5, 4)];
+    let table = [
+        ("the-first-payment", 0, 1),
+        ("the-same-leader", 4, 4),
+        ("a-new-leader", 4, 5),
+        ("an-old-leader", 5, 4),
+        ("an-old-leader", 90, 1),
+    ];
     for (case, last, term) in table {
         let given = match last {
             0 => "The bank has not paid yet, and the leader of term 1 wants to pay".to_owned(),
