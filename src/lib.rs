@@ -152,6 +152,20 @@ pub use faultlab_core::{actor, engine, protocol, sim};
 pub use faultlab_import as import;
 #[doc(inline)]
 pub use faultlab_kit::{self as kit, counters, planted_bugs, settings};
+/// What the command does, as functions that return typed results.
+///
+/// ```
+/// use faultlab::ops::{self, Control, Limits, Source};
+///
+/// let source = Source::new("raft.toml", "title = 'Raft'\npattern = 'raft'\nduration = '2s'");
+/// let loaded = ops::load(faultlab::patterns::ALL, source, &Limits::default())?;
+/// let mut options = ops::sweep::Options::default();
+/// options.seeds = 0..5;
+/// let swept = ops::sweep(&loaded, &options, &mut Control::default())?;
+/// assert!(swept.first_failure().is_none());
+/// # Ok::<(), ops::Error>(())
+/// ```
+///
 #[cfg(feature = "ops")]
 #[doc(inline)]
 pub use faultlab_ops as ops;

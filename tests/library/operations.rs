@@ -88,10 +88,16 @@ fn a_sweep_that_is_interrupted_and_continued_finds_what_a_whole_one_does() {
     });
     let part = ops::sweep(&lossy, &options, &mut until_seed_12).unwrap();
     assert_eq!((part.was_interrupted, part.tally.verdicts().seeds), (true, 7));
-    options.earlier = part.tally;
+    options.earlier = Some(part);
     let rest = ops::sweep(&lossy, &options, &mut limited(|limits| limits.threads = 3)).unwrap();
     assert_eq!((rest.was_interrupted, rest.summary()), (false, whole.summary()));
     assert_eq!(whole.verdict(), Verdict::Fail);
+
+    for (loaded, seeds) in [(&lossy, 6..25), (&lossy, 5..11), (&load(LOSSY, &["network.loss=0%"]), 5..25)] {
+        options.seeds = seeds;
+        let refused = ops::sweep(loaded, &options, &mut Control::default()).unwrap_err();
+        assert_eq!(refused.message(), "the earlier sweep is not the beginning of this one");
+    }
 }
 
 #[test]
@@ -112,6 +118,43 @@ fn limits_hold_for_a_scenario_that_was_loaded_without_them() {
     assert_eq!((report.end, report.verdict, report.stats.events), (End::EventLimit, Verdict::Unknown, 100));
     assert!(matches!(run(limited(|limits| limits.bytes = 10)), Err(Error::TooLarge(10))));
     assert_eq!(run(Control::default()).unwrap().verdict, Verdict::Pass);
+}
+
+#[test]
+fn no_variant_escapes_the_limit_of_events() {
+    for variant in ["{ limits = '' }", "{ limits.events = '' }", "{ limits.events = 5000 }"] {
+        let mut source = Source::new("test.toml", format!("{SHOP}[limits]\nevents = 50\n[variants]\na = {variant}"));
+        source.variant = Some("a".into());
+        let loaded = ops::load(patterns::ALL, source, &Limits::default()).unwrap();
+        let report = ops::run(&loaded, &Default::default(), &mut limited(|limits| limits.events = 100)).unwrap();
+        assert_eq!((report.end, report.stats.events), (End::EventLimit, 100), "{variant}");
+    }
+}
+
+#[test]
+fn a_search_that_a_limit_cuts_short_says_so_and_does_not_fail() {
+    let capacity = |shop: &Loaded, vary: Option<&str>, spare: u64| {
+        let events = ops::run(shop, &Default::default(), &mut Control::default()).unwrap().stats.events;
+        let mut options = ops::capacity::Options::default();
+        options.vary = vary.map(String::from);
+        ops::capacity(shop, &options, &mut limited(|limits| limits.events = events + spare)).unwrap()
+    };
+    let found = capacity(&load(SHOP, &[]), None, 10);
+    assert_eq!((found.healthy.median().is_none(), found.healthy.cut_short_at()), (true, Some(80_000)));
+
+    // A second worker would do, but it answers more requests, and that takes more events.
+    let overloaded = load(SHOP, &["workload.pace.rate=150/s"]);
+    let workers = Some("config.services.shop.workers");
+    assert_eq!(capacity(&overloaded, workers, 0).verdict(), Verdict::Unknown);
+    assert_eq!(capacity(&overloaded, workers, 100_000).verdict(), Verdict::Pass);
+}
+
+#[test]
+fn a_check_takes_any_number_of_threads() {
+    let mut options = exhaustive::Options::default();
+    options.jobs = usize::MAX;
+    options.depth = Some(2);
+    assert!(ops::check(&load(LOSSY, &[]), &options, &mut limited(|limits| limits.threads = usize::MAX)).is_ok());
 }
 
 /// Each of these would take hours.

@@ -134,12 +134,14 @@ fn one(arguments: &Arguments) -> super::Result {
     options.seeds = header.part();
     options.mix = Some(mix);
     options.fail_fast = arguments.fail_fast;
+    let mut earlier = Swept::begin(&loaded, &options);
     let (mut journal, left) =
-        Journal::open(&folder, &header, scenario, fresh, &mut |outcome| options.earlier.add(&outcome))?;
+        Journal::open(&folder, &header, scenario, fresh, &mut |outcome| earlier.tally.add(&outcome))?;
     if fresh {
         sweep_report::forget(&folder)?;
     }
-    let done = options.earlier.verdicts().seeds;
+    let done = earlier.tally.verdicts().seeds;
+    options.earlier = Some(earlier);
     let all = options.seeds.end - options.seeds.start;
     assert_eq!(done + (left.end - left.start), all, "a journal has the first seeds of its part, without a gap");
     if done > 0 {

@@ -28,14 +28,11 @@ fn apply(file: &mut Value, change: &str) -> Result<(), String> {
     let parsed = toml::from_str::<Table>(&format!("it = {value}")).ok().and_then(|mut one| one.remove("it"));
     let value = parsed.unwrap_or_else(|| Value::String(value.trim().into()));
     let is_removal = value.as_str() == Some("");
-    // A variant that has its own value would undo the change. In a variant, an empty text removes a setting.
     let mut is_in_variant = false;
     let variants = file.get_mut("variants").and_then(Value::as_table_mut);
     for (_, variant) in variants.into_iter().flatten() {
-        if let Some(own) = find(variant, &keys) {
-            *own = value.clone();
-            is_in_variant = true;
-        }
+        is_in_variant |= find(variant, &keys).is_some();
+        apply_in_variant(variant, &keys, &value, is_removal);
     }
     if !is_removal {
         return put(file, &keys, value);
@@ -43,6 +40,20 @@ fn apply(file: &mut Value, change: &str) -> Result<(), String> {
     match remove(file, &keys).is_some() || is_in_variant {
         true => Ok(()),
         false => Err("the file does not say it, so it cannot be taken out".into()),
+    }
+}
+
+/// A variant would undo a change if it has its own value, or its own list: that replaces the file's list whole.
+fn apply_in_variant(variant: &mut Value, keys: &[String], value: &Value, is_removal: bool) {
+    // At the top the empty text stays, since a variant may not be empty.
+    if is_removal && keys.len() > 1 {
+        remove(variant, keys);
+        return;
+    }
+    let has_own_list = (1..keys.len()).any(|outer| find(variant, &keys[..outer]).is_some_and(|own| own.is_array()));
+    if has_own_list || find(variant, keys).is_some() {
+        // A list that is too short has no item to change.
+        let _ = put(variant, keys, value.clone());
     }
 }
 
@@ -106,4 +117,37 @@ fn put(file: &mut Value, keys: &[String], value: Value) -> Result<(), String> {
     }
     *place = value;
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn variant_after(variant: &str, change: &str) -> Value {
+        let text = format!("fault = [{{ at = '1s' }}, {{ at = '2s' }}]\nvariants.a = {variant}");
+        table_of(&text, &[change.to_owned()]).unwrap()["variants"]["a"].clone()
+    }
+
+    #[test]
+    fn no_variant_undoes_a_change() {
+        for (before, change, after) in [
+            ("{ limits.events = 5 }", "limits.events=7", "{ limits.events = 7 }"),
+            ("{ limits.events = 5 }", "limits.events=", "{ limits = {} }"),
+            ("{ seed = 5 }", "seed=", "{ seed = '' }"),
+            ("{ fault = [{ at = '3s' }] }", "fault.0.for=1s", "{ fault = [{ at = '3s', for = '1s' }] }"),
+            ("{ fault = [{ at = '3s' }] }", "fault.0.at=", "{ fault = [{}] }"),
+            ("{ fault = [{ at = '3s' }] }", "fault.0=", "{ fault = [] }"),
+        ] {
+            assert_eq!(variant_after(before, change), after.parse().unwrap(), "{before} with {change}");
+        }
+    }
+
+    #[test]
+    fn a_change_brings_back_nothing_that_a_variant_removes() {
+        for (variant, change) in
+            [("{ config.breaker = '' }", "config.breaker.failures=5"), ("{ fault = [{ at = '3s' }] }", "fault.1.at=4s")]
+        {
+            assert_eq!(variant_after(variant, change), variant.parse().unwrap(), "{variant} with {change}");
+        }
+    }
 }

@@ -6,7 +6,10 @@ use faultlab_scenario::CheckReport;
 #[doc(no_inline)]
 pub use faultlab_check::exhaustive::Options;
 
-/// Tries every order of events within the bounds of the scenario's `[check]` table. Its seed, faults and latencies play no part.
+/// Tries every order of events within the bounds of the scenario's `[check]` table. Its faults and latencies play no part, nor does
+/// the seed of the source. Operations that the file does not list are drawn with the file's own seed.
+///
+/// The bounds stay as they are. To raise them step by step, as the command does for a file without `[check]`, set `raise_bounds`.
 ///
 /// A search can need more time and memory than there is. The callback hears of both states and bytes, and can end it.
 ///

@@ -8,15 +8,19 @@ use faultlab_search::explore::tally::Verdicts;
 use faultlab_search::explore::{parallel, shrink};
 use std::ops::ControlFlow;
 
+/// More threads gain nothing, and each needs memory.
+const MOST_THREADS: usize = 1_024;
+
 /// What an operation may use. The default allows all cores, and whatever the scenario asks for.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Limits {
-    /// The most threads, the calling one included.
+    /// The most threads, the calling one included. It counts as 1 at least and 1,024 at most.
     pub threads: usize,
     /// The most bytes of a scenario's text. A longer one is refused.
     pub bytes: usize,
-    /// The most events of a run, whatever its file says. Then the run stops, and its verdict is unknown.
+    /// The most events of a run, whatever its file says. Then the run stops, and its verdict is unknown. `check`, `judge` and
+    /// `import` make no runs.
     pub events: u64,
     /// Whether a scenario may have the pattern `process`, which starts programs.
     pub allows_programs: bool,
@@ -32,7 +36,8 @@ impl Default for Limits {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Progress<'a> {
-    /// `run`, `impact` and `capacity` count runs, `import` files, and `judge` isolation levels.
+    /// `run`, `impact` and `capacity` count runs, `import` files, and `judge` isolation levels. None of them reports within a
+    /// step, and `capacity` reports only after each search.
     #[non_exhaustive]
     Steps {
         /// How many are done.
@@ -72,7 +77,8 @@ impl<'a> Control<'a> {
     /// The same with these limits.
     #[must_use]
     pub fn with_limits(self, limits: Limits) -> Self {
-        Self { limits, ..self }
+        let threads = limits.threads.clamp(1, MOST_THREADS);
+        Self { limits: Limits { threads, ..limits }, ..self }
     }
 
     /// The same with this token. Once it is cancelled, the operation stops in the middle of its runs and returns [`Error::Cancelled`].

@@ -14,8 +14,8 @@
 //! The first six take a scenario that [`load()`] has read. Each operation also takes its `Options`, and a [`Control`] with the [`Limits`], a
 //! callback for the [`Progress`] and a [`Cancellation`] token. It returns a typed result, or an [`Error`] with a cause and a cure.
 //!
-//! No operation prints, writes a file or looks at a clock. To limit its time, look at the clock in the callback, or cancel the token from
-//! another thread. Results do not depend on the number of threads.
+//! No operation prints, writes a file or looks at a clock. To limit its time, cancel the token from another thread. `sweep`, `shrink` and
+//! `check` can also be ended by the callback, and then return what they have found. Results do not depend on the number of threads.
 
 pub mod capacity;
 #[doc(hidden)]

@@ -145,9 +145,17 @@ impl Loaded {
         if i64::try_from(limits.events).is_err() || self.events() <= limits.events {
             return Ok(None);
         }
+        let lower = [format!("limits.events={}", limits.events)];
         let mut source = self.source.clone();
-        source.changes.push(format!("limits.events={}", limits.events));
-        load(&[self.pattern], source, &Limits { events: u64::MAX, ..*limits }).map(Some)
+        source.changes.extend_from_slice(&lower);
+        let mut bounded = load(&[self.pattern], source, &Limits { events: u64::MAX, ..*limits })?;
+        // No change reaches a variant that removes the whole table.
+        if bounded.events() > limits.events {
+            let table = changes::applied(bounded.scenario.document().0, &lower).map_err(Error::BadChange)?;
+            bounded.scenario = load_table(&[self.pattern], &self.source.name, &table, &lower)?.0;
+            bounded.events = OnceLock::from(limits.events);
+        }
+        Ok(Some(bounded))
     }
 
     fn events(&self) -> u64 {

@@ -1,6 +1,6 @@
 //! Many seeds of a scenario, each with settings and faults of its own.
 
-use crate::{Control, Loaded, Progress, Result};
+use crate::{Control, Error, Loaded, Progress, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::digest::Digest;
 use faultlab_search::explore::mix::Mix;
@@ -18,13 +18,13 @@ pub struct Options {
     pub mix: Option<Mix>,
     /// Whether the sweep ends at its first failure.
     pub fail_fast: bool,
-    /// To continue a sweep: what its first seeds came to. Those are not run again.
-    pub earlier: Tally,
+    /// A sweep to continue, whose seeds are not run again. It must have the same scenario, limit of events, mix and first seed.
+    pub earlier: Option<Swept>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { seeds: 0..1_000, mix: None, fail_fast: false, earlier: Tally::default() }
+        Self { seeds: 0..1_000, mix: None, fail_fast: false, earlier: None }
     }
 }
 
@@ -32,7 +32,8 @@ impl Default for Options {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Swept {
-    /// What broke and how often, and what was measured.
+    /// What broke and how often, and what was measured. It does not know of seeds that were left out, so take the
+    /// [`verdict`](Self::verdict) from here.
     pub tally: Tally,
     /// Whether the callback ended the sweep before its last seed or, with `fail_fast`, before its first failure.
     pub was_interrupted: bool,
@@ -40,6 +41,25 @@ pub struct Swept {
 }
 
 impl Swept {
+    /// The sweep before its first seed. To continue one whose outcomes you have stored, add them to its tally.
+    pub fn begin(loaded: &Loaded, options: &Options) -> Self {
+        let scenario = loaded.scenario();
+        let subject = Subject {
+            pattern: scenario.pattern().into(),
+            title: scenario.title().into(),
+            file_digest: format!("{:032x}", Digest::of(&scenario.document().text(&[]))),
+            mix: mix(loaded, options).to_string(),
+            order: loaded.source().orders.to_string(),
+            from: options.seeds.start,
+            seeds: options.seeds.end.saturating_sub(options.seeds.start),
+        };
+        Self { tally: Tally::default(), was_interrupted: true, subject }
+    }
+
+    fn is_beginning_of(&self, whole: &Subject) -> bool {
+        Subject { seeds: whole.seeds, ..self.subject.clone() } == *whole && self.tally.verdicts().seeds <= whole.seeds
+    }
+
     /// The verdict. It is no pass unless seeds were run, and none was left out.
     pub fn verdict(&self) -> Verdict {
         match self.tally.verdict() {
@@ -66,12 +86,12 @@ impl Swept {
 /// A sweep checks properties only, because bounds in `[expect]` apply to the unchanged file.
 ///
 /// # Errors
-/// If the limits forbid the scenario, or the token is cancelled.
+/// If the earlier sweep is not the beginning of this one, the limits forbid the scenario, or the token is cancelled.
 pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Swept> {
     control.perform_on(loaded, |loaded, control| {
         let Options { seeds, fail_fast, .. } = options;
         let scenario = loaded.scenario();
-        let mix = options.mix.unwrap_or_else(|| Mix::of(loaded.pattern()));
+        let mix = mix(loaded, options);
         let orders = loaded.source().orders;
         let sweep = Sweep { scenario, mix, orders, jobs: control.limits.threads };
         let next_seed = |tally: &Tally| seeds.start.saturating_add(tally.verdicts().seeds);
@@ -84,7 +104,14 @@ pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Resul
             control.report(Progress::Seed { seed, class: mix.class(seed), so_far: tally.verdicts() })
         };
 
-        let mut tally = options.earlier.clone();
+        let Swept { mut tally, subject, .. } = Swept::begin(loaded, options);
+        if let Some(earlier) = &options.earlier {
+            if !earlier.is_beginning_of(&subject) {
+                let help = "continue it with the same scenario, limits, mix and first seed, or begin anew";
+                return Err(Error::input("the earlier sweep is not the beginning of this one", help));
+            }
+            tally = earlier.tally.clone();
+        }
         if announce(&tally, control).is_continue() {
             sweep.run(next_seed(&tally)..seeds.end, &|| false, &mut |outcome| {
                 control.report(Progress::Outcome(&outcome))?;
@@ -92,16 +119,10 @@ pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Resul
                 announce(&tally, control)
             });
         }
-
-        let subject = Subject {
-            pattern: scenario.pattern().into(),
-            title: scenario.title().into(),
-            file_digest: format!("{:032x}", Digest::of(&scenario.document().text(&[]))),
-            mix: mix.to_string(),
-            order: orders.to_string(),
-            from: seeds.start,
-            seeds: seeds.end.saturating_sub(seeds.start),
-        };
         Ok(Swept { was_interrupted: !is_over(&tally), tally, subject })
     })
+}
+
+fn mix(loaded: &Loaded, options: &Options) -> Mix {
+    options.mix.unwrap_or_else(|| Mix::of(loaded.pattern()))
 }

@@ -10,7 +10,7 @@ pub fn json(findings: &Capacity) -> Value {
         let (result, side) = match answer.edge() {
             Some(edge @ Edge::Between { .. }) => ("limit", edge.side()),
             Some(Edge::Always(_)) => ("always", None),
-            Some(Edge::Never(_)) => ("never", None),
+            Some(Edge::Never(_)) if !answer.is_unknown() => ("never", None),
             _ => ("unknown", None),
         };
         let seeds = answer
@@ -23,6 +23,7 @@ pub fn json(findings: &Capacity) -> Value {
             "limit": answer.median().map(|(limit, _)| limit),
             "limit_text": answer.median().map(|(limit, _)| unit.write(limit)),
             "interval": answer.interval(),
+            "cut_short_at": answer.cut_short_at(),
             "seeds": seeds.collect::<Vec<_>>(),
         })
     };

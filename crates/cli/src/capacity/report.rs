@@ -28,7 +28,8 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     if let Some((overload, answer)) = &findings.recovery {
         let Overload { peak, lasts, watched, .. } = overload;
         let method = format!("The load was {peak} for {lasts}, and the system had {watched} to recover.");
-        let lines = spread(answer, Unit::Millihertz).into_iter().chain([method]).collect();
+        let lines = [spread(answer, Unit::Millihertz), cut_short(answer, Unit::Millihertz), Some(method)];
+        let lines = lines.into_iter().flatten().collect();
         paragraph(format!("After an overload: {}", recovery(answer)), lines);
     }
     out.push('\n');
@@ -45,6 +46,7 @@ pub(super) fn limit(answer: &Answer, unit: Unit) -> String {
         }
         (Some((limit, _)), _) => format!("up to {}", unit.show(limit)),
         (None, Some(Edge::Always(_))) => format!("the objective holds {}", tried(answer, unit)),
+        (None, Some(_)) if answer.is_unknown() => format!("unknown; the objective fails {}", tried(answer, unit)),
         (None, Some(_)) => format!("the objective fails {}", tried(answer, unit)),
         (None, None) => "unknown, because the first run was stopped before its end".to_owned(),
     }
@@ -62,7 +64,9 @@ fn recovery(answer: &Answer) -> String {
         (None, Some(Edge::Always(rate))) => {
             format!("it recovers as soon as the load is back at {}", Unit::Millihertz.show(rate))
         }
-        (None, Some(Edge::Never(rate))) => format!("it does not recover, not even at {}", Unit::Millihertz.show(rate)),
+        (None, Some(Edge::Never(rate))) if !answer.is_unknown() => {
+            format!("it does not recover, not even at {}", Unit::Millihertz.show(rate))
+        }
         _ => "unknown, because the run was stopped before its end".to_owned(),
     }
 }
@@ -80,6 +84,13 @@ fn spread(answer: &Answer, unit: Unit) -> Option<String> {
         true => format!("{seeds} agree on it."),
         false => format!("That is the median of {seeds}, which found {} to {}.", unit.show(least), unit.show(most)),
     })
+}
+
+fn cut_short(answer: &Answer, unit: Unit) -> Option<String> {
+    let value = unit.show(answer.cut_short_at()?);
+    Some(format!(
+        "The search is incomplete: at {value} a run was stopped before its end. Shorten the duration, or raise limits.events."
+    ))
 }
 
 /// Each answer about the objective, with its name.
@@ -109,6 +120,7 @@ fn details(answer: &Answer, unit: Unit) -> Vec<String> {
             }
         }));
     }
+    lines.extend(cut_short(answer, unit));
     lines
 }
 

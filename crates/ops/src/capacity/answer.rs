@@ -38,6 +38,8 @@ pub struct Search {
     pub edge: Option<Edge>,
     /// Its runs, in the order in which they were made.
     pub trials: Vec<Trial>,
+    /// A value whose run was stopped before its end, as by the limit of events. It is no trial, and the search did not go beyond it.
+    pub cut_short_at: Option<u64>,
 }
 
 impl Search {
@@ -59,6 +61,19 @@ impl Answer {
     /// What the first search found.
     pub fn edge(&self) -> Option<Edge> {
         self.0[0].edge
+    }
+
+    /// A value at which a search could not go on: see [`Search::cut_short_at`].
+    pub fn cut_short_at(&self) -> Option<u64> {
+        self.0.iter().find_map(|search| search.cut_short_at)
+    }
+
+    /// Whether it is unknown if any value meets the condition.
+    pub fn is_unknown(&self) -> bool {
+        match self.edge() {
+            Some(Edge::Never(_)) => self.cut_short_at().is_some(),
+            edge => edge.is_none(),
+        }
     }
 
     /// The last value at which the condition held, for each seed that has one, in ascending order.

@@ -57,12 +57,13 @@ pub struct Capacity {
 }
 
 impl Capacity {
-    /// An objective that no value meets is violated.
+    /// An objective that no value meets is violated. A pass says that some value meets it, and not that a limit was found.
     pub fn verdict(&self) -> Verdict {
-        let edges: Vec<_> = self.faulty.iter().chain([&self.healthy]).map(Answer::edge).collect();
-        match edges.iter().any(|edge| matches!(edge, Some(Edge::Never(_)))) {
+        let answers = || self.faulty.iter().chain([&self.healthy]);
+        let fails = |answer: &Answer| matches!(answer.edge(), Some(Edge::Never(_))) && !answer.is_unknown();
+        match answers().any(fails) {
             true => Verdict::Fail,
-            false if edges.contains(&None) => Verdict::Unknown,
+            false if answers().any(Answer::is_unknown) => Verdict::Unknown,
             false => Verdict::Pass,
         }
     }

@@ -68,12 +68,17 @@ impl Searcher<'_, '_> {
 
 fn search(seed: u64, (start, step): (u64, u64), side: Option<Side>, attempt: Try) -> Search {
     let mut trials = Vec::new();
+    let mut cut_short_at = None;
     let edge = search::edge(start, step, side, &mut |value| {
         let (holds, report) = attempt(value, seed)?;
+        if report.end != End::Finished {
+            cut_short_at.get_or_insert(value);
+            return None;
+        }
         trials.push(Trial { value, report });
         Some(holds)
     });
-    Search { seed, edge, trials }
+    Search { seed, edge, trials, cut_short_at }
 }
 
 /// What of `[expect]` a run does not meet.
@@ -94,7 +99,7 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
     let run = scenario.run_with_graph(&RunOptions { seed: Some(seed), trace: false });
     let holds = unmet(&run).next().is_none();
     let is_too_quiet = setting.key.is_none() && value < setting.start && run.stats.invoked < FEWEST;
-    (run.end == End::Finished && !is_too_quiet).then_some((holds, run))
+    (run.end != End::Finished || !is_too_quiet).then_some((holds, run))
 }
 
 /// An overload for the first quarter of a run, and a lower rate after it.
@@ -131,6 +136,6 @@ impl Overload {
         let points = [(self.lasts, self.peak), (self.lasts + Span::from_millis(1), rate)];
         let run = self.subject.run(&[setting::curve(&points)], Some(seed)).ok()?;
         let recovers = self.normal.at(rate).recovery(&run, self.lasts).is_some();
-        (run.end == End::Finished).then_some((recovers, run))
+        Some((recovers, run))
     }
 }

@@ -94,5 +94,6 @@ fn import_all(
 }
 
 fn error(refusal: &Refusal) -> Error {
-    Error::input(refusal.to_string(), &refusal.help)
+    let message = if refusal.file.is_empty() { refusal.message.clone() } else { refusal.to_string() };
+    Error::input(message, &refusal.help)
 }

@@ -101,11 +101,13 @@ fn request(options: &Options) -> Result<Request> {
     request.initial.clone_from(&options.initial);
     request.history = options.keeps_history;
     let Some(level) = &options.isolation else { return Ok(request) };
-    request.with_level(level).ok_or_else(|| unknown_level(format!("there is no isolation level `{level}`")))
+    let unknown =
+        || Error::input(format!("there is no isolation level `{level}`"), format!("choose one of {}", level_names()));
+    request.with_level(level).ok_or_else(unknown)
 }
 
-fn unknown_level(message: String) -> Error {
-    Error::input(message, format!("choose one with --isolation: {}", Request::levels().collect::<Vec<_>>().join(", ")))
+fn level_names() -> String {
+    Request::levels().collect::<Vec<_>>().join(", ")
 }
 
 fn judge_text(
@@ -134,7 +136,7 @@ fn judge_text(
     if criterion == Some(Criterion::Isolation) {
         if let Some(unknown) = levels.iter().find(|level| at_level(level).is_none()) {
             let message = format!("{name}: the run names the level `{unknown}`, which Faultlab does not check");
-            return Err(unknown_level(message));
+            return Err(Error::input(message, format!("choose one with --isolation: {}", level_names())));
         }
         for (done, request) in (1..).zip(requests) {
             control.step(done, Some(levels.len()))?;
