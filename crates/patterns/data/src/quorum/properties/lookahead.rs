@@ -28,16 +28,30 @@ pub(in super::super) fn monitor(config: &Config) -> Lookahead<Msg> {
         let roots = (0..config.all_nodes()).map(Branch::root).map(|root| (root, server.trees.hash(root))).collect();
         let rests = fork.send(node, node, Msg::Hashes(roots)).is_empty();
         fork.demand(rests, &WORKS, node, "descend into a tree that equals its own")?;
-        if let Some((&client, &number)) = disk.refused.iter().next() {
-            let output = fork.send(client, node, Msg::Request { number, key: Key(0), write: None });
-            let refuses = output.messages().any(|it| matches!(it, Msg::Reply { reply: Reply::Unavailable, .. }));
-            fork.demand(refuses, &WORKS, node, "not refuse the copy of a request that it has refused")?;
-        }
-        match disk.objects.iter().find(|(_, object)| object.deleted_at().is_none() && !object.versions.is_empty()) {
-            Some((key, object)) => reads(fork, node, (*key, object), &config),
-            None => Ok(()),
-        }
+        let is_live = |object: &Object| object.deleted_at().is_none() && !object.versions.is_empty();
+        let Some((key, object)) = disk.objects.iter().find(|(_, object)| is_live(object)) else { return Ok(()) };
+        keeps_its_answer(fork.clone(), node, (*key, object), &config)?;
+        reads(fork, node, (*key, object), &config)
     })
+}
+
+/// Two writes each come twice, and no replica answers. A refusal promises that no copy of the write has an effect.
+fn keeps_its_answer(mut fork: Fork<Msg>, node: NodeId, (key, object): (Key, &Object), config: &Config) -> Ruling {
+    let refuses = |fork: &mut Fork<Msg>, number| {
+        let request = Msg::Request { number, key, write: Some(object.clone()) };
+        let output = fork.send(NodeId(config.all_nodes()), node, request);
+        output.messages().any(|message| matches!(message, Msg::Reply { reply: Reply::Unavailable, .. }))
+    };
+    let at_first = refuses(&mut fork, u64::MAX - 1);
+    fork.wait(config.suspect_after);
+    let later = refuses(&mut fork, u64::MAX - 1);
+    fork.demand(later == at_first, &WORKS, node, "refuse one copy of a write and pass on another")?;
+    if !refuses(&mut fork, u64::MAX) {
+        return Ok(());
+    }
+    fork.restart(node);
+    let still = refuses(&mut fork, u64::MAX);
+    fork.demand(still, &WORKS, node, "pass on a write that it has refused before a restart")
 }
 
 /// A client reads a key. The first server that answers lacks it, and the others have it.
