@@ -1,6 +1,6 @@
 //! From the text of a scenario, with a variant and changes, to a scenario that operations take.
 
-use crate::{Error, Limits, Result, changes};
+use crate::{Cancellation, Error, Limits, Result, changes};
 use faultlab_scenario::{AnyPattern, AnyScenario, Catalogue, Class, LimitsTable, Orders, Problem, nearest};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use toml::de::DeTable;
@@ -13,7 +13,8 @@ const PROCESS: &str = "process";
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Source {
-    /// The path of its file, for messages. Data files that the scenario names are read from the same folder.
+    /// The path of its file, for messages. The paths of data files that the scenario names begin at its folder, and may lead
+    /// to any CSV file that this process can read.
     pub name: String,
     /// What the file says.
     pub text: String,
@@ -63,9 +64,17 @@ pub struct Loaded {
 
 /// Reads a source with the pattern that it names. If it allows more events than `limits` do, one more change lowers them.
 ///
+/// To stop the reading from another thread, call this in the [`scope`](Cancellation::scope) of a token.
+///
 /// # Errors
 /// If the text has mistakes, a change or the variant does not fit it, or the limits forbid it.
 pub fn load(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<Loaded> {
+    let loaded = load_whole(patterns, source, limits);
+    // After a cancellation, the checks of the text may have been cut short.
+    if Cancellation::current().is_cancelled() { Err(Error::Cancelled) } else { loaded }
+}
+
+fn load_whole(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<Loaded> {
     check_size(&source, limits)?;
     if source.seed.is_some_and(|seed| i64::try_from(seed).is_err()) {
         return Err(Error::input("the seed is too large", format!("choose one from 0 to {}", i64::MAX)));

@@ -230,8 +230,10 @@ impl Server {
         let Settings { time, memory, .. } = self.settings;
         let Queue { running, waiting } = &mut self.queues[queue];
         let Some(running) = running else { return };
+        // Requests from a file can wait, unless a call does not stop at its limit.
+        let is_impatient = self.has_client || running.since.elapsed() > time * 2;
         // A call may wait a little longer than one other call can take. Clients give up after about a minute.
-        while self.has_client && waiting.front().is_some_and(|first| first.since.elapsed() > time + time / 5) {
+        while is_impatient && waiting.front().is_some_and(|first| first.since.elapsed() > time + time / 5) {
             waiting.pop_front().expect("there is a first one").open.close(Err(busy()));
         }
         let limit = if running.since.elapsed() > time {
@@ -261,7 +263,7 @@ impl Server {
         let call = Call { input, site: self.settings.site.clone(), search_until, cancellation: cancellation.clone() };
         let events = self.events.clone();
         let started = spawn(move || {
-            let answer = panic::catch_unwind(AssertUnwindSafe(|| tool.call(&call)));
+            let answer = panic::catch_unwind(AssertUnwindSafe(|| call.cancellation.scope(|| tool.call(&call))));
             let answer = answer.unwrap_or_else(|panic| Err(our_fault(&panic_text(&*panic))));
             let _ = events.send(Event::Done { queue, answer });
         });

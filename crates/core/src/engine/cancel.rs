@@ -35,7 +35,6 @@ impl Cancellation {
     }
 
     /// Does some work with this token as the current one. If it is cancelled meanwhile, the result is incomplete and must be discarded.
-    #[doc(hidden)]
     pub fn scope<T>(&self, work: impl FnOnce() -> T) -> T {
         let _outer = Restore(CURRENT.replace(self.clone()));
         work()

@@ -18,6 +18,7 @@ use super::spread::log_uniform;
 use super::table::FaultTable;
 use super::times::{MOST_FAULTS, begin_times, longest_wait};
 use crate::tables::select::Selector;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange};
 use faultlab_core::sim::fault::Targets;
@@ -126,10 +127,11 @@ impl NemesisTable {
         let own: Vec<Harm> = run.others.iter().flat_map(|fault| self.harm_of(fault, run)).collect();
         let mut harm = Vec::new();
         let mut at = self.from;
+        let cancellation = Cancellation::current();
         for ordinal in 0_u64.. {
             let mut rng = Stream::new(run.seed, Domain::Nemesis, ordinal);
             at = at + self.spread.draw(self.every, &mut rng);
-            if at >= end || faults.len() > MOST_FAULTS {
+            if at >= end || faults.len() > MOST_FAULTS || cancellation.is_cancelled() {
                 break;
             }
             let lasts = self.spread.draw(self.lasts, &mut rng).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));

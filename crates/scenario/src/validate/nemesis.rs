@@ -12,6 +12,9 @@ use faultlab_core::engine::trace::NodeInfo;
 /// Fewer gaps than this make more faults than a run takes.
 const SHORTEST_GAP: Span = Span::from_millis(1);
 
+/// A fault is drawn after each gap, even if there is no room for it. More gaps than this would take minutes.
+const MOST_GAPS: u64 = 100_000_000;
+
 /// What is wrong with the nemesis in this cluster.
 pub(super) fn problems(file: &Common, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let Some(nemesis) = &file.nemesis else { return };
@@ -66,6 +69,10 @@ fn times(nemesis: &NemesisTable, duration: Span, found: &mut Collector<'_>) {
         found.add(&["nemesis", "for"], "a fault of no length does nothing", "write such as for = \"10ms..2s\"");
     }
     let end = nemesis.end(duration);
+    if nemesis.every.min >= SHORTEST_GAP && end > nemesis.from + nemesis.every.max.times(MOST_GAPS) {
+        let message = "the nemesis would try to begin a fault more than 100 million times";
+        found.add(&["nemesis", "every"], message, "leave more time between faults, or run shorter");
+    }
     if nemesis.from >= end {
         let message = format!("the first fault may begin at {}, but all are over at {end}", nemesis.from);
         found.add(&["nemesis", "from"], message, "begin earlier, or set `until` later");
