@@ -101,6 +101,59 @@ fn a_sweep_that_is_interrupted_and_continued_finds_what_a_whole_one_does() {
 }
 
 #[test]
+fn stored_outcomes_continue_a_sweep_only_without_a_gap() {
+    let lossy = load(LOSSY, &[]);
+    let mut limits = Limits::default();
+    limits.events = 1_000_000;
+    let mut options = ops::sweep::Options::default();
+    options.seeds = 5..9;
+    let mut stored = Vec::new();
+    let mut storing = Control::default().with_limits(limits).with_progress(|progress| {
+        if let Progress::Outcome(outcome) = progress {
+            stored.push(outcome.clone());
+        }
+        ControlFlow::Continue(())
+    });
+    let whole = ops::sweep(&lossy, &options, &mut storing).unwrap();
+    drop(storing);
+
+    let mut earlier = ops::sweep::Swept::begin(&lossy, &options, &limits).unwrap();
+    let added = [1, 0, 0, 1].map(|number| earlier.add(&stored[number]).is_ok());
+    assert_eq!(added, [false, true, false, true]);
+    let mut resume = |earlier| {
+        options.earlier = Some(earlier);
+        ops::sweep(&lossy, &options, &mut Control::default().with_limits(limits))
+    };
+    assert_eq!(resume(earlier.clone()).unwrap().summary(), whole.summary());
+    earlier.tally.add(&stored[3]);
+    assert!(resume(earlier).is_err());
+}
+
+#[test]
+fn a_nemesis_that_would_draw_for_hours_is_refused_or_can_be_cancelled() {
+    let read = |duration| {
+        let text = format!(
+            "title = 'N'\npattern = 'echo'\nduration = '{duration}'\nnemesis = {{ kinds = ['crash'], every = '1ms' }}"
+        );
+        ops::load(patterns::ALL, Source::new("test.toml", text), &Limits::default()).err().unwrap()
+    };
+    assert!(read("1000h").message().contains("100 million times"));
+    let token = Cancellation::default();
+    token.cancel();
+    assert!(matches!(token.scope(|| read("30h")), Error::Cancelled));
+}
+
+#[test]
+fn a_setting_of_a_fault_is_searched_with_the_faults() {
+    let shop = load(SHOP, &["fault=[{ at = '1s', for = '2s', slow = { who = 'shop', work = 2 } }]"]);
+    let mut options = ops::capacity::Options::default();
+    options.vary = Some("fault.0.slow.work".into());
+    let found = ops::capacity(&shop, &options, &mut Control::default()).unwrap();
+    assert!(!found.healthy.is_unknown());
+    assert!(!found.faulty.unwrap().is_unknown());
+}
+
+#[test]
 fn a_run_that_fails_only_a_bound_is_not_said_to_pass() {
     let shrink = |changes| {
         ops::shrink(&load(SHOP, changes), &ops::shrink::Options::default(), &mut Control::default()).unwrap_err()

@@ -7,6 +7,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::sweep_report::{self, Explanation, Shown};
 use super::{Exit, catalogue, files, interrupt, programs, progress};
+use faultlab_ops::Limits;
 use faultlab_ops::sweep::{self, Swept};
 use faultlab_ops::{Loaded, Progress};
 use faultlab_programs::Scenario;
@@ -134,9 +135,9 @@ fn one(arguments: &Arguments) -> super::Result {
     options.seeds = header.part();
     options.mix = Some(mix);
     options.fail_fast = arguments.fail_fast;
-    let mut earlier = Swept::begin(&loaded, &options);
-    let (mut journal, left) =
-        Journal::open(&folder, &header, scenario, fresh, &mut |outcome| earlier.tally.add(&outcome))?;
+    let mut earlier = Swept::begin(&loaded, &options, &Limits::default())?;
+    let mut count = |outcome| earlier.add(&outcome).expect("a journal has its seeds in order");
+    let (mut journal, left) = Journal::open(&folder, &header, scenario, fresh, &mut count)?;
     if fresh {
         sweep_report::forget(&folder)?;
     }

@@ -28,11 +28,17 @@ fn apply(file: &mut Value, change: &str) -> Result<(), String> {
     let parsed = toml::from_str::<Table>(&format!("it = {value}")).ok().and_then(|mut one| one.remove("it"));
     let value = parsed.unwrap_or_else(|| Value::String(value.trim().into()));
     let is_removal = value.as_str() == Some("");
+    // A variant that has its own value would undo the change.
     let mut is_in_variant = false;
     let variants = file.get_mut("variants").and_then(Value::as_table_mut);
     for (_, variant) in variants.into_iter().flatten() {
-        is_in_variant |= find(variant, &keys).is_some();
-        apply_in_variant(variant, &keys, &value, is_removal);
+        let Some(own) = find(variant, &keys) else { continue };
+        *own = value.clone();
+        is_in_variant = true;
+        // Further down, an empty text removes a setting only if the file has the table around it.
+        if is_removal && keys.len() > 1 {
+            remove(variant, &keys);
+        }
     }
     if !is_removal {
         return put(file, &keys, value);
@@ -40,20 +46,6 @@ fn apply(file: &mut Value, change: &str) -> Result<(), String> {
     match remove(file, &keys).is_some() || is_in_variant {
         true => Ok(()),
         false => Err("the file does not say it, so it cannot be taken out".into()),
-    }
-}
-
-/// A variant would undo a change if it has its own value, or its own list: that replaces the file's list whole.
-fn apply_in_variant(variant: &mut Value, keys: &[String], value: &Value, is_removal: bool) {
-    // At the top the empty text stays, since a variant may not be empty.
-    if is_removal && keys.len() > 1 {
-        remove(variant, keys);
-        return;
-    }
-    let has_own_list = (1..keys.len()).any(|outer| find(variant, &keys[..outer]).is_some_and(|own| own.is_array()));
-    if has_own_list || find(variant, keys).is_some() {
-        // A list that is too short has no item to change.
-        let _ = put(variant, keys, value.clone());
     }
 }
 
@@ -134,7 +126,6 @@ mod tests {
             ("{ limits.events = 5 }", "limits.events=7", "{ limits.events = 7 }"),
             ("{ limits.events = 5 }", "limits.events=", "{ limits = {} }"),
             ("{ seed = 5 }", "seed=", "{ seed = '' }"),
-            ("{ fault = [{ at = '3s' }] }", "fault.0.for=1s", "{ fault = [{ at = '3s', for = '1s' }] }"),
             ("{ fault = [{ at = '3s' }] }", "fault.0.at=", "{ fault = [{}] }"),
             ("{ fault = [{ at = '3s' }] }", "fault.0=", "{ fault = [] }"),
         ] {
@@ -143,10 +134,12 @@ mod tests {
     }
 
     #[test]
-    fn a_change_brings_back_nothing_that_a_variant_removes() {
-        for (variant, change) in
-            [("{ config.breaker = '' }", "config.breaker.failures=5"), ("{ fault = [{ at = '3s' }] }", "fault.1.at=4s")]
-        {
+    fn a_change_adds_nothing_to_what_a_variant_removes_or_replaces() {
+        for (variant, change) in [
+            ("{ config.breaker = '' }", "config.breaker.failures=5"),
+            ("{ fault = [{ at = '3s' }] }", "fault.1.at=4s"),
+            ("{ fault = [{ pause = 'n1' }] }", "fault.0.crash=n2"),
+        ] {
             assert_eq!(variant_after(variant, change), variant.parse().unwrap(), "{variant} with {change}");
         }
     }

@@ -17,7 +17,7 @@ const MOST_THREADS: usize = 1_024;
 pub struct Limits {
     /// The most threads, the calling one included. It counts as 1 at least and 1,024 at most.
     pub threads: usize,
-    /// The most bytes of a scenario's text. A longer one is refused.
+    /// The most bytes of a scenario's text. A longer one is refused. Changes and data files do not count.
     pub bytes: usize,
     /// The most events of a run, whatever its file says. Then the run stops, and its verdict is unknown. `check`, `judge` and
     /// `import` make no runs.
@@ -89,8 +89,8 @@ impl<'a> Control<'a> {
 
     /// The same with a callback, which is called on the calling thread.
     ///
-    /// If it breaks, `sweep`, `shrink` and `check` return what they have found, and say that it is incomplete. The other operations have no
-    /// partial result, and return [`Error::Cancelled`].
+    /// If it breaks, `sweep`, `shrink` and `check` return what they have found, and say that it is incomplete. A `check` that raises its
+    /// bounds answers for the last bounds that it has completed. The other operations have no partial result, and return [`Error::Cancelled`].
     #[must_use]
     pub fn with_progress(self, callback: impl FnMut(Progress<'_>) -> ControlFlow<()> + 'a) -> Self {
         Self { callback: Some(Box::new(callback)), ..self }

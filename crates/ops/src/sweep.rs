@@ -1,9 +1,10 @@
 //! Many seeds of a scenario, each with settings and faults of its own.
 
-use crate::{Control, Error, Loaded, Progress, Result};
+use crate::{Control, Error, Limits, Loaded, Progress, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::digest::Digest;
 use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
 use faultlab_search::explore::sweep::Sweep;
 use faultlab_search::explore::tally::{Example, Subject, Summary, Tally};
 use std::ops::{ControlFlow, Range};
@@ -38,12 +39,18 @@ pub struct Swept {
     /// Whether the callback ended the sweep before its last seed or, with `fail_fast`, before its first failure.
     pub was_interrupted: bool,
     subject: Subject,
+    /// How many seeds are known to be the first ones. A caller can add others to the tally.
+    done: u64,
 }
 
 impl Swept {
-    /// The sweep before its first seed. To continue one whose outcomes you have stored, add them to its tally.
-    pub fn begin(loaded: &Loaded, options: &Options) -> Self {
-        let scenario = loaded.scenario();
+    /// The sweep before its first seed. To continue one whose outcomes you have stored, [`add`](Self::add) them.
+    ///
+    /// # Errors
+    /// If the limits forbid the scenario.
+    pub fn begin(loaded: &Loaded, options: &Options, limits: &Limits) -> Result<Self> {
+        let bounded = loaded.bounded(limits)?;
+        let scenario = bounded.as_ref().unwrap_or(loaded).scenario();
         let subject = Subject {
             pattern: scenario.pattern().into(),
             title: scenario.title().into(),
@@ -53,11 +60,27 @@ impl Swept {
             from: options.seeds.start,
             seeds: options.seeds.end.saturating_sub(options.seeds.start),
         };
-        Self { tally: Tally::default(), was_interrupted: true, subject }
+        Ok(Self { tally: Tally::default(), was_interrupted: true, subject, done: 0 })
+    }
+
+    /// Counts a stored outcome. It does not tell of which scenario it is, so you vouch for that.
+    ///
+    /// # Errors
+    /// If it is not of the next seed.
+    pub fn add(&mut self, outcome: &Outcome) -> Result<()> {
+        let next = self.subject.from.saturating_add(self.done);
+        if outcome.seed != next {
+            let message = format!("this outcome is of seed {}, where seed {next} should follow", outcome.seed);
+            return Err(Error::input(message, "continue the sweep without it, and without those after it"));
+        }
+        self.tally.add(outcome);
+        self.done += 1;
+        Ok(())
     }
 
     fn is_beginning_of(&self, whole: &Subject) -> bool {
-        Subject { seeds: whole.seeds, ..self.subject.clone() } == *whole && self.tally.verdicts().seeds <= whole.seeds
+        let is_same = Subject { seeds: whole.seeds, ..self.subject.clone() } == *whole;
+        is_same && self.done == self.tally.verdicts().seeds && self.done <= whole.seeds
     }
 
     /// The verdict. It is no pass unless seeds were run, and none was left out.
@@ -104,7 +127,7 @@ pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Resul
             control.report(Progress::Seed { seed, class: mix.class(seed), so_far: tally.verdicts() })
         };
 
-        let Swept { mut tally, subject, .. } = Swept::begin(loaded, options);
+        let Swept { mut tally, subject, .. } = Swept::begin(loaded, options, &control.limits)?;
         if let Some(earlier) = &options.earlier {
             if !earlier.is_beginning_of(&subject) {
                 let help = "continue it with the same scenario, limits, mix and first seed, or begin anew";
@@ -119,7 +142,7 @@ pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Resul
                 announce(&tally, control)
             });
         }
-        Ok(Swept { was_interrupted: !is_over(&tally), tally, subject })
+        Ok(Swept { was_interrupted: !is_over(&tally), done: tally.verdicts().seeds, tally, subject })
     })
 }
 

@@ -85,6 +85,7 @@ pub(super) fn recovery(row: &Row) -> String {
     match row.losses().iter().filter_map(|loss| loss.recovery).max() {
         _ if lasting.len() == Fault::ALL.len() => "none".to_owned(),
         _ if !lasting.is_empty() => format!("none after {}", lasting.join(", ")),
+        _ if row.losses().iter().any(|loss| !loss.is_complete) => "?".to_owned(),
         Some(Span::ZERO) => "at once".to_owned(),
         Some(slowest) => short(slowest),
         None => "?".to_owned(),

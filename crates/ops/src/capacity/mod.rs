@@ -14,7 +14,7 @@ pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
 use crate::what_if::{SERVICES, Subject};
-use crate::{Control, Error, Loaded, Result};
+use crate::{Control, Error, Loaded, Result, changes};
 use faultlab_check::Verdict;
 use faultlab_core::sim::End;
 use faultlab_scenario::RunReport;
@@ -106,7 +106,13 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         let mut searcher = Searcher { seeds, runs: 0, control };
         let has_faults = FAULTS.iter().any(|table| faulty.written.contains_key(*table));
         let side = setting.key.is_none().then_some(Side::Below);
-        let without = |value, seed| question::objective(&healthy, &setting, value, seed);
+        let table = setting.key.as_deref().and_then(changes::keys).and_then(|keys| keys.into_iter().next());
+        let is_of_faults = table.is_some_and(|table| FAULTS.contains(&&*table));
+        let without = |value, seed| match is_of_faults {
+            // Without faults no value makes a difference, and only the first seed is asked for.
+            true => Some((question::unmet(&written).next().is_none(), written.clone())),
+            false => question::objective(&healthy, &setting, value, seed),
+        };
         let with = |value, seed| question::objective(&faulty, &setting, value, seed);
         let mut questions = vec![Question { start: setting.start, side, attempt: &without }];
         questions.extend(has_faults.then_some(Question { start: setting.start, side, attempt: &with }));
