@@ -35,7 +35,7 @@ jobs:
           python-version: "3.12"
       - run: |
           python -m pip install 'maturin[zig]>=1.8,<2'
-          maturin build --release --out dist ${{ matrix.options }}
+          maturin build --profile fast --out dist ${{ matrix.options }}
         if: runner.os == 'Windows'
       - run: |
           rustup component add llvm-tools
