@@ -166,6 +166,8 @@ fn a_sweep_does_not_go_on_with_changed_code() {
 #[test]
 fn an_interrupted_sweep_says_that_the_verdict_is_unknown() {
     let place = Place::with(&[("correct.toml", CORRECT)]);
+    place.command(&["sweep", "correct.toml", "--seeds", "2"]).output().unwrap();
+    assert!(place.path("out/raft/correct/sweep/summary.json").exists());
     let mut command = place.command(&["sweep", "correct.toml", "--seeds", "1000000", "--quiet"]);
     let child = command.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped()).spawn().unwrap();
     let path = place.path("out/raft/correct/sweep/sweep.jsonl");

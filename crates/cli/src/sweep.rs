@@ -138,7 +138,8 @@ fn one(arguments: &Arguments) -> super::Result {
     let mut earlier = Swept::begin(&loaded, &options, &Limits::default())?;
     let mut count = |outcome| earlier.add(&outcome).expect("a journal has its seeds in order");
     let (mut journal, left) = Journal::open(&folder, &header, scenario, fresh, &mut count)?;
-    if fresh {
+    // The summary of fewer seeds would pass for that of this sweep, if it is interrupted.
+    if fresh || !left.is_empty() {
         sweep_report::forget(&folder)?;
     }
     let done = earlier.tally.verdicts().seeds;

@@ -97,7 +97,7 @@ const IDLE: &str =
 const NAMES: [&str; 6] =
     ["summary.json", CARDS, "charts/rates.svg", "charts/rates.png", "charts/spreads.svg", "charts/spreads.png"];
 
-/// Removes what an earlier sweep of another kind left in the folder.
+/// Removes what an earlier sweep left in the folder.
 pub(super) fn forget(folder: &Path) -> super::Result<()> {
     let mut batch = Batch::new(folder)?;
     NAMES.iter().for_each(|name| batch.without(name));
