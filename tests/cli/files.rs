@@ -180,6 +180,18 @@ fn an_output_never_replaces_an_input() {
     assert_eq!((place.read("h.edn").as_str(), place.read("store/history.edn").as_str()), (stale, stale));
 }
 
+#[cfg(unix)]
+#[test]
+fn a_pipe_gets_the_result_and_stays_a_pipe() {
+    let place = Place::with(&[("good.toml", GOOD)]);
+    let pipe = place.path("pipe");
+    assert!(std::process::Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    let reader = std::thread::spawn(move || std::fs::read_to_string(pipe).unwrap());
+    place.run(&["run", "good.toml", "--quiet", "--write-explicit", "pipe"]).exits(code::PASSED);
+    assert!(!place.path("pipe").is_file());
+    assert!(reader.join().unwrap().contains("pattern"));
+}
+
 /// Wherever a kill comes, files of two runs never lie side by side, and the next run removes what was left.
 #[cfg(unix)]
 #[test]

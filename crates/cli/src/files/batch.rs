@@ -71,6 +71,10 @@ impl Batch {
         if place.is_dir() {
             return Err(unwritable(&place, &io::ErrorKind::IsADirectory.into()));
         }
+        if is_stream(&place) {
+            let written = File::options().append(true).open(&place).and_then(|mut stream| write(&mut stream));
+            return written.map_err(|error| unwritable(&place, &error));
+        }
         remove_leftovers(&place);
         let (temporary, mut file) = create(&place).map_err(|error| unwritable(&place, &error))?;
         let filled = write(&mut file);
@@ -120,6 +124,12 @@ impl Drop for Batch {
         let files = self.written.iter().map(|(temporary, ..)| temporary);
         remove(self.made.iter().chain(files).cloned());
     }
+}
+
+/// Whether a place is a device or a pipe. A rename would put a file in its stead, so it is written at once. `/dev/stdout` is one even if
+/// it leads to a file.
+fn is_stream(place: &Path) -> bool {
+    place.exists() && !place.is_file() || place.is_symlink() && ["/dev", "/proc"].iter().any(|it| place.starts_with(it))
 }
 
 /// Makes a temporary file for a place, and locks it.
