@@ -103,8 +103,8 @@ impl Monitor<Msg> for Nodes {
                 self.answered = true;
                 findings.reached(&ANSWERED);
             }
-            self.recovery.saw(event, world);
             self.tally.saw(event, world);
+            self.recovery.saw(event, self.tally.endpoint(event), world);
         }
     }
 
@@ -114,6 +114,6 @@ impl Monitor<Msg> for Nodes {
         if let Some(pile) = &pile {
             findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
         }
-        self.recovery.judge(world, pile.filter(|pile| pile.is_growing), findings);
+        self.recovery.judge(world, &self.tally.endpoints, pile.filter(|pile| pile.is_growing), findings);
     }
 }

@@ -42,7 +42,7 @@ pub(crate) const MEASURES: &[Measure] = &[
 /// Counts as a run goes on.
 #[derive(Default)]
 pub(super) struct Tally {
-    endpoints: Vec<String>,
+    pub(super) endpoints: Vec<String>,
     queues: Vec<(String, NodeId)>,
     /// Its series need the length of the run, so the first event makes them.
     outcomes: Option<Outcomes>,
@@ -85,6 +85,12 @@ impl Tally {
                 }
             }
         }
+    }
+
+    /// Which endpoint an operation that it has seen asks.
+    pub(super) fn endpoint(&self, event: &HistoryEvent<Msg>) -> usize {
+        let (HistoryEvent::Invoke { id, .. } | HistoryEvent::Return { id, .. }) = event;
+        self.asked.get(id.0 as usize).map_or(0, |ask| *ask as usize)
     }
 
     /// The broker of a queue has taken a step.

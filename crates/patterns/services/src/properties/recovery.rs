@@ -20,7 +20,7 @@ use faultlab_core::sim::World;
 
 pub(super) const RECOVERS: Property = Property {
     name: "it-recovers",
-    claim: "In the last tenth of the run, operations succeed at least nine tenths as often as before the first fault or release, if \
+    claim: "In the last tenth of the run, the operations of each endpoint succeed at least nine tenths as often as before the first fault or release, if \
             there are enough of them to tell and instances and breakers have had time to return, and no backlog keeps growing",
     why: "A failure must end with its cause. If retries keep a service overloaded, it stays down after the cause is gone.",
     kind: Kind::Settles,
@@ -104,6 +104,8 @@ pub(super) struct Recovery {
     first: Sample,
     baseline: Sample,
     last: Sample,
+    /// The baseline and the last tenth of each endpoint that clients ask.
+    endpoints: Vec<[Sample; 2]>,
     /// How many operations had begun when the baseline ended.
     undisturbed: usize,
     /// The failures since the last success.
@@ -161,8 +163,8 @@ impl Recovery {
         self.began.get(self.undisturbed).map(|(time, _)| *time)
     }
 
-    /// Takes in what a client saw.
-    pub(super) fn saw(&mut self, event: &HistoryEvent<Msg>, world: &World<Msg>) {
+    /// Takes in what a client saw of an endpoint.
+    pub(super) fn saw(&mut self, event: &HistoryEvent<Msg>, endpoint: usize, world: &World<Msg>) {
         let HistoryEvent::Return { invoked, outcome, time, .. } = *event else {
             self.began.push((world.now(), world.stats().open()));
             if !self.is_disturbed(world) {
@@ -175,8 +177,10 @@ impl Recovery {
         if succeeded {
             self.longest = self.longest.max(time.since(invoked));
         }
+        self.endpoints.resize(self.endpoints.len().max(endpoint + 1), Default::default());
         if !self.is_disturbed(world) {
             self.baseline.add(succeeded);
+            self.endpoints[endpoint][0].add(succeeded);
             self.usual = self.longest;
         }
         if time <= Time::ZERO + tenth(world) {
@@ -186,6 +190,7 @@ impl Recovery {
         let late = Time::ZERO + tenth(world).times(9);
         if time >= late && invoked + self.usual >= late {
             self.last.add(succeeded);
+            self.endpoints[endpoint][1].add(succeeded);
         }
     }
 
@@ -231,8 +236,8 @@ impl Recovery {
         }
     }
 
-    /// The verdict at the end of the run.
-    pub(super) fn judge(&self, world: &World<Msg>, pile: Option<Pile>, findings: &mut Findings) {
+    /// The verdict at the end of a run, in which the endpoints have these names.
+    pub(super) fn judge(&self, world: &World<Msg>, names: &[String], pile: Option<Pile>, findings: &mut Findings) {
         let patience = tenth(world).max(self.longest.times(2));
         let stuck = self.waits(world).filter(|waited| *waited > patience).count() as u64;
         let newly_stuck =
@@ -247,7 +252,11 @@ impl Recovery {
         // Without a baseline that worked, only a good end says anything.
         let has_baseline = self.baseline.succeeded() > 0;
         let expected = if has_baseline { self.baseline } else { Sample { all: 1, failed: 0 } };
-        if self.last.all > 0 && !last.is_below(expected) {
+        let works = self.last.all > 0 && !last.is_below(expected);
+        // A rare endpoint may be dead although most operations succeed.
+        let mut endpoints = names.iter().zip(&self.endpoints).filter(|_| works);
+        let broken = endpoints.find(|(_, [baseline, last])| last.is_clearly_below(*baseline));
+        if works && broken.is_none() {
             return self.judge_backlog(world, pile, findings);
         }
         let hangs = self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);
@@ -259,21 +268,25 @@ impl Recovery {
             (self.was_overloaded(), "operations piled up even before the first fault"),
             (self.baseline.failed > self.baseline.succeeded(), "most operations failed even before the first fault"),
             (!self.had_time(world), "the run ends too soon after the last fault"),
-            (!is_clear, "there are too few operations to tell a failure from chance"),
+            (!is_clear && broken.is_none(), "there are too few operations to tell a failure from chance"),
         ];
         match doubts.into_iter().find(|(applies, _)| *applies) {
             Some((_, why)) => findings.unknown(RECOVERS.name, why),
-            None => findings.violated(&RECOVERS, self.describe(stuck)),
+            None => findings.violated(
+                &RECOVERS,
+                match broken {
+                    Some((name, samples)) => describe(&format!("requests to {name}"), *samples, 0),
+                    None => describe("operations", [self.baseline, self.last], stuck),
+                },
+            ),
         }
     }
+}
 
-    fn describe(&self, stuck: u64) -> String {
-        let Self { last, baseline, .. } = self;
-        let mut text =
-            format!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
-        if stuck > 0 {
-            text += &format!(", and {stuck} from before that still wait");
-        }
-        text + &format!("; at first {} of {} did", baseline.succeeded(), baseline.all)
+fn describe(what: &str, [baseline, last]: [Sample; 2], stuck: u64) -> String {
+    let mut text = format!("of {} {what} in the last tenth of the run, {} succeeded", last.all, last.succeeded());
+    if stuck > 0 {
+        text += &format!(", and {stuck} from before that still wait");
     }
+    text + &format!("; at first {} of {} did", baseline.succeeded(), baseline.all)
 }
