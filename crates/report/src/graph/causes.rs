@@ -160,17 +160,20 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let is_large_in = |within: &Range<usize>| {
         mean(&node.slices[within.clone()]).saturating_mul(5) >= mean(&graph.users().slices[within.clone()])
     };
-    // The queues that a long trouble leaves in its callers may outweigh it afterwards.
+    // The queues that a long trouble leaves in its callers may soon outweigh it.
     let is_slowed = node.slices[slices.clone()].iter().any(|numbers| numbers.slowdown().is_some());
-    let is_large_part = is_large_in(&window) || (lasts || is_slowed) && is_large_in(&slices);
+    let onset = slices.start..slices.start + slices.len().div_ceil(4);
+    let is_large_part = is_large_in(&window) || (lasts || is_slowed) && [&slices, &onset].into_iter().any(is_large_in);
     let holds_up = node.slices[slices.clone()].iter().filter(|it| health.holds_up(it)).count() * 2 > slices.len();
+    // Callers that soon give up and do without the answer lose little time.
+    let is_skipped = failing.is_empty() && own.errors.timeout > 0 && health.is_silent() && !is_large_part;
     let delays = health.hides_the_wait() || holds_up && (is_fault || is_large_part || own.errors.timeout > 0);
     let (calls, waiting) = widest_path(graph, service, |call| u64::from(is_awaited(call)) * numbers(call).calls);
     // Callers whose workers all wait begin no new calls, so the ones that wait began earlier.
     let earlier = slices.start.saturating_sub(graph.slices_in(lag))..window.end;
     let begun = |call: &Call| u64::from(is_awaited(call)) * CallNumbers::over(&call.slices[earlier.clone()]).calls;
     let (calls, waiting) = if calls > 0 { (calls, waiting) } else { widest_path(graph, service, begun) };
-    let delayed = if delays { calls } else { 0 };
+    let delayed = if delays && !is_skipped { calls } else { 0 };
     // Or until a caller on the way gives up, or is so full of waiting requests that it turns others down.
     let given_up = |node: &usize| {
         let numbers = Numbers::over(&graph.nodes[*node].slices[window.clone()]);

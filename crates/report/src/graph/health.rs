@@ -95,7 +95,8 @@ impl Health {
 
     /// The same with the numbers of that time: while an instance is down, the others may have too much to do.
     pub(super) fn holds_up(self, numbers: &Numbers) -> bool {
-        self.delays() || self == Self::Down && (numbers.busy >= PRESSED || lacks_connections(numbers))
+        let is_strained = numbers.busy >= PRESSED || is_saturated(numbers) || lacks_connections(numbers);
+        self.delays() || self == Self::Down && is_strained
     }
 
     /// Whether callers wait for longer than the latency of its requests shows.
@@ -122,6 +123,11 @@ fn first_of(rules: &[(Health, bool)]) -> Option<Health> {
 
 fn is_full(numbers: &Numbers) -> bool {
     numbers.fullest >= FULL && (numbers.mean_queue > 0 || numbers.errors.overloaded > 0)
+}
+
+/// Whether an instance is full of its own work.
+pub(super) fn is_saturated(numbers: &Numbers) -> bool {
+    is_full(numbers) && numbers.busy.as_ppm() * 2 >= numbers.occupied.as_ppm()
 }
 
 /// Whether most calls waited for a connection of their pool.
@@ -151,7 +157,6 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
         // The last refusals of a crashed instance arrive after it has started.
         let is_starting = all.last() == Some(&Health::Down) && is_unready;
         let was_killed = all.last() == Some(&Health::OutOfMemory) && is_unready;
-        let mostly_works = numbers.busy.as_ppm() * 2 >= numbers.occupied.as_ppm();
         let mut above = callers.iter().map(|caller| &caller.slices[slice]);
         let is_pressed = numbers.busy >= PRESSED && above.any(|caller| is_full(caller) || has_backlog(caller));
         // At first no slow request is done, and the work only piles up.
@@ -167,7 +172,7 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
             (Health::Backlog, has_backlog(numbers)),
             // Retries may saturate a service that fails, and more workers would not help it.
             (Health::Failing, numbers.own_errors > 5 && numbers.own_errors * 10 > numbers.ended() * 9),
-            (Health::Saturated, is_full(numbers) && mostly_works || is_pressed),
+            (Health::Saturated, is_saturated(numbers) || is_pressed),
             // A few errors must not hide a symptom, so they come after those.
             (Health::Failing, numbers.own_errors * 20 > numbers.ended()),
             (Health::Slow, numbers.slowdown().is_some() || piles_up),

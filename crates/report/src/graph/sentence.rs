@@ -1,6 +1,6 @@
 //! A cause in words.
 
-use super::health::lacks_connections;
+use super::health::{is_saturated, lacks_connections};
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
@@ -69,13 +69,20 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     if matches!(health, Health::Down | Health::Paused) && out > 0 && middle.instances > 0 {
         notes.push(format!("{out} of {} instances", out + middle.instances));
     }
-    if health == Health::Down && middle.instances > 0 && health.holds_up(numbers) {
-        let how =
-            if lacks_connections(numbers) { "its callers' pools were too small" } else { "the rest was saturated" };
-        notes.push(how.to_owned());
+    if health == Health::Down && middle.instances > 0 {
+        let mostly = |holds: &dyn Fn(&Numbers) -> bool| slices.iter().filter(|it| holds(it)).count() * 2 > slices.len();
+        // A saturated service exhausts any pool, and a larger one would only add to its load.
+        if lacks_connections(numbers) && !mostly(&is_saturated) {
+            notes.push("its callers' pools were too small".to_owned());
+        } else if mostly(&|slice| health.holds_up(slice)) {
+            notes.push("the rest was saturated".to_owned());
+        }
     }
     if let (Health::Saturated | Health::Slow, Some(times)) = (health, slowdown(slices)) {
         notes.push(format!("its work took about {times} times as long"));
+    }
+    if health == Health::Slow && lacks_connections(numbers) {
+        notes.push("its callers' pools were exhausted".to_owned());
     }
     if health == Health::OutOfMemory {
         notes.push(count(numbers.oom_kills, "kill"));
