@@ -157,6 +157,16 @@ fn a_tolerance_does_not_pass_what_misses_its_objective_anyway() {
 }
 
 #[test]
+fn a_tolerance_does_not_pass_an_endpoint_that_nobody_asked_and_a_hidden_overload_is_named() {
+    let place = Place::with(&[("s.toml", SHOP)]);
+    let with = |more: &[&str]| place.run(&[&["impact", "s.toml", "--for", "3s", "--no-files"], more].concat());
+    let rare = with(&["--tolerate", "100%", "--set", "workload.ask={ web = 999, db2 = 1 }"]).exits(code::UNKNOWN);
+    assert!(rare.out.contains("too few requests go to db2"), "{}", rare.out);
+    let full = with(&["--cures", "0", "--set", "config.services.db2={ workers = 1, queue = 2, time = '100ms' }"]);
+    assert!(full.out.contains("Even without a fault, db2 was saturated"), "{}", full.out);
+}
+
+#[test]
 fn a_cure_that_makes_another_failure_worse_says_so() {
     // With a short timeout, two pods that must do the work of three answer nothing in time.
     let pods = "title = 's'\npattern = 'services'\nduration = '10s'\n[workload]\npace = { rate = '40/s' }\n[config]\nzones = 3\n\
@@ -288,8 +298,65 @@ fn a_failover_that_is_gone_is_worse_although_it_outlasts_the_usual_fault() {
 #[test]
 fn a_queue_that_crashes_loses_what_it_holds() {
     let queue = "title = 's'\npattern = 'services'\nduration = '10s'\n[config]\nqueues.jobs.consumer = 'work'\n\
-        services = { web.calls = ['jobs'], work = { workers = 99, time = '200ms' } }";
-    let result = impact(&Place::with(&[("s.toml", queue)]), &["--no-files", "--cures", "0"]);
+        services = { web.calls = ['jobs', 'log'], log = {}, work = { workers = 99, time = '200ms' } }";
+    let result = impact(&Place::with(&[("s.toml", queue)]), &["--no-files"]);
+    assert!(!row(&result, "jobs")["cures"].to_string().contains("optional"), "that would drop messages: {result}");
     let parts = &row(&result, "jobs")["faults"]["crash"]["parts"];
     assert!((40_000..100_000).contains(&parts[0]["share_ppm"].as_u64().unwrap()), "200 ms of 3 s: {parts}");
+}
+
+#[test]
+fn each_bound_on_latency_counts_and_so_does_a_single_zone() {
+    let old = SHOP
+        .replace("[config.services]", "config.zones = 2\n[config.services]")
+        .replace("{ startup", "{ instances = 2, startup")
+        + "[expect]\nlatency_p95 = '<= 50ms'\nlatency_p99 = '<= 1500ms'";
+    let worse = |new: String| {
+        let place = Place::with(&[("old.toml", &old), ("new.toml", &new)]);
+        place
+            .run(&["impact", "new.toml", "--against", "old.toml", "--for", "3s", "--no-files"])
+            .exits(code::VIOLATED)
+            .out
+    };
+    assert!(worse(old.replace("stateful", "wait = '60ms', stateful")).contains("latency_p95"));
+    assert!(worse(old.replace("zones = 2", "zones = 1")).contains("a zone is lost"));
+}
+
+/// One server is cut off together with the primary, and keeps its connections to it.
+const REPLICAS: &str = r#"
+title    = "A primary and two replicas"
+pattern  = "services"
+duration = "30s"
+workload = { ask = { "api/read" = 8, "api/write" = 2 }, pace.rate = "60/s" }
+expect   = { success_rate = ">= 99%", latency_p99 = "<= 500ms" }
+
+[config.services.api]
+instances       = 3
+workers         = 50
+endpoints.read  = { calls = [{ to = "pg/select", pool = 4 }] }
+endpoints.write = { calls = [{ to = "pg/update", pool = 4 }] }
+
+[config.services.pg]
+instances = 3
+cores     = 1
+database  = { failover = "20s", reads = ["select"] }
+endpoints = { select.time = "12ms", update.time = "20ms" }
+"#;
+
+#[test]
+fn a_quick_failover_that_leaves_writes_at_the_old_primary_is_no_cure() {
+    let place = Place::with(&[("s.toml", REPLICAS), ("quick.toml", &REPLICAS.replace("20s", "5s"))]);
+    let out = place.run(&["impact", "s.toml", "--cures", "1", "--no-files"]).exits(code::PASSED).out;
+    assert!(out.contains("✗ a quick failover: it helps here, but if a "), "{out}");
+    place.run(&["impact", "quick.toml", "--against", "s.toml", "--no-files"]).exits(code::VIOLATED);
+    let cut = "fault=[{ at = '10s', for = '10s', partition = [['api-1', 'pg-1'], '*'] }]";
+    let out = place.run(&["run", "quick.toml", "--no-files", "--set", "duration=200s", "--set", cut]).out;
+    assert!(out.contains("requests to api/write in the last tenth"), "{out}");
+}
+
+#[test]
+fn pools_are_not_blamed_for_a_replica_that_is_saturated() {
+    let place = Place::with(&[("s.toml", REPLICAS)]);
+    let out = place.run(&["capacity", "s.toml", "--lose", "zone", "--seeds", "1", "--no-files"]).out;
+    assert!(out.contains("saturated") && !out.contains("pools"), "{out}");
 }

@@ -14,7 +14,9 @@ use faultlab::patterns;
 use faultlab::report::graph::Effect;
 use faultlab::scenario::{RunOptions, RunReport};
 use faultlab::sim::End;
-use std::ops::Range;
+
+/// Rare kinds of systems: few requests with a late one among them, a slow service behind a long queue, and two at their limit.
+const ONCE_WRONG: [u64; 4] = [10_361, 10_803, 1_500, 10_849];
 
 /// A law holds, or says what was found.
 type Outcome = Result<(), String>;
@@ -125,7 +127,14 @@ fn impact_counts_what_a_run_shows_and_its_cures_keep_their_word(architecture: &A
         let whole = ranking.rows.iter().find(|row| row.target.name == service).unwrap_or(first);
         let (_, loss) = whole.faults().find(|(fault, _)| *fault == Fault::Errors).expect("rows have all faults");
         let most = loss.parts.iter().map(|part| part.share).fold(loss.of_all, Share::max).as_ppm();
-        law!(!demand.is_always_needed || most >= 600_000, "all need {service}, but its errors cost {loss:?}");
+        // A request that needs it can only succeed by outlasting the fault, in a queue or between its retries.
+        let least = if loss.p99 > Some(Span::from_secs(2)) { 1 } else { 600_000 };
+        // Among ten requests, a few failures may be chance. The ranking must then say that it cannot tell.
+        let is_hidden = most == 0 && ranking.resolution >= Share::from_ppm(400_000);
+        law!(
+            !demand.is_always_needed || most >= least || is_hidden,
+            "all need {service}, but its errors cost {loss:?}"
+        );
         let is_harmless = !demand.is_ever_needed && !architecture.repeats_work();
         law!(!is_harmless || loss.of_all.as_ppm() <= 200_000, "none needs {service}, but its errors cost {loss:?}");
     }
@@ -159,10 +168,10 @@ fn impact_counts_what_a_run_shows_and_its_cures_keep_their_word(architecture: &A
 }
 
 #[expect(clippy::disallowed_methods, reason = "the variable only chooses which cases are tried")]
-fn numbers() -> Range<u64> {
-    let Ok(range) = std::env::var("ARCHITECTURES") else { return 0..12 };
+fn numbers() -> Vec<u64> {
+    let Ok(range) = std::env::var("ARCHITECTURES") else { return (0..12).chain(ONCE_WRONG).collect() };
     let (first, end) = range.split_once("..").expect("ARCHITECTURES is a range such as 1000..3000");
-    first.parse().unwrap()..end.parse().unwrap()
+    (first.parse().unwrap()..end.parse().unwrap()).collect()
 }
 
 fn holds_for_all(law: fn(&Architecture) -> Outcome) {
@@ -170,7 +179,7 @@ fn holds_for_all(law: fn(&Architecture) -> Outcome) {
         let architecture = Architecture::draw(number);
         law(&architecture).err().map(|found| format!("# {number}: {found}\n{}", architecture.text()))
     };
-    let broken: Vec<String> = numbers().filter_map(check).collect();
+    let broken: Vec<String> = numbers().into_iter().filter_map(check).collect();
     assert!(broken.is_empty(), "{} architectures break the law:\n{}", broken.len(), broken.join("\n"));
 }
 

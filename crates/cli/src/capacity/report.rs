@@ -169,8 +169,10 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
         graph.nodes[cause.service].slices.last().is_some_and(|last| last.instances == 0)
             && cause.effect == Effect::Failed
     };
-    match graph.limited().or_else(|| graph.causes.iter().find(is_down)) {
-        _ if graph.saturated().is_some() => {}
+    // Retries to a service that is gone may saturate its callers.
+    let gone = graph.causes.iter().find(is_down);
+    match gone.or_else(|| graph.limited()) {
+        _ if gone.is_none() && graph.saturated().is_some() => {}
         Some(cause) => return Some(cause.text.clone()),
         None if service.is_full() => {}
         None if service.total.errors.overloaded > 0 => {

@@ -145,7 +145,7 @@ pub(super) fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, &
 
 pub(super) fn summary(comparison: &Comparison) -> String {
     match comparison.worse.len() as u64 {
-        _ if comparison.without_faults.is_some() => "more requests are lost even without a fault".to_owned(),
+        _ if comparison.without_faults.is_some() => "it is worse even without a fault".to_owned(),
         0 if comparison.is_complete && comparison.mended.is_some() => "it works again".to_owned(),
         0 if comparison.is_complete => "no failure costs more than before".to_owned(),
         0 => "some runs reached their limit of events".to_owned(),
@@ -167,9 +167,13 @@ pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String
             for row in ranking.events.iter().filter(|row| row.target.assumed.is_some() && row.exceeds(tolerated)) {
                 let place = row.target.scope.name();
                 let lost = words::percent(row.worst().1.share());
-                let _ = write!(reason, ". A {place} may lose {lost}, which counts only if the file has `{place}s`");
+                let _ =
+                    write!(reason, ". A {place} may lose {lost}, which counts only if the file has several `{place}s`");
             }
             reason
+        }
+        Verdict::Unknown if !ranking.untested().is_empty() => {
+            format!("too few requests go to {} to show a failure; choose a longer --for", ranking.untested().join(", "))
         }
         Verdict::Unknown if ranking.is_complete() => format!(
             "a loss below {} cannot be told from the failures that the system has anyway; tolerate that much, or choose a longer --for",

@@ -84,7 +84,10 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
         let is_plain = row.target.scope == Scope::Instance { of: 1 } || ways.contains(&Fault::Crash.verb());
         let details = [
             (!is_plain).then(|| format!("if it {}", ways.join(" or "))),
-            row.worst().1.leading_part().map(|part| format!("for {}", part.name)),
+            row.worst().1.leading_part().map(|part| match part.is_queue {
+                true => format!("for the {}", whose(part)),
+                false => format!("for {}", part.name),
+            }),
         ];
         let details: Vec<String> = details.into_iter().flatten().collect();
         let name = &row.target.name;
@@ -198,9 +201,15 @@ pub(super) fn remarks(ranking: &Ranking) -> Vec<(&'static str, String)> {
         let text = format!("A number with {GUESSED} rests on what the import has guessed: {}.", guessed.join(", "));
         remarks.push(("Guessed", text + " Correct a guess, and take it out of `guessed`."));
     }
-    for row in &ranking.events {
-        let Some(assumed) = &row.target.assumed else { continue };
-        let what = if row.target.is_service() { "rollout" } else { row.target.scope.name() };
+    let rollouts = || ranking.events.iter().map(|row| &row.target).filter(|target| target.is_service());
+    for Row { target, .. } in &ranking.events {
+        let Some(assumed) = &target.assumed else { continue };
+        let alike: Vec<&str> = rollouts().filter(|it| it.assumed == target.assumed).map(|it| &*it.name).collect();
+        let what = match target.is_service() {
+            true if alike.len() < rollouts().count() => format!("rollout of {}", alike.join(", ")),
+            true => "rollout".to_owned(),
+            false => target.scope.name().to_owned(),
+        };
         let remark = ("Assumed", format!("For a {what}: {assumed}."));
         remarks.extend((!remarks.contains(&remark)).then_some(remark));
     }

@@ -115,68 +115,60 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         let mut situation = Situation::of(Subject::of(loaded)?, loaded.scenario().pattern(), options)?;
         let written = situation.lengthen(options)?;
         check_objective(&situation.subject.name, &written)?;
-        let has_faults = situation.has_faults();
         let rate = Setting::rate(&situation.subject, &written);
         let guess = question::nearly_full(rate.start, &written).filter(|_| options.vary.is_none());
         let bound = if written.pattern == SERVICES { situation.bound_failures(&rate, options)? } else { None };
         let healthy = &situation.without_faults().with(bound.as_slice())?;
         let written = if bound.is_some() { healthy.run(&[], None)? } else { written };
-        let faulty = &situation.subject;
         let setting = match &options.vary {
-            Some(key) => Setting::named(faulty, key)?,
+            Some(key) => situation.setting(key)?,
             None => rate,
         };
-        if let Some(key) = setting.key.as_ref().filter(|key| situation.fixes(key)) {
-            let message =
-                format!("--vary {key}: --lose asks about the time after the loss, when this makes no difference");
-            return Err(Error::input(message, "write the loss as a [[fault]], and leave --lose out"));
-        }
         // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
-        faulty.read(&setting.changes(faulty, setting.start).unwrap_or_default())?;
+        situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
 
         let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
         let mut searcher = Searcher { seeds, runs: 0, control };
-        let side = setting.key.is_none().then_some(Side::Below);
         let table = setting.key.as_deref().and_then(changes::keys).and_then(|keys| keys.into_iter().next());
         let is_of_faults = table.is_some_and(|table| FAULTS.contains(&&*table));
-        let without = |value, seed, has_graph| match is_of_faults {
+        let attempt = |value, seed, has_graph| match is_of_faults {
             // Without faults no value makes a difference, and only the first seed is asked for.
             true => Ok((question::unmet(&written).next().is_none(), written.clone())),
             false => question::objective(healthy, &setting, value, seed, has_graph),
         };
-        let others = situation.places.iter().skip(1).map(|(_, fault)| faulty.with(std::slice::from_ref(fault)));
-        let others = others.collect::<Result<Vec<_>>>()?;
-        let setting = &setting;
-        let with =
-            |subject| move |value, seed, has_graph| question::objective(subject, setting, value, seed, has_graph);
-        let with: Vec<_> = [faulty].into_iter().filter(|_| has_faults).chain(&others).map(with).collect();
-        let mut questions = vec![Question { start: setting.first(), guess, side, attempt: &without }];
-        questions.extend(with.iter().map(|attempt| Question { start: setting.first(), guess: None, side, attempt }));
-        let mut answers = searcher.answer(&questions)?.into_iter();
-        let mut first = answers.next().expect("there is a first question");
-        searcher.explain(&mut first, &questions[0])?;
-        let mut worst = answers.enumerate().min_by_key(|(_, answer)| answer.generosity());
-        if let Some((place, answer)) = &mut worst {
-            searcher.explain(answer, &questions[1 + *place])?;
-        }
-        if let Some((place, _)) = worst.as_ref().filter(|_| situation.places.len() > 1) {
-            situation.lose(*place)?;
-        }
+        let side = setting.key.is_none().then_some(Side::Below);
+        let without_faults = Question { start: setting.first(), guess, side, attempt: &attempt };
+        let (first, faulty) = limits(without_faults, &setting, &mut situation, &mut searcher)?;
         let is_load = setting.key.is_none() && written.pattern == SERVICES;
         let recovery = if is_load { recovery(healthy, &first, &mut searcher)? } else { None };
-        let (rate, lost, notes) = (options.rate, options.lose.clone(), situation.notes.clone());
-        Ok(Capacity {
-            setting: setting.clone(),
-            written,
-            healthy: first,
-            faulty: worst.map(|(_, answer)| answer),
-            recovery,
-            rate,
-            lost,
-            notes,
-            situation,
-        })
+        let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
+        Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation })
     })
+}
+
+/// The limit without faults, and that with them if there are any. Of several places, the situation loses the one that costs most.
+fn limits(
+    without_faults: Question,
+    setting: &Setting,
+    situation: &mut Situation,
+    searcher: &mut Searcher,
+) -> Result<(Answer, Option<Answer>)> {
+    let subjects = situation.with_faults()?;
+    let attempt = |subject| move |value, seed, has_graph| question::objective(subject, setting, value, seed, has_graph);
+    let attempts: Vec<_> = subjects.iter().map(attempt).collect();
+    let mut questions = vec![without_faults];
+    questions.extend(attempts.iter().map(|attempt| Question { guess: None, attempt, ..without_faults }));
+    let mut answers = searcher.answer(&questions)?.into_iter();
+    let mut first = answers.next().expect("there is a first question");
+    searcher.explain(&mut first, &questions[0])?;
+    let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
+        return Ok((first, None));
+    };
+    searcher.explain(&mut worst, &questions[1 + place])?;
+    if subjects.len() > 1 {
+        situation.lose(place)?;
+    }
+    Ok((first, Some(worst)))
 }
 
 /// Refuses a file that gives a search nothing to go by.

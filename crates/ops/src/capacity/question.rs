@@ -25,6 +25,7 @@ pub(super) type Attempt = std::result::Result<(bool, RunReport), Option<String>>
 type Try<'t> = &'t (dyn Fn(u64, u64, bool) -> Attempt + Sync);
 
 /// A condition, and where the search for its edge begins.
+#[derive(Clone, Copy)]
 pub(super) struct Question<'q> {
     pub(super) start: u64,
     /// A higher value near which the edge is expected.

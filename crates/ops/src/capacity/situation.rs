@@ -2,13 +2,13 @@
 
 use super::Options;
 use super::setting::Setting;
-use crate::changes::{self, get};
+use crate::changes::get;
 use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of};
 use crate::{Error, Result};
 use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{End, names};
 use faultlab_report::graph::Service;
-use faultlab_scenario::{RunOptions, RunReport};
+use faultlab_scenario::RunReport;
 use std::collections::BTreeMap;
 use toml::Value;
 
@@ -17,6 +17,9 @@ pub(super) const FAULTS: &[&str] = &["fault", "nemesis"];
 
 /// The bounds with which a file says how many requests may fail.
 const FAILURES: [&str; 4] = ["success_rate", "endpoint_success_rate", "operations_failed", "availability"];
+
+/// The settings of a service that say how long a loss stays unknown.
+const DELAYS: [&str; 2] = ["known_after", "database.failover"];
 
 /// A run is at least so many times as long as the work on a request.
 const ROUNDS: u64 = 50;
@@ -55,10 +58,9 @@ impl Situation {
     /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. This makes it so, unless the file's
     /// own faults or its curve depend on its length. Returns the run without faults.
     pub(super) fn lengthen(&mut self, options: &Options) -> Result<RunReport> {
-        let run =
-            |situation: &Self| situation.without_faults().read(&[]).map(|it| it.run_with_graph(&RunOptions::default()));
+        let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
-        let mut written: RunReport = run(self)?;
+        let mut written = run(self)?;
         let mut longer = None;
         // The second look is for work that did not end within the first run.
         for _ in 0..2 {
@@ -99,14 +101,24 @@ impl Situation {
         Ok(())
     }
 
-    /// Whether the question itself has changed this setting.
-    pub(super) fn fixes(&self, key: &str) -> bool {
-        let keys = |change: &String| changes::keys(change.split_once('=')?.0);
-        !self.places.is_empty()
-            && self.changes.iter().any(|change| keys(change) == changes::keys(key) && change.ends_with("=0s"))
+    /// The setting that `--vary` names, unless the loss has made it meaningless.
+    pub(super) fn setting(&self, key: &str) -> Result<Setting> {
+        let setting = Setting::named(&self.subject, key)?;
+        let key = setting.key.as_deref().unwrap_or(key);
+        if self.places.is_empty() || !DELAYS.iter().any(|delay| key.ends_with(delay)) {
+            return Ok(setting);
+        }
+        let message = format!("--vary {key}: --lose asks about the time after the loss, when this makes no difference");
+        Err(Error::input(message, "write the loss as a [[fault]], and leave --lose out"))
     }
 
-    pub(super) fn has_faults(&self) -> bool {
+    /// The file with its faults, or with the loss of each of its places.
+    pub(super) fn with_faults(&self) -> Result<Vec<Subject>> {
+        let others = self.places.iter().skip(1).map(|(_, fault)| self.subject.with(std::slice::from_ref(fault)));
+        self.has_faults().then(|| Ok(self.subject.clone())).into_iter().chain(others).collect()
+    }
+
+    fn has_faults(&self) -> bool {
         FAULTS.iter().any(|table| self.subject.written.contains_key(*table))
     }
 
@@ -157,9 +169,8 @@ type Victim = (String, String);
 /// The changes that give the file zones or machines if it needs them, and what may be lost.
 fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<String>, Vec<Victim>)> {
     if file.nodes.iter().any(|node| node.name == lost) || file.services().any(|(name, _)| name == lost) {
-        let place = lost.rsplit_once('-').and_then(|(service, number)| Some((service, number.parse::<i64>().ok()?)));
-        let running = |service| get(&file.complete, &["config", "services", service, "instances"])?.as_integer();
-        if place.is_some_and(|(service, number)| running(service).is_some_and(|running| number > running)) {
+        let place = lost.rsplit_once('-').and_then(|(service, number)| Some((service, number.parse::<usize>().ok()?)));
+        if place.is_some_and(|(service, number)| file.instances(service).is_some_and(|running| number > running)) {
             let message = format!("--lose {lost}: that instance does not run at first");
             return Err(Error::input(message, "name one that does; the first stands for the others"));
         }
@@ -211,7 +222,7 @@ fn after_a_loss(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
     let mut changes = Vec::new();
     let mut replicas = "";
     for (name, settings) in file.services() {
-        let says = |setting: &str| get(&file.written, &["config", "services", name, setting]).is_some();
+        let says = |setting| file.says(name, setting);
         changes.extend(says("known_after").then(|| format!("{}=0s", key_of(name, "known_after"))));
         if file.failover(name).is_some() {
             changes.push(format!("{}=0s", key_of(name, "database.failover")));

@@ -11,7 +11,7 @@ use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use std::cmp::Reverse;
-use toml::{Table, Value};
+use toml::Table;
 
 /// Near saturation, chance decides much of a loss. So a difference counts only if it shows again under two of three further seeds.
 const CONFIRMATIONS: u64 = 2;
@@ -91,27 +91,7 @@ pub fn compare(new: &Loaded, old: &Loaded, options: &Options, control: &mut Cont
 
 fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) -> Result<Comparison> {
     control.step(0, None)?;
-    let mut options = Options { cures: 0, ..options.clone() };
-    let mut after = experiment_of(new, &options)?;
-    let mut before = experiment_of(old, &options)?;
-    // A failover shows only in a fault that outlasts it.
-    let changed = after.subject.services().filter_map(|(name, _)| {
-        let [new, old] = [&after, &before].map(|Experiment { subject, .. }| {
-            let instances =
-                get(&subject.complete, &["config", "services", name, "instances"]).and_then(Value::as_integer);
-            subject.failover(name).filter(|_| instances > Some(1))
-        });
-        new.into_iter().chain(old).min().filter(|_| new != old)
-    });
-    let lasts =
-        options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
-    if [after.lasts, before.lasts] != [lasts; 2] {
-        options.lasts = Some(lasts);
-        after = experiment_of(new, &options)?;
-        before = experiment_of(old, &options)?;
-    }
-    after.standards.tighten(&before.standards);
-    before.standards.tighten(&after.standards);
+    let [after, before] = experiments(new, old, options)?;
     let renamed = renamed(&after.subject, &before.subject);
     let mut comparison = Comparison {
         notes: notes(&after, &before.subject, &renamed),
@@ -156,15 +136,38 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     Ok(Comparison { ranking: Some(after), ..comparison })
 }
 
+/// Both versions with faults of the same length, and the same measure of what is late.
+fn experiments(new: &Loaded, old: &Loaded, options: &Options) -> Result<[Experiment; 2]> {
+    let mut options = Options { cures: 0, ..options.clone() };
+    let mut after = experiment_of(new, &options)?;
+    let mut before = experiment_of(old, &options)?;
+    // A failover shows only in a fault that outlasts it.
+    let changed = after.subject.services().filter_map(|(name, _)| {
+        let [new, old] = [&after.subject, &before.subject]
+            .map(|subject| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
+        new.into_iter().chain(old).min().filter(|_| new != old)
+    });
+    let lasts =
+        options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
+    if [after.lasts, before.lasts] != [lasts; 2] {
+        options.lasts = Some(lasts);
+        after = experiment_of(new, &options)?;
+        before = experiment_of(old, &options)?;
+    }
+    after.standards.tighten(&before.standards);
+    before.standards.tighten(&after.standards);
+    Ok([after, before])
+}
+
 /// Whether more requests are lost even without a fault, in words.
 fn decline(new: &Experiment, old: &Experiment) -> Option<String> {
     let [new_share, old_share] = [new, old].map(Experiment::usual_loss);
     let percent = |(share, _): (Share, u64)| Share::from_ppm(share.as_ppm().next_multiple_of(1_000));
     let cause = new.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
-    is_clearly_more(new_share, old_share).then(|| {
-        let (new, old) = (percent(new_share), percent(old_share));
-        format!("{new} of the requests fail or are late, and before it was {old}.{}", cause.unwrap_or_default())
-    })
+    let more = is_clearly_more(new_share, old_share).then(|| {
+        format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
+    });
+    Some(format!("{}.{}", more.or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
 }
 
 fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {
@@ -172,19 +175,23 @@ fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<S
     let gone = old.services().map(|(name, _)| name).filter(is_gone);
     let mut notes: Vec<String> =
         gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
-    let guessed = get(&new.subject.complete, &["config", "guessed"]).and_then(Value::as_array);
+    let is_dropped =
+        |places: &&str| old.count(places) > Some(1) && get(&new.subject.written, &["config", places]).is_none();
+    let dropped = ["zones", "machines"].into_iter().filter(is_dropped);
+    notes.extend(
+        dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
+    );
     let is_idle = |name: &str| {
         let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
         services.any(|service| service.name == name && service.total.requests == 0)
     };
     for (name, settings) in new.subject.services() {
         match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
-            None if is_idle(name) => {
+            None if is_idle(name) && !settings.contains_key("load") => {
                 notes.push(format!("{name} is new, and no request reaches it. Check who calls it."))
             }
             Some((_, before))
-                if before.get("cpu_limit") != settings.get("cpu_limit")
-                    && guessed.is_some_and(|it| it.contains(&"time".into())) =>
+                if before.get("cpu_limit") != settings.get("cpu_limit") && new.subject.has_guessed("time") =>
             {
                 notes.push(format!(
                     "The CPU limit of {name} has changed, but the import guesses so little CPU time that a limit suffices. Correct \
@@ -263,17 +270,28 @@ struct Suspect {
 }
 
 fn suspects(after: &Ranking, before: &Ranking, renamed: &[(String, String)]) -> Vec<Suspect> {
+    let sizes = |ranking: &Ranking| {
+        let subject = &ranking.experiment.subject;
+        subject.services().map(|(name, _)| (name.to_owned(), subject.instances(name))).collect::<Vec<_>>()
+    };
+    let has_moved = sizes(after) != sizes(before);
     let mut suspects = Vec::new();
     for (rows, old_rows) in [(&after.rows, &before.rows), (&after.events, &before.events)] {
         for row in rows {
-            let old_row = counterpart(&row.target, old_rows, renamed);
-            // An assumed placement shifts with each new instance, and a zone is no new danger because a file declares it.
-            let is_place = matches!(row.target.scope, Scope::Zone | Scope::Machine);
-            if is_place && (row.target.assumed.is_some() || old_row.is_none()) {
+            // The old version may have declared the zones that are only an event here.
+            let declared = || before.rows.iter().find(|old| [old.target.scope, row.target.scope] == [Scope::Zone; 2]);
+            let old_row = counterpart(&row.target, old_rows, renamed).or_else(declared);
+            // A zone is no new danger because a file declares it.
+            if matches!(row.target.scope, Scope::Zone | Scope::Machine) && old_row.is_none() {
                 continue;
             }
             for (fault, loss) in row.faults() {
                 let old = old_row.and_then(|row| row.faults().find(|(own, _)| *own == fault)).map(|(_, loss)| loss);
+                // An assumed placement shifts with each new instance, and so does its share. An outage that lasts is news all the same.
+                let is_shifted = has_moved && !row.target.setup.is_empty() && !row.target.is_service();
+                if is_shifted && old.is_none_or(|old| old.is_lasting() == loss.is_lasting()) {
+                    continue;
+                }
                 let Some((is_worse, difference)) = difference(&row.target, fault, loss, old, renamed) else { continue };
                 // A new replica is no better primary.
                 if is_worse || old_row.is_some_and(|old| old.target.index == row.target.index) {
@@ -310,11 +328,16 @@ fn confirmed(
         let mut old = runner.run(&old)?.into_iter();
         for (suspect, new) in open.iter_mut().zip(new) {
             let old = suspect.old.as_ref().and_then(|_| old.next()).transpose();
-            // A version may break down by itself under this seed. That says nothing about the failure.
-            let (Ok(new), Ok(old)) = (new, old) else { continue };
             let Difference { target, fault, .. } = &suspect.difference;
-            let again = difference(target, *fault, &new, old.as_ref(), renamed);
-            suspect.shown += u64::from(again.is_some_and(|(is_worse, _)| is_worse == suspect.is_worse));
+            let shows = match (new, old) {
+                (Ok(new), Ok(old)) if new.is_complete && old.iter().all(|old| old.is_complete) => {
+                    let again = difference(target, *fault, &new, old.as_ref(), renamed);
+                    again.is_some_and(|(is_worse, _)| is_worse == suspect.is_worse)
+                }
+                // A version may break down by itself under this seed, or its run may be stopped. That acquits no change.
+                _ => suspect.is_worse,
+            };
+            suspect.shown += u64::from(shows);
         }
     }
     suspects.retain(|suspect| suspect.shown >= CONFIRMATIONS);

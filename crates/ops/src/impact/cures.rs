@@ -42,6 +42,11 @@ impl Cure {
         self.calls.iter().find(|(name, _)| *name == "timeout")?.1.as_str()?.parse().ok()
     }
 
+    /// Whether it only adds instances or time to stop. That makes no other failure worse.
+    pub(super) fn is_harmless(&self) -> bool {
+        self.calls.is_empty() && self.caveat.is_none() && (!self.enlarged.is_empty() || self.shutdown.is_some())
+    }
+
     /// The text that adds it to a scenario, at the end of the file.
     pub fn pasted(&self) -> String {
         format!("[[change]]\n{}", self.changes.join("\n"))
@@ -129,6 +134,10 @@ fn retry_elsewhere(file: &Table, target: &Target, attempt: Span) -> Vec<Setting>
 fn optional(file: &Table, target: &Target, timeout: Setting) -> Option<Cure> {
     let service =
         target.services.first().filter(|service| target.scope.instances().is_some() && !service.is_stateful)?;
+    // Its callers would drop their messages, and tell users that all is well.
+    if get(file, &["config", "queues", &service.name]).is_some() {
+        return None;
+    }
     // A caller that calls nothing else, or that chooses as a gateway does, would have nothing left to answer with.
     let is_needed = |(.., list): &(&str, String, &Value)| {
         let (own, others): (Vec<_>, Vec<_>) =

@@ -7,7 +7,7 @@ use crate::changes::{get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span};
-use toml::{Table, Value};
+use toml::Table;
 
 /// How long callers are assumed to go on asking an instance that stops.
 const KNOWN_AFTER: Span = Span::from_secs(1);
@@ -34,7 +34,7 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
     if service.is_stateful || service.running == 0 {
         return None;
     }
-    let says = |setting: &str| get(&subject.written, &["config", "services", &name, setting]).is_some();
+    let says = |setting| subject.says(&name, setting);
     let mut setup = Vec::new();
     let mut assumed = Vec::new();
     if !["release", "known_after", "directory"].into_iter().any(says) {
@@ -67,11 +67,11 @@ fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
 /// The first zone and the machines that may cost most, as far as the file has none.
 fn assumed_places(subject: &Subject) -> Vec<Target> {
     let zones = subject.count("zones").unwrap_or(1);
-    let instances =
-        subject.services().filter_map(|(_, settings)| settings.get("instances").and_then(Value::as_integer));
+    let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
     // So many that no machine has two instances of a service.
-    let machines = instances.map(|instances| instances as usize).fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
-    let mut places = Vec::new();
+    let machines = instances.fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
+    let has_one_zone = zones == 1 && get(&subject.written, &["config", "zones"]).is_some();
+    let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
     let mut assume = |scope: Scope, count: usize, detail: &str| {
         let setup = vec![format!("config.{}s={count}", scope.name())];
         let Ok(spread) = subject.with(&setup) else { return };
@@ -86,9 +86,16 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     };
     if subject.count("machines").is_none() {
         assume(Scope::Machine, machines, ", and the one whose loss costs most is shown");
-        if zones == 1 {
+        if zones == 1 && !has_one_zone {
             assume(Scope::Zone, USUAL_PLACES, ", and all single instances lie in the one that is lost");
         }
     }
     places
+}
+
+fn only_zone(subject: &Subject) -> Target {
+    let nodes = || subject.nodes.iter().filter(|node| !node.client).map(|node| node.name.as_str());
+    let services = targets::services(&subject.complete, &nodes().collect()).into_iter().map(|it| it.affected).collect();
+    let target = Target::new("zone 1", Scope::Zone, services, nodes().map(str::to_owned).collect());
+    Target { assumed: Some("all instances lie in one, because the file has `zones = 1`".to_owned()), ..target }
 }

@@ -2,16 +2,17 @@
 //!
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
-use super::loss::{Loss, Standards, missed_objective, share};
+use super::loss::{Loss, Standards, chance, is_clearly_more, share};
 use super::steady::Steady;
 use super::targets::{Fault, Target};
-use super::{Options, guesses};
-use crate::what_if::{Subject, backlog, key_of};
+use super::{Options, guesses, objective};
+use crate::what_if::{Count, Subject, backlog, counts, key_of};
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
+use faultlab_report::graph::Effect;
 use faultlab_report::outcomes::Outcomes;
-use faultlab_scenario::{RunOptions, RunReport};
+use faultlab_scenario::RunReport;
 use std::sync::OnceLock;
 use toml::{Table, Value};
 
@@ -62,7 +63,7 @@ impl Experiment {
         check(lasts, options)?;
         let Steady { subject, peak, notes } = Steady::of(file, lasts)?;
         let run = |lasts: Span| -> Result<_> {
-            let healthy = subject.read(&[duration(lasts.times(2))])?.run_with_graph(&RunOptions::default());
+            let healthy = subject.run_with_graph(&[duration(lasts.times(2))])?;
             Ok((Standards::of(&file.written, outcomes(&healthy)), healthy))
         };
         let (mut standards, mut healthy) = run(lasts)?;
@@ -112,13 +113,36 @@ impl Experiment {
 
     /// How the healthy run misses the file's objective, if it does.
     pub(super) fn missed(&self) -> Option<String> {
-        missed_objective(&self.objective, outcomes(&self.healthy))
+        objective::judge(&self.objective, outcomes(&self.healthy)).into_iter().find_map(|bound| bound.missed)
+    }
+
+    /// The same for a bound of either version, by which it also fares clearly worse than the old one.
+    pub(super) fn newly_missed(&self, old: &Self) -> Option<String> {
+        let bounds = |version: &Self| {
+            [self, old].into_iter().flat_map(|it| objective::judge(&it.objective, outcomes(&version.healthy))).collect()
+        };
+        let [new, old]: [Vec<_>; 2] = [self, old].map(bounds);
+        new.into_iter().zip(old).find_map(|(new, old)| new.missed.filter(|_| is_clearly_more(new.bad, old.bad)))
     }
 
     /// The share of requests that is lost without any fault, and of how many that is.
     pub(super) fn usual_loss(&self) -> (Share, u64) {
         let total = self.standards.total(outcomes(&self.healthy));
         (share(total.bad, total.all), total.all)
+    }
+
+    /// The smallest loss that a run of this length can tell from the failures of the healthy one.
+    pub(super) fn resolution(&self, length: Span) -> Option<Share> {
+        let rung = self.rung(length);
+        let total = self.standards.total(self.baseline(rung).ok()??);
+        Some(share(chance(total.bad.div_ceil(LENGTHS[rung])), (total.all - total.bad) / LENGTHS[rung]))
+    }
+
+    /// The endpoints that get fewer requests than these in the time of a fault.
+    pub(super) fn rarely_asked(&self, requests: u64) -> impl Iterator<Item = &str> {
+        let endpoints = outcomes(&self.healthy).endpoints.iter();
+        let rare = endpoints.filter(move |(_, it)| counts(it, Span::MAX).iter().sum::<Count>().all < 2 * requests);
+        rare.map(|(name, _)| name.as_str())
     }
 
     /// Refuses a system that fails by itself: no failure could be told from that.
@@ -134,7 +158,8 @@ impl Experiment {
             _ if self.standards.collapses(outcomes(&self.healthy)) => "soon most requests fail or are late".to_owned(),
             // A short run cannot tell a backlog from a burst.
             Some(backlog) if self.has_backlog_for_long()? => backlog.to_owned(),
-            _ => return Ok(()),
+            // It may break down later, while a failure is watched.
+            _ => return self.baseline(self.rung(self.begins() + self.lasts + self.watched())).map(drop),
         };
         Err(self.unhealthy(&message))
     }
@@ -143,11 +168,6 @@ impl Experiment {
         let help = "mend that first: `faultlab run` names the service that fails, and `faultlab capacity` the load that it takes";
         let help = self.notes.iter().fold(help.to_owned(), |help, note| format!("{help}\n{note}"));
         Error::input(format!("{}: {what} without any fault", self.subject.name), help)
-    }
-
-    /// Whether it breaks down by itself in a longer run.
-    pub(super) fn collapses(&self) -> bool {
-        self.baseline(self.rung(self.begins() + self.lasts + self.watched())).is_err()
     }
 
     fn has_backlog_for_long(&self) -> Result<bool> {
@@ -218,9 +238,9 @@ impl Experiment {
 
     /// What a run with this failure names as its cause.
     pub(super) fn cause(&self, target: &Target, fault: Fault, loss: &Loss) -> Result<Option<String>> {
-        let run =
-            self.subject.read(&self.changes(target, fault, loss.duration))?.run_with_graph(&RunOptions::default());
-        Ok(run.graph().and_then(|graph| Some(graph.causes.first()?.text.clone())))
+        let run = self.subject.run_with_graph(&self.changes(target, fault, loss.duration))?;
+        let cause = run.graph().and_then(|graph| graph.causes.first()).filter(|cause| cause.effect != Effect::None);
+        Ok(cause.map(|cause| cause.text.clone()))
     }
 
     /// The index of the first length that is at least this one.

@@ -2,12 +2,9 @@
 
 use super::experiment::Experiment;
 use super::targets::{Fault, Target};
-use crate::changes::get;
-use toml::Value;
 
 /// The guesses that can change what this failure costs.
 pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<&'static str> {
-    let guessed = get(&experiment.subject.complete, &["config", "guessed"]).and_then(Value::as_array);
     let is_asked = |service: &str| experiment.standards.0.keys().any(|name| name.split('/').next() == Some(service));
     let is_called = target.services.iter().any(|service| !is_asked(&service.name));
     // If a whole service is gone, its callers fail whatever they try.
@@ -22,6 +19,6 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<
         ("timeout", makes_wait),
         ("retries", has_others),
     ];
-    let is_guessed = |name: &str| guessed.is_some_and(|guessed| guessed.contains(&name.into()));
+    let is_guessed = |name| experiment.subject.has_guessed(name);
     matters.into_iter().filter(|(name, matters)| *matters && is_guessed(name)).map(|(name, _)| name).collect()
 }

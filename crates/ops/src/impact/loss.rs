@@ -3,24 +3,18 @@
 //! Requests count by the time at which they began, so each counts once, however long it waits. A request is *lost* if it fails, gets no
 //! answer or gets it late. Each endpoint and each queue is judged apart as well.
 
-use crate::changes::get;
+use super::objective;
 use crate::what_if::{Count, Normal, counts, percentile_99};
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::outcomes::Outcomes;
-use faultlab_scenario::{Bound, Limit};
 use std::collections::BTreeMap;
 use toml::Table;
-
-/// The bounds of `[expect]` that say when an answer is late, each with how many answers in a thousand may be. The first that a file has
-/// counts.
-const LATENCIES: [(&str, u64); 5] =
-    [("latency_p99", 10), ("latency_p999", 1), ("latency_max", 0), ("latency_p95", 50), ("latency_p50", 500)];
 
 /// A smaller change of a loss is no news, in parts per million.
 pub(super) const NOTABLE: u32 = 20_000;
 
-/// Without such a bound, an answer is late after this time, or after so many times its usual 99th percentile if that is more.
+/// Without a bound in `[expect]`, an answer is late after this time, or after so many times its usual 99th percentile if that is more.
 const PATIENCE: Span = Span::from_secs(1);
 const TIMES_USUAL: u64 = 5;
 
@@ -132,7 +126,7 @@ impl Standards {
     pub(super) fn of(file: &Table, healthy: &Outcomes) -> Self {
         let standard = |(name, series, is_queue): (&String, &Series, bool)| {
             let usual = percentile_99(series);
-            let objective = if is_queue { longest(file, "backlog_age") } else { latency(file).map(|(time, ..)| time) };
+            let objective = objective::late_after(file, is_queue);
             // If most healthy answers miss the objective, it would hide every failure.
             let objective = objective.filter(|objective| {
                 let [late, unanswered] = [*objective, Span::MAX].map(|time| counts(series, time).iter().sum::<Count>());
@@ -187,29 +181,35 @@ impl Standards {
         let window = (lasts.as_nanos() / width.as_nanos()).max(1) as usize;
         let first = ((ended.as_nanos() / width.as_nanos()) as usize).saturating_sub(window);
         let [mut all_lost, mut all_failed, mut all_slow] = [(); 3].map(|()| Pair::default());
+        // A few late answers of the healthy run must not make chance of as few errors.
+        let worst = |lost: &Pair, failed: &Pair| match lost.worst(window, first) {
+            Worst { lost: 0, .. } => failed.worst(window, first),
+            worst => worst,
+        };
         let mut recoveries = Vec::new();
         for ((name, series, is_queue), (_, usual, _)) in parts(run).zip(parts(healthy)) {
             let standard = self.0[name];
             let pair =
                 |count: &dyn Fn(&Series) -> Vec<Count>| Pair { run: count(series), healthy: count(usual), is_queue };
             let lost = pair(&|series| standard.lost(series));
+            let failed = pair(&|series| standard.decided(series, Span::MAX));
             let slow = pair(&|series| standard.decided(series, standard.slow_after));
             recoveries.push(slow.recovery(width, ended));
             loss.is_open |= standard.undecided(series) > standard.undecided(usual);
-            let Worst { lost: count, of: sample } = lost.worst(window, first);
+            let Worst { lost: count, of: sample } = worst(&lost, &failed);
             if count > 0 {
                 let share = share(count, sample);
                 loss.parts.push(Part { name: name.clone(), is_queue, share, stands_out: is_queue, sample });
             }
             if !is_queue {
                 all_lost.add(&lost);
-                all_failed.add(&pair(&|series| standard.decided(series, Span::MAX)));
+                all_failed.add(&failed);
                 all_slow.add(&slow);
             }
         }
         recoveries.push(all_slow.recovery(width, ended));
         loss.recovery = recoveries.into_iter().try_fold(Span::ZERO, |longest, time| Some(longest.max(time?)));
-        let Worst { lost, of } = all_lost.worst(window, first);
+        let Worst { lost, of } = worst(&all_lost, &all_failed);
         loss.lost = all_lost.worst(usize::MAX, 0).lost.max(lost);
         let failed = all_failed.worst(usize::MAX, 0).lost.max(all_failed.worst(window, first).lost);
         loss.late = loss.lost.saturating_sub(failed);
@@ -220,45 +220,6 @@ impl Standards {
         }
         loss
     }
-}
-
-/// The time that an upper bound of `[expect]` allows.
-fn longest(file: &Table, name: &str) -> Option<Span> {
-    match get(file, &["expect", name])?.clone().try_into().ok()? {
-        bound @ Bound { limit: Limit::Time(time), .. } if bound.allows(0) => Some(time),
-        _ => None,
-    }
-}
-
-/// After which time an answer is late, the name of that bound, and how many answers in a thousand may be late.
-fn latency(file: &Table) -> Option<(Span, &'static str, u64)> {
-    LATENCIES.into_iter().find_map(|(name, allowed)| Some((longest(file, name)?, name, allowed)))
-}
-
-/// How a run without any fault clearly misses the file's objective, in words.
-pub(super) fn missed_objective(file: &Table, healthy: &Outcomes) -> Option<String> {
-    let total = |late_after| {
-        // The requests of the last quarter may still be open.
-        let of =
-            |(_, series): &(String, Series)| counts(series, late_after).into_iter().take(series.bins().len() * 3 / 4);
-        healthy.endpoints.iter().flat_map(of).collect::<Vec<_>>().iter().sum::<Count>()
-    };
-    let Count { all, bad: failed } = total(Span::MAX);
-    let is_beyond = |bad: u64, allowed: u64| bad > allowed + chance(allowed) + 2;
-    let percent = |bad| Share::from_ppm(share(bad, all).as_ppm().next_multiple_of(1_000));
-    if let Some((time, name, allowed)) = latency(file) {
-        let late = total(time).bad - failed;
-        if is_beyond(late, all * allowed / 1_000) {
-            return Some(format!("{} of the answers take longer than the {time} of {name}", percent(late)));
-        }
-    }
-    let Bound { limit: Limit::Share(least), .. } = get(file, &["expect", "success_rate"])?.clone().try_into().ok()?
-    else {
-        return None;
-    };
-    let allowed = all * u64::from(1_000_000 - least.as_ppm()) / 1_000_000;
-    is_beyond(failed, allowed)
-        .then(|| format!("{} of the requests fail, and success_rate asks for {least}", percent(failed)))
 }
 
 impl Standard {

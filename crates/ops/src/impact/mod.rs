@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `targets`, `events` | what can fail, and how |
 //! | `steady` | the system in which they fail |
-//! | `experiment`, `loss` | one failure, compared with a healthy run |
+//! | `experiment`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
 //! | `cures`, `manifests` | what may help, as changes of the scenario and of the user's own files |
 //! | `ranking`, `guesses`, `notes` | the result, and how far it can be trusted |
@@ -18,6 +18,7 @@ mod guesses;
 mod loss;
 mod manifests;
 mod notes;
+mod objective;
 mod ranking;
 mod runner;
 mod steady;

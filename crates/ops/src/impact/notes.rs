@@ -1,10 +1,11 @@
 //! Where a ranking says less than it seems to.
 
-use super::experiment::outcomes;
-use super::{Ranking, Scope};
-use crate::what_if::{Count, counts};
-use faultlab_core::engine::{Share, Span};
+use super::{Ranking, Scope, cures};
+use faultlab_core::engine::Share;
+use faultlab_report::graph::{Cause, Health, Phase};
 use faultlab_report::words::short;
+use faultlab_scenario::RunReport;
+use toml::Value;
 
 /// With fewer requests during a fault, the shares of an endpoint are mostly chance.
 const FEWEST: u64 = 25;
@@ -15,7 +16,8 @@ const LISTED: usize = 5;
 pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let experiment = &ranking.experiment;
     let missed = ranking.missed.iter().map(|missed| format!("The objective is missed even without a fault: {missed}."));
-    let mut notes: Vec<String> = missed.collect();
+    let strained = strain(&experiment.healthy).map(|cause| format!("Even without a fault, {cause} Mend that first."));
+    let mut notes: Vec<String> = missed.chain(strained).collect();
     let mut note = |names: Vec<String>, text: &str| {
         let more = names.len().saturating_sub(LISTED);
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
@@ -30,11 +32,9 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         "Some endpoints take long even without a fault, so their answers are late at other times: {}.",
     );
 
-    let endpoints = outcomes(&experiment.healthy).endpoints.iter();
-    let rare = endpoints.filter(|(_, series)| counts(series, Span::MAX).iter().sum::<Count>().all < 2 * FEWEST);
     let text =
         "Few requests go to {}, so its shares are rough and a failure there may not show. A longer --for gives more.";
-    note(rare.map(|(name, _)| name.clone()).collect(), text);
+    note(experiment.rarely_asked(FEWEST).map(str::to_owned).collect(), text);
 
     let is_coarse = ranking.resolution >= Share::from_ppm(10_000);
     let text = "Some requests fail or are late even without a fault. A loss below about {} cannot be told from those, and shows as 0.";
@@ -46,6 +46,12 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(stores.map(|store| store.name.clone()).collect(), text);
 
     let subject = &experiment.subject;
+    let queues = experiment.standards.0.iter().filter(|(_, standard)| standard.is_queue).map(|(name, _)| name);
+    let is_optional = |(_, call): &(&str, &Value)| call.get("optional").and_then(Value::as_bool) == Some(true);
+    let optional = queues.filter(|queue| cures::calls_of(&subject.written, queue).iter().any(is_optional));
+    let text = "Calls to {} are optional. A message that cannot be sent is dropped, and no row counts it.";
+    note(optional.cloned().collect(), text);
+
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
     let text = "The failover of {} takes longer than a fault lasts, so no row shows it. A longer --for does.";
     note(late.map(|(name, _)| name.to_owned()).collect(), text);
@@ -57,4 +63,13 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         note(empty.collect(), "No instance runs in {}, so nothing can fail there.");
     }
     notes
+}
+
+/// What is at its limit for most of a healthy run, in words. Timeouts and bounded queues can hide that from the objective.
+fn strain(healthy: &RunReport) -> Option<&str> {
+    let graph = healthy.graph()?;
+    let is_long = |phase: &Phase| !phase.is_intermittent && phase.slices.len() * 2 > graph.slices();
+    let is_full = |phase: &Phase| matches!(phase.health, Health::Saturated | Health::PoolExhausted);
+    let is_strained = |cause: &&Cause| cause.phases.iter().any(|phase| is_full(phase) && is_long(phase));
+    graph.causes.iter().find(is_strained).map(|cause| &*cause.text)
 }

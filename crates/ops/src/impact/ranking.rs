@@ -1,10 +1,10 @@
 //! The result: a row for each target, and the scenarios that repeat its runs.
 
-use super::experiment::{Experiment, duration, outcomes};
-use super::loss::{chance, share};
+use super::experiment::{Experiment, duration};
 use super::{Cure, Fault, Loss, Scope, Target, notes};
 use crate::{Result, changes};
 use faultlab_check::Verdict;
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_scenario::Document;
 use toml::Table;
@@ -14,6 +14,9 @@ const NEEDED: Share = Share::from_ppm(5_000);
 
 /// Any instance, machine or zone is one if its failure loses so many.
 const MOST: Share = Share::from_ppm(750_000);
+
+/// With so many requests during a fault, the outage of an endpoint shows in more than 99 runs of 100.
+const SEEN: u64 = 5;
 
 /// What each single failure costs.
 #[derive(Debug)]
@@ -116,7 +119,8 @@ impl Ranking {
     ) -> Self {
         let endpoints = experiment.standards.0.values().filter(|standard| !standard.is_queue);
         let strictest = endpoints.min_by_key(|standard| (!standard.is_objective, standard.late_after));
-        let total = experiment.standards.total(outcomes(&experiment.healthy));
+        let losses = rows.iter().chain(&events).flat_map(Row::faults);
+        let lengths: OrderedSet<Span> = losses.map(|(_, loss)| loss.duration).collect();
         let mut ranking = Self {
             title: title.to_owned(),
             seed: experiment.healthy.seed,
@@ -127,7 +131,7 @@ impl Ranking {
             late_after: strictest.map_or(Span::MAX, |standard| standard.late_after),
             has_objective: strictest.is_some_and(|standard| standard.is_objective),
             missed: experiment.missed(),
-            resolution: share(chance(total.bad.div_ceil(2)), (total.all - total.bad) / 2),
+            resolution: lengths.iter().filter_map(|length| experiment.resolution(*length)).max().unwrap_or_default(),
             peak: experiment.peak,
             requests: experiment.healthy.stats.ok / 2,
             rows,
@@ -149,12 +153,17 @@ impl Ranking {
         self.rows.iter().flat_map(Row::losses).all(|loss| loss.is_complete)
     }
 
+    /// The endpoints that get so few requests that a failure may meet none.
+    pub fn untested(&self) -> Vec<&str> {
+        self.experiment.rarely_asked(SEEN).collect()
+    }
+
     /// Whether the system meets its objective, and survives the failure of each instance, machine and zone with at most this loss. That
-    /// is unknown if so small a loss is below the [`resolution`](Self::resolution).
+    /// is unknown if so small a loss is below the [`resolution`](Self::resolution), or an endpoint is [untested](Self::untested).
     pub fn verdict(&self, tolerated: Share) -> Verdict {
         match self.missed.is_some() || self.rows.iter().any(|row| row.exceeds(tolerated)) {
             true => Verdict::Fail,
-            false if self.is_complete() && tolerated >= self.resolution => Verdict::Pass,
+            false if self.is_complete() && tolerated >= self.resolution && self.untested().is_empty() => Verdict::Pass,
             false => Verdict::Unknown,
         }
     }

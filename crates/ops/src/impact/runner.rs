@@ -59,12 +59,12 @@ impl<'r, 'c> Runner<'r, 'c> {
             });
             // Only the cure that is recommended is worth the runs.
             for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-                if tried.cure.calls.is_empty() {
-                    break;
-                }
-                if system.collapses() {
+                if system.check_health().is_err() {
                     tried.helps = false;
                     continue;
+                }
+                if tried.cure.is_harmless() {
+                    break;
                 }
                 tried.harm = self.harm(system, &row.target, all)?;
                 tried.helps = !tried.harm.as_ref().is_some_and(|harm| harm.outweighs(row.worst().1, &tried.loss));
@@ -114,7 +114,8 @@ impl<'r, 'c> Runner<'r, 'c> {
     }
 
     /// The worst that a cure does to other failures. Timeouts and retries do harm where the service that they guard is short of
-    /// capacity: in a peak, in its rollout, when all of it is slow or starts again, and when it loses a zone or a machine.
+    /// capacity: in a peak, in its rollout, when all of it is slow or starts again, and when it loses a zone or a machine. A
+    /// failover does harm if a caller is cut off together with the primary.
     fn harm(&mut self, system: &Experiment, own: &Target, all: &[Row]) -> Result<Option<Harm>> {
         let is_near = |target: &Target| {
             target.services.iter().any(|service| own.services.iter().any(|own| own.name == service.name))

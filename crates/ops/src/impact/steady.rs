@@ -8,7 +8,6 @@ use crate::Result;
 use crate::changes::{get, merged, parsed};
 use crate::what_if::{Subject, key_of};
 use faultlab_core::engine::{Rate, Share, Span};
-use faultlab_scenario::RunOptions;
 use toml::{Table, Value};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
@@ -68,8 +67,7 @@ impl Steady {
         }
         changes.push(duration(length));
         // Other settings, such as a list of machines, may allow no other number of instances.
-        let Ok(scenario) = self.subject.read(&changes) else { return Ok(()) };
-        let run = scenario.run_with_graph(&RunOptions::default());
+        let Ok(run) = self.subject.run_with_graph(&changes) else { return Ok(()) };
         changes.clear();
         for (name, settings, most) in scaled {
             let Some(service) = run.graph().and_then(|graph| graph.services().iter().find(|it| it.name == name)) else {

@@ -85,10 +85,30 @@ impl Subject {
         Ok(self.read(changes)?.run(&RunOptions { seed, trace: false }))
     }
 
+    pub(super) fn run_with_graph(&self, changes: &[String]) -> Result<RunReport> {
+        Ok(self.read(changes)?.run_with_graph(&RunOptions::default()))
+    }
+
     /// The services that the file lists, each with all its settings.
     pub(super) fn services(&self) -> impl Iterator<Item = (&str, &Table)> {
         let services = changes::entries(get(&self.complete, &["config", "services"]));
         services.filter_map(|(name, settings)| Some((name.as_str(), settings.as_table()?)))
+    }
+
+    /// Whether the user has written this setting of a service.
+    pub(super) fn says(&self, service: &str, setting: &str) -> bool {
+        get(&self.written, &["config", "services", service, setting]).is_some()
+    }
+
+    /// How many instances of a service run at first.
+    pub(super) fn instances(&self, service: &str) -> Option<usize> {
+        get(&self.complete, &["config", "services", service, "instances"])?.as_integer()?.try_into().ok()
+    }
+
+    /// Whether an import has guessed this, such as `timeout`.
+    pub(super) fn has_guessed(&self, what: &str) -> bool {
+        let guessed = get(&self.complete, &["config", "guessed"]).and_then(Value::as_array);
+        guessed.is_some_and(|guessed| guessed.contains(&what.into()))
     }
 
     /// How long the failover of a service takes, if it is a database that has one.
