@@ -351,7 +351,7 @@ fn a_quick_failover_that_leaves_writes_at_the_old_primary_is_no_cure() {
     place.run(&["impact", "quick.toml", "--against", "s.toml", "--no-files"]).exits(code::VIOLATED);
     let cut = "fault=[{ at = '10s', for = '10s', partition = [['api-1', 'pg-1'], '*'] }]";
     let out = place.run(&["run", "quick.toml", "--no-files", "--set", "duration=200s", "--set", cut]).out;
-    assert!(out.contains("requests to api/write in the last tenth"), "{out}");
+    assert!(out.contains("api/write has not recovered"), "{out}");
 }
 
 #[test]

@@ -275,16 +275,16 @@ impl Recovery {
             None => findings.violated(
                 &RECOVERS,
                 match broken {
-                    Some((name, samples)) => describe(&format!("requests to {name}"), *samples, 0),
-                    None => describe("operations", [self.baseline, self.last], stuck),
+                    Some((name, samples)) => format!("{name} has not recovered: ") + &describe(*samples, 0),
+                    None => describe([self.baseline, self.last], stuck),
                 },
             ),
         }
     }
 }
 
-fn describe(what: &str, [baseline, last]: [Sample; 2], stuck: u64) -> String {
-    let mut text = format!("of {} {what} in the last tenth of the run, {} succeeded", last.all, last.succeeded());
+fn describe([baseline, last]: [Sample; 2], stuck: u64) -> String {
+    let mut text = format!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
     if stuck > 0 {
         text += &format!(", and {stuck} from before that still wait");
     }
