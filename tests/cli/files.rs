@@ -186,6 +186,7 @@ fn a_pipe_gets_the_result_and_stays_a_pipe() {
     let place = Place::with(&[("good.toml", GOOD)]);
     let pipe = place.path("pipe");
     assert!(std::process::Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    #[expect(clippy::disallowed_methods, reason = "the pipe needs a reader while the command writes")]
     let reader = std::thread::spawn(move || std::fs::read_to_string(pipe).unwrap());
     place.run(&["run", "good.toml", "--quiet", "--write-explicit", "pipe"]).exits(code::PASSED);
     assert!(!place.path("pipe").is_file());
