@@ -111,6 +111,18 @@ fn the_machine_that_is_lost_is_the_worst_and_no_failover_is_invented() {
 }
 
 #[test]
+fn a_batch_job_counts_although_it_begins_after_the_run_or_lies_in_the_first_zone() {
+    // The job takes half of the 20 requests a second that the database can answer.
+    let services = "api = { instances = 3, calls = ['db'] }\njob = { load = { rate = '10/s', from = '1h' }, calls = ['db'] }\n\
+        db = { instances = 2, workers = 1, time = '50ms', database.failover = '1s' }";
+    let file = EVEN.replace("api = { workers = 1, time = \"50ms\" }", services).replace("200ms", "2s");
+    let result = capacity(&file, &["--seeds", "1", "--lose", "zone"]);
+    for question in ["without_faults", "with_faults"] {
+        assert!((7.0..11.5).contains(&per_second(&result[question])), "{result}");
+    }
+}
+
+#[test]
 fn what_sets_the_limit_is_named() {
     let system = |services: &str| EVEN.replace("api = { workers = 1, time = \"50ms\" }", services);
     for (services, limit) in [
@@ -120,6 +132,11 @@ fn what_sets_the_limit_is_named() {
         ),
         (
             "api.calls = ['jobs']\ndb = { workers = 1, calls = ['far'] }\nfar.time = '46ms'\n[config.queues]\njobs.consumer = 'db'",
+            "piles_up",
+        ),
+        (
+            "api = { workers = 99, calls = [{ to = 'ads', optional = true, timeout = '150ms' }, 'jobs'] }\n\
+             ads = { workers = 1, time = '60ms', queue = 1 }\ndb = { workers = 1, time = '48ms' }\n[config.queues]\njobs.consumer = 'db'",
             "piles_up",
         ),
         ("api = { workers = 99, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'", "latency_p99"),

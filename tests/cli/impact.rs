@@ -285,7 +285,10 @@ fn a_longer_outage_is_worse_and_a_machine_is_as_bad_as_its_worst_instance() {
     assert!(out.lines().any(|line| line.starts_with("db crashes") && line.contains("recovers in 1")), "{out}");
     let result = impact(&place, &["--no-files", "--cures", "0"]);
     let machine = result["events"].as_array().unwrap().iter().find(|event| event["kind"] == "machine").unwrap();
-    assert!(machine["faults"]["cut off"]["share_ppm"].as_u64().unwrap() > 700_000, "{machine}");
+    assert!(
+        machine["faults"][machine["worst"].as_str().unwrap()]["share_ppm"].as_u64().unwrap() > 700_000,
+        "{machine}"
+    );
 }
 
 #[test]
@@ -319,7 +322,7 @@ fn each_bound_on_latency_counts_and_so_does_a_single_zone() {
             .out
     };
     assert!(worse(old.replace("stateful", "wait = '60ms', stateful")).contains("latency_p95"));
-    assert!(worse(old.replace("zones = 2", "zones = 1")).contains("a zone is lost"));
+    assert!(worse(old.replace("zones = 2", "zones = 1")).contains("the worst zone crashes"));
 }
 
 /// One server is cut off together with the primary, and keeps its connections to it.
@@ -359,4 +362,50 @@ fn pools_are_not_blamed_for_a_replica_that_is_saturated() {
     let place = Place::with(&[("s.toml", REPLICAS)]);
     let out = place.run(&["capacity", "s.toml", "--lose", "zone", "--seeds", "1", "--no-files"]).out;
     assert!(out.contains("saturated") && !out.contains("pools"), "{out}");
+}
+
+/// Three instances of each service, and a database of two. Without zones, its primary is not on the first machine.
+const SPREAD: &str = r#"
+title    = "Spread"
+pattern  = "services"
+duration = "10s"
+workload.pace.rate = "40/s"
+
+[config]
+calls = { timeout = "100ms", retries = 2, retry_elsewhere = true }
+
+[config.services]
+api = { instances = 3, calls = ["db"] }
+db  = { instances = 2, database.failover = "2s" }
+"#;
+
+#[test]
+fn the_machine_of_the_primary_is_the_worst_wherever_it_is() {
+    for zones in ["config.zones=1", "config.zones=3"] {
+        let result = impact(&Place::with(&[("s.toml", SPREAD)]), &["--no-files", "--cures", "0", "--set", zones]);
+        let machine = result["events"].as_array().unwrap().iter().find(|event| event["kind"] == "machine").unwrap();
+        let lost = machine["faults"][machine["worst"].as_str().unwrap()]["share_ppm"].as_f64().unwrap() / 1e6;
+        assert!(lost >= share(&result, "db-1", "crash") * 0.9, "{machine}");
+    }
+}
+
+#[test]
+fn more_zones_are_not_worse_because_the_primary_is_on_another_machine() {
+    for machines in ["", "machines = 3"] {
+        let with = |zones| SPREAD.replace("[config]", &format!("[config]\nzones = {zones}\n{machines}"));
+        let place = Place::with(&[("one.toml", &with(1)), ("three.toml", &with(3))]);
+        let compare = |new, old| place.run(&["impact", new, "--against", old, "--no-files"]);
+        compare("three.toml", "one.toml").exits(code::PASSED);
+        let out = compare("one.toml", "three.toml").exits(code::VIOLATED).out;
+        assert!(out.contains("the worst zone crashes") && !out.contains("machine"), "{out}");
+    }
+}
+
+#[test]
+fn a_consumer_that_is_cut_off_is_the_cause_of_its_backlog() {
+    let file = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '20/s'\n\
+        fault = [{ at = '4s', for = '10s', partition = [['work'], '*'] }]\n[config]\nqueues.jobs.consumer = 'work'\n\
+        services = { web.calls = ['jobs'], mail = {}, work = { workers = 4, time = '100ms', calls = ['mail'] } }";
+    let out = Place::with(&[("s.toml", file)]).run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       work was cut off"), "{out}");
 }

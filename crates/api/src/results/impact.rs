@@ -35,6 +35,7 @@ pub fn comparison(comparison: &Comparison, folder: Option<&Path>) -> Value {
         json!({
             "target": difference.target.name,
             "kind": difference.target.scope.name(),
+            "worst_of_its_kind": difference.is_worst_place,
             "fault": difference.fault.name(),
             "part": difference.part,
             "old": difference.old.map(side),

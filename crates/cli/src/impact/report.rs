@@ -136,11 +136,7 @@ pub(super) fn comparison(comparison: &Comparison, is_verbose: bool) -> String {
 
 /// The worst differences, each with its cause.
 pub(super) fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, &str)> {
-    comparison
-        .worse
-        .iter()
-        .filter_map(|it| Some((words::happening(&it.target, it.fault), it.cause.as_deref()?)))
-        .take(3)
+    comparison.worse.iter().filter_map(|it| Some((words::change(it), it.cause.as_deref()?))).take(3)
 }
 
 pub(super) fn summary(comparison: &Comparison) -> String {

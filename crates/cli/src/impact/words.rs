@@ -217,11 +217,20 @@ pub(super) fn remarks(ranking: &Ranking) -> Vec<(&'static str, String)> {
     remarks
 }
 
+/// What happens in a difference.
+pub(super) fn change(Difference { target, fault, is_worst_place, .. }: &Difference) -> String {
+    if *is_worst_place {
+        format!("the worst {} {}", target.scope.name(), fault.verb())
+    } else {
+        happening(target, *fault)
+    }
+}
+
 /// The failure of a difference, and its cost before and now.
 pub(super) fn difference(difference: &Difference) -> [String; 3] {
     let cost = |(share, recovers): (Share, bool)| percent(share) + if recovers { "" } else { ", no recovery" };
     let part = difference.part.as_ref().map(|part| format!(", for {part}")).unwrap_or_default();
-    let what = happening(&difference.target, difference.fault) + &part;
+    let what = change(difference) + &part;
     let [before, now] = difference.recovery.map_or([String::new(), String::new()], |times| {
         times.map(|time| {
             if time.is_zero() { ", recovers at once".to_owned() } else { format!(", recovers in {}", short(time)) }

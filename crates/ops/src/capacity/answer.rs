@@ -2,7 +2,7 @@
 
 use super::question::{given_up, unmet};
 use super::{Edge, Side};
-use crate::what_if::backlog;
+use crate::what_if::{PILES_UP, backlog};
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_report::graph::Service;
@@ -20,7 +20,7 @@ pub struct Trial {
 }
 
 impl Trial {
-    /// The names of the bounds and properties in `[expect]` that it does not meet, then [`PILES_UP`](super::PILES_UP) and
+    /// The names of the bounds and properties in `[expect]` that it does not meet, then [`PILES_UP`] and
     /// [`GIVES_UP`](super::GIVES_UP) if they apply.
     pub fn unmet(&self) -> impl Iterator<Item = &str> {
         unmet(&self.report)
@@ -39,7 +39,13 @@ impl Trial {
     /// The service that limits the run, if the scenario is one of services. Only the runs that an [`Answer`] names as
     /// [`failing`](Answer::failing) or as its [`best_failure`](Answer::best_failure) know it.
     pub fn bottleneck(&self) -> Option<&Service> {
-        self.report.graph()?.bottleneck()
+        let graph = self.report.graph()?;
+        let is_in_queue = self.report.stats.remarks().iter().any(|remark| remark.counts.get("in_queue") == Some(&1));
+        // Another service may be saturated too, and do the objective no harm.
+        match is_in_queue && self.unmet().eq([PILES_UP]) && graph.saturated().is_some() {
+            true => graph.bottleneck_of_queue(),
+            false => graph.bottleneck(),
+        }
     }
 }
 

@@ -1,15 +1,14 @@
-//! What a question about capacity adds to the user's file: a rate, the loss of a zone, and a bound on failures.
+//! What a question about capacity adds to the user's file: a rate, batch jobs, the loss of a zone, and a bound on failures.
 
 use super::Options;
 use super::setting::Setting;
-use crate::changes::get;
+use crate::changes::{get, parsed};
 use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of};
 use crate::{Error, Result};
 use faultlab_core::engine::{Share, Span};
-use faultlab_core::sim::{End, names};
+use faultlab_core::sim::End;
 use faultlab_report::graph::Service;
 use faultlab_scenario::RunReport;
-use std::collections::BTreeMap;
 use toml::Value;
 
 /// The tables of a file that disturb the system.
@@ -41,6 +40,7 @@ impl Situation {
     pub(super) fn of(file: Subject, pattern: &str, options: &Options) -> Result<Self> {
         let mut changes = options.rate.map_or(Vec::new(), |rate| file.at_rate(rate));
         let mut notes = Vec::from_iter(file.note_on_caches());
+        changes.extend(earlier_jobs(&file, &mut notes));
         let mut places = Vec::new();
         if let Some(lost) = &options.lose {
             if pattern != SERVICES {
@@ -191,30 +191,24 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
     }
     let numbers = match number {
         Some(number) => vec![number],
-        None => fullest(&file.with(&setup)?, kind, count),
+        None => file.with(&setup)?.unlike_places(kind),
     };
     Ok((setup, numbers.iter().map(|number| (format!("{kind} {number}"), format!("{{ {kind} = {number} }}"))).collect()))
 }
 
-/// The zones or machines that may be the worst to lose: all but those whose instances another one has too.
-fn fullest(file: &Subject, kind: &str, count: usize) -> Vec<usize> {
-    let content = |number: usize| {
-        let mut instances = BTreeMap::new();
-        for node in file.nodes.iter().filter(|node| !node.client && node.lies_in(&format!("{kind}-{number}"))) {
-            let service = names::family(&node.name).unwrap_or(&node.name);
-            // The first instance may be a primary, and is there whatever their number.
-            let is_first = node.name.strip_prefix(service).is_some_and(|number| ["", "-1"].contains(&number));
-            for key in [(service, false), (service, true)].into_iter().take(1 + usize::from(is_first)) {
-                *instances.entry(key).or_insert(0) += 1;
-            }
+/// The changes that make each batch job begin at once if the run would end before it has done much.
+fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
+    let duration: Span = parsed(&file.complete, &["duration"]).unwrap_or_default();
+    let mut changes = Vec::new();
+    for (name, settings) in file.services() {
+        let Some(from) = parsed::<Span>(settings, &["load", "from"]).filter(|from| !from.is_zero()) else { continue };
+        if from + parsed(settings, &["load", "for"]).unwrap_or(from) > duration {
+            changes.push(format!("{}=0s", key_of(name, "load.from")));
+            notes
+                .push(format!("The load of {name} begins at once, because a run of {duration} would miss much of it."));
         }
-        instances
-    };
-    let contents: Vec<_> = (1..=count).map(content).collect();
-    let covers =
-        |own: usize, other: usize| contents[other].iter().all(|(key, count)| contents[own].get(key) >= Some(count));
-    let is_covered = |own: usize| (0..count).any(|other| covers(other, own) && (other < own || !covers(own, other)));
-    (0..count).filter(|own| !is_covered(*own)).map(|own| own + 1).collect()
+    }
+    changes
 }
 
 /// The changes for the time after a loss, when all callers know of it.

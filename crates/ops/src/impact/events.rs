@@ -5,19 +5,20 @@
 use super::targets::{self, Affected, Fault, Scope, Target};
 use crate::changes::{get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
-use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span};
 use toml::Table;
 
 /// How long callers are assumed to go on asking an instance that stops.
 const KNOWN_AFTER: Span = Span::from_secs(1);
 
-/// The events that the rows of a ranking do not cover, each with its one fault.
-pub(super) fn of(subject: &Subject) -> Vec<(Target, Fault)> {
-    let mut events: Vec<_> = rollouts(subject).into_iter().map(|target| (target, Fault::Rollout)).collect();
-    events.push((Target::new("the load", Scope::Load, Vec::new(), Vec::new()), Fault::Peak));
-    // A machine that is lost answers nothing, not even with a refusal.
-    events.extend(assumed_places(subject).into_iter().map(|target| (target, Fault::CutOff)));
+/// A machine that is lost may refuse requests, or answer nothing at all.
+const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
+
+/// The events that the rows of a ranking do not cover, each with its faults.
+pub(super) fn of(subject: &Subject) -> Vec<(Target, &'static [Fault])> {
+    let mut events: Vec<_> = rollouts(subject).into_iter().map(|target| (target, &[Fault::Rollout][..])).collect();
+    events.push((Target::new("the load", Scope::Load, Vec::new(), Vec::new()), &[Fault::Peak]));
+    events.extend(assumed_places(subject).into_iter().map(|target| (target, LOSSES)));
     events
 }
 
@@ -45,7 +46,8 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
         setup.push(format!("{}=\"0s\"", key_of(&name, "shutdown")));
         assumed.push("an instance that stops refuses new requests at once".to_owned());
     }
-    assumed.extend((!says("release")).then(|| "new instances start before the old ones stop".to_owned()));
+    assumed
+        .extend((!says("release")).then(|| "new instances start first, and up to a quarter may be missing".to_owned()));
     let rollout = time_to_roll_out(settings, &service);
     let assumed = (!assumed.is_empty()).then(|| assumed.join("; "));
     let target = Target::new(&name, Scope::Service { of: service.running }, vec![service], Vec::new());
@@ -64,7 +66,7 @@ fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
     step.times(instances.div_ceil(at_once.max(1))) + time(&["release", "canary"]).times(checks.into())
 }
 
-/// The first zone and the machines that may cost most, as far as the file has none.
+/// The zones and the machines that may cost most, as far as the file has none.
 fn assumed_places(subject: &Subject) -> Vec<Target> {
     let zones = subject.count("zones").unwrap_or(1);
     let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
@@ -72,22 +74,22 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let machines = instances.fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
     let has_one_zone = zones == 1 && get(&subject.written, &["config", "zones"]).is_some();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
-    let mut assume = |scope: Scope, count: usize, detail: &str| {
+    let mut assume = |scope: Scope, count: usize| {
         let setup = vec![format!("config.{}s={count}", scope.name())];
         let Ok(spread) = subject.with(&setup) else { return };
-        let mut all: Vec<Target> = targets::of(&spread, false).into_iter().filter(|it| it.scope == scope).collect();
-        // The first zone has most of everything. Machines with instances of the same services are alike.
-        let mut seen = OrderedSet::new();
-        let content = |target: &Target| target.services.iter().map(|service| service.name.clone()).collect::<Vec<_>>();
-        all.retain(|target| (scope == Scope::Machine || seen.is_empty()) && seen.insert(content(target)));
-        let assumed = Some(format!("the instances of each service are spread over {count} {}s{detail}", scope.name()));
+        let unlike = spread.unlike_places(scope.name());
+        let all = unlike.into_iter().filter_map(|number| targets::place(&spread, scope, number));
+        let assumed = Some(format!(
+            "the instances of each service are spread over {count} {}s, and the one whose loss costs most is shown",
+            scope.name()
+        ));
         let assume = |target| Target { assumed: assumed.clone(), setup: setup.clone(), ..target };
-        places.extend(all.into_iter().map(assume));
+        places.extend(all.map(assume));
     };
     if subject.count("machines").is_none() {
-        assume(Scope::Machine, machines, ", and the one whose loss costs most is shown");
+        assume(Scope::Machine, machines);
         if zones == 1 && !has_one_zone {
-            assume(Scope::Zone, USUAL_PLACES, ", and all single instances lie in the one that is lost");
+            assume(Scope::Zone, USUAL_PLACES);
         }
     }
     places

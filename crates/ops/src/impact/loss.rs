@@ -92,6 +92,24 @@ impl Loss {
         (self.is_lasting(), self.share(), self.lost)
     }
 
+    /// The worse of two in each respect.
+    pub(super) fn worst_with(mut self, other: Self) -> Self {
+        for part in other.parts {
+            match self.parts.iter_mut().find(|own| own.name == part.name) {
+                Some(own) if own.share >= part.share => {}
+                Some(own) => *own = part,
+                None => self.parts.push(part),
+            }
+        }
+        Self {
+            lost: self.lost.max(other.lost),
+            of_all: self.of_all.max(other.of_all),
+            recovery: self.recovery.zip(other.recovery).map(|(own, other)| own.max(other)),
+            is_complete: self.is_complete && other.is_complete,
+            ..self
+        }
+    }
+
     /// Whether it lasts and the other does not, or loses more by enough to be news.
     pub(super) fn is_notably_worse_than(&self, other: &Self) -> bool {
         let sampled = |loss: &Self| (loss.share(), loss.leading_part().map_or(loss.sample, |part| part.sample));

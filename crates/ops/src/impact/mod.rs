@@ -93,50 +93,57 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
 fn rank(title: &str, experiment: Experiment, control: &mut Control) -> Result<Ranking> {
     let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
     let mut happenings = events::of(&experiment.subject);
-    let of_events =
-        happenings.iter_mut().map(|(target, fault)| (target, if *fault == Fault::Rollout { "rollout-" } else { "" }));
-    targets::name_files(targets.iter_mut().map(|target| (target, "")).chain(of_events));
+    let prefix = |target: &Target| if target.is_service() { "rollout-" } else { "" };
+    let of_events = happenings.iter_mut().map(|(target, _)| (prefix(target), target));
+    targets::name_files(targets.iter_mut().map(|target| ("", target)).chain(of_events));
 
-    let of_rows = targets.iter().flat_map(|target| Fault::ALL.iter().map(move |fault| (target, *fault)));
-    let all = of_rows.chain(happenings.iter().map(|(target, fault)| (target, *fault)));
+    let all = targets.iter().map(|target| (target, Fault::ALL)).chain(happenings.iter().map(|(it, own)| (it, *own)));
+    let all = all.flat_map(|(target, faults)| faults.iter().map(move |fault| (target, *fault)));
     let trials: Vec<Trial> = all.map(|(target, fault)| (&experiment, target, fault)).collect();
     let mut runner = Runner::new(control);
     let mut losses = runner.run(&trials)?.into_iter();
-    let mut rows = Vec::new();
-    for target in targets {
-        let own = Fault::ALL.iter().zip(losses.by_ref()).map(|(fault, loss)| Ok((*fault, loss?)));
-        rows.push(Row { target, losses: own.collect::<Result<_>>()?, cures: Vec::new() });
-    }
+    let mut row = |target, faults: &[Fault]| -> Result<Row> {
+        let own: Vec<_> = faults.iter().zip(losses.by_ref()).map(|(fault, loss)| Ok((*fault, loss?))).collect();
+        Ok(Row { target, losses: own.into_iter().collect::<Result<_>>()?, cures: Vec::new() })
+    };
+    let mut rows = targets.into_iter().map(|target| row(target, Fault::ALL)).collect::<Result<Vec<_>>>()?;
     let mut events = Vec::new();
     let mut skipped = Vec::new();
-    for ((target, fault), loss) in happenings.into_iter().zip(losses) {
-        match loss {
-            Ok(loss) => events.push(Row { target, losses: vec![(fault, loss)], cures: Vec::new() }),
+    for (target, faults) in happenings {
+        let happening = format!("{} {}", target.name, faults[0].verb());
+        match row(target, faults) {
+            Ok(row) => events.push(row),
             Err(Error::Changed { problem, .. }) => {
-                skipped.push(format!(
-                    "It was not tried what happens if {} {}: {}.",
-                    target.name,
-                    fault.verb(),
-                    problem.message
-                ));
+                skipped.push(format!("It was not tried what happens if {happening}: {}.", problem.message));
             }
             Err(error) => return Err(error),
         }
     }
-    rows.order_by_key(|row| Reverse(row.severity()));
-    events.order_by_key(|row| Reverse(row.severity()));
-    // Of the assumed machines, the worst stands for all.
-    let mut has_machine = false;
-    events.retain(|row| row.target.scope != Scope::Machine || !std::mem::replace(&mut has_machine, true));
+    let (mut assumed_places, mut events): (Vec<_>, Vec<_>) =
+        events.into_iter().partition(|it| it.target.scope.is_place());
+    events.extend([Scope::Machine, Scope::Zone].into_iter().filter_map(|scope| worst_of(&assumed_places, scope)));
+    [&mut rows, &mut events, &mut assumed_places]
+        .into_iter()
+        .for_each(|it| it.order_by_key(|row| Reverse(row.severity())));
+    let others = events.iter().filter(|row| !row.target.scope.is_place());
+    let uncured: Vec<Row> = rows.iter().chain(others).chain(&assumed_places).cloned().collect();
 
     // Little helps against the loss of a service that every request needs. So the worst instances and zones get their turn apart from
     // those. An assumed machine or zone has the weaknesses of its instances, and needs no cures of its own.
     let count = experiment.options.cures;
-    let uncured: Vec<Row> = rows.iter().chain(&events).cloned().collect();
     let harmful = |row: &&mut Row| row.worst().1.is_harmful();
     let (services, parts): (Vec<_>, Vec<_>) = rows.iter_mut().filter(harmful).partition(|row| row.target.is_service());
     let rollouts = events.iter_mut().filter(harmful).filter(|row| row.target.is_service());
     let others = services.into_iter().take(count.div_ceil(3)).chain(rollouts.take(count.div_ceil(3)));
     runner.cure(&experiment, &mut parts.into_iter().take(count).chain(others).collect::<Vec<_>>(), &uncured)?;
-    Ok(Ranking::new(title, experiment, rows, events, skipped))
+    Ok(Ranking { assumed_places, ..Ranking::new(title, experiment, rows, events, skipped) })
+}
+
+/// The zone or machine whose loss costs most, with the fault by which it does.
+fn worst_of(places: &[Row], scope: Scope) -> Option<Row> {
+    let places = places.iter().filter(|row| row.target.scope == scope);
+    let all = places.flat_map(|row| row.losses.iter().map(move |loss| (row, loss)));
+    // A run that was stopped may have been the worst.
+    let (row, loss) = all.min_by_key(|(_, (_, loss))| (loss.is_complete, Reverse(loss.severity())))?;
+    Some(Row { losses: vec![loss.clone()], ..row.clone() })
 }

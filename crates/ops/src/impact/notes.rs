@@ -53,7 +53,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(optional.cloned().collect(), text);
 
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
-    let text = "The failover of {} takes longer than a fault lasts, so no row shows it. A longer --for does.";
+    let text = "The failover of {} takes longer than a fault lasts, so the instance is back before a replica takes over. A longer --for shows the failover.";
     note(late.map(|(name, _)| name.to_owned()).collect(), text);
 
     for scope in [Scope::Zone, Scope::Machine] {

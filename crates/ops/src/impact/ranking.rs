@@ -52,6 +52,8 @@ pub struct Ranking {
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,
+    /// All zones and machines that were tried for the events, which show only the worst.
+    pub(super) assumed_places: Vec<Row>,
     pub(super) experiment: Experiment,
 }
 
@@ -137,6 +139,7 @@ impl Ranking {
             rows,
             events,
             notes: Vec::new(),
+            assumed_places: Vec::new(),
             experiment,
         };
         ranking.notes = [notes::of(&ranking), ranking.experiment.notes.clone(), skipped].concat();

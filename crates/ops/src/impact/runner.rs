@@ -137,7 +137,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             }
         }
         // Zones and machines are much alike, so they are the ones that are left out.
-        neighbours.order_by_key(|(target, ..)| matches!(target.scope, Scope::Zone | Scope::Machine));
+        neighbours.order_by_key(|(target, ..)| target.scope.is_place());
         neighbours.truncate(NEIGHBOURS);
         let in_system = |(target, fault, before)| Some((moved(system, target, fault)?, fault, before));
         let neighbours: Vec<(Target, Fault, &Loss)> = neighbours.into_iter().filter_map(in_system).collect();

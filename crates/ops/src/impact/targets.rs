@@ -95,6 +95,10 @@ impl Scope {
         }
     }
 
+    pub(super) fn is_place(self) -> bool {
+        matches!(self, Self::Zone | Self::Machine)
+    }
+
     /// How many instances the service has, if this is a service or one of its instances.
     pub fn instances(self) -> Option<usize> {
         match self {
@@ -212,13 +216,14 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
     }
     let zones = subject.count("zones").filter(|zones| *zones > 1).unwrap_or(0);
     for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, subject.count("machines").unwrap_or(0))] {
-        targets.extend((1..=count).filter_map(|number| place(subject, &services, scope, number)));
+        targets.extend((1..=count).filter_map(|number| place(subject, scope, number)));
     }
     targets
 }
 
 /// A zone or a machine, unless no instance runs there.
-fn place(subject: &Subject, services: &[Service], scope: Scope, number: usize) -> Option<Target> {
+pub(super) fn place(subject: &Subject, scope: Scope, number: usize) -> Option<Target> {
+    let services = services(&subject.complete, &subject.nodes.iter().map(|node| node.name.as_str()).collect());
     let region = format!("{}-{number}", scope.name());
     let nodes = subject.nodes.iter().filter(|node| node.lies_in(&region));
     let nodes: Vec<String> = nodes.map(|node| node.name.clone()).collect();
@@ -231,10 +236,10 @@ fn place(subject: &Subject, services: &[Service], scope: Scope, number: usize) -
 }
 
 /// Gives each target a name for its file.
-pub(super) fn name_files<'t>(targets: impl Iterator<Item = (&'t mut Target, &'static str)>) {
+pub(super) fn name_files<'t>(targets: impl Iterator<Item = (&'static str, &'t mut Target)>) {
     // Some file systems do not tell `Shop` from `shop`.
     let mut taken = OrderedSet::new();
-    for (number, (target, prefix)) in targets.enumerate() {
+    for (number, (prefix, target)) in targets.enumerate() {
         let safe = |character: char| if character.is_alphanumeric() { character } else { '-' };
         let stem: String = prefix.chars().chain(target.name.chars().map(safe).take(48)).collect();
         let is_free = taken.insert(stem.to_lowercase());

@@ -3,6 +3,7 @@
 //! A change is written as for `--set`. So the user can repeat every run, and paste every change into the file.
 
 mod normal;
+mod places;
 
 pub(super) use normal::{Count, Normal, counts, percentile_99};
 

@@ -92,8 +92,12 @@ pub(super) fn find(graph: &mut CallGraph) {
         }
         causes.extend(cause(graph, service, &episodes));
     }
-    // Among equals the deepest comes first.
-    causes.order_by_key(|(failed, cause)| Reverse((cause.effect, *failed, cause.service)));
+    // A backlog grows for as long as its consumer is silent. Among equals the deepest comes first.
+    let piled = |cause: &Cause| {
+        let silent = cause.phases.iter().filter(|phase| phase.health.is_silent() && cause.effect == Effect::Backlog);
+        silent.map(|phase| phase.slices.len()).max()
+    };
+    causes.order_by_key(|(failed, cause)| Reverse((cause.effect, *failed, piled(cause), cause.service)));
     let Some((most, worst)) = causes.first().map(|(failed, cause)| (*failed, cause.effect)) else { return };
     let has_backlog = |cause: &Cause| cause.effect == Effect::Backlog;
     let is_explained = |queue: &Cause| {

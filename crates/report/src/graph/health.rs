@@ -249,7 +249,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
 }
 
 /// The services that a node waits for, directly or through others.
-fn awaited(graph: &CallGraph, node: usize) -> Vec<usize> {
+pub(super) fn awaited(graph: &CallGraph, node: usize) -> Vec<usize> {
     let mut is_seen = vec![false; graph.nodes.len()];
     is_seen[node] = true;
     let mut open = vec![node];

@@ -171,6 +171,17 @@ impl CallGraph {
             .or_else(|| Some(&self.nodes[limited.or_else(|| (USERS + 1..self.nodes.len()).max_by_key(strain))?]))
     }
 
+    /// The service that limits the queue which is longest at the end: its consumer, or a saturated service for which that waits.
+    pub fn bottleneck_of_queue(&self) -> Option<&Service> {
+        let queues = (0..self.nodes.len()).filter(|place| self.nodes[*place].kind == Kind::Queue);
+        let queue = queues.max_by_key(|place| self.nodes[*place].slices.last().map(|last| last.queue))?;
+        let consumer = self.calls.iter().find(|call| call.from == queue)?.to;
+        let awaited = health::awaited(self, consumer);
+        let is_saturated = |cause: &&Cause| cause.phases.iter().any(|phase| phase.health == Health::Saturated);
+        let mut saturated = self.causes.iter().filter(is_saturated).map(|cause| cause.service);
+        Some(&self.nodes[saturated.find(|service| awaited.contains(service)).unwrap_or(consumer)])
+    }
+
     /// Whether many requests to a service fail, and its callers do without them. Then it limits nobody, however busy it is.
     fn is_given_up(&self, service: usize) -> bool {
         let calls = self.calls.iter().filter(|call| call.to == service).map(|call| CallNumbers::over(&call.slices));

@@ -40,7 +40,7 @@ pub struct Numbers {
     pub requests: u64,
     /// Those of them that were retries.
     pub retries: u64,
-    /// Those of them that met a partition.
+    /// Those of them that met a partition, and one more if messages waited behind one.
     pub cut: u64,
     /// Requests that callers did not send because of a breaker or a limit.
     pub held_back: u64,

@@ -147,6 +147,7 @@ impl Observer {
             usages[service].add(&usage);
             if let Some(backlog) = world.actor::<Instance>(node).and_then(Instance::backlog) {
                 numbers.oldest = backlog.age(world.steady_clock(node));
+                self.see_cut_consumers(world, node, service);
             }
         }
         for (watched, usage) in self.services.iter_mut().zip(&usages) {
@@ -161,6 +162,15 @@ impl Observer {
         }
         self.began = end;
         self.next = end + self.slice;
+    }
+
+    /// A queue sends no more to a consumer that does not answer, so no request would show that a partition lies between them.
+    fn see_cut_consumers(&mut self, world: &World<Msg>, queue: NodeId, service: usize) {
+        for consumer in self.calls.iter().filter(|call| call.from == service).map(|call| call.to) {
+            let mut instances = world.ids().filter(|node| self.service_of[node.index()] == Some(consumer));
+            let is_cut = instances.any(|node| world.is_cut(queue, node) || world.is_cut(node, queue));
+            self.services[consumer].now.cut += u64::from(is_cut && self.services[service].queue > 0);
+        }
     }
 
     /// Begins the slice that holds the present moment. What happens at the very end counts to the last slice.

@@ -112,7 +112,8 @@ impl Monitor<Msg> for Nodes {
         self.tally.finish(world, findings);
         let pile = self.piles.highest(world, self.recovery.disturbed());
         if let Some(pile) = &pile {
-            findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
+            let counts = [("piles_up", 1), ("in_queue", pile.is_queue.into())];
+            findings.remark(Remark::new("Backlog", &pile.text).with_counts(counts));
         }
         self.recovery.judge(world, &self.tally.endpoints, pile.filter(|pile| pile.is_growing), findings);
     }

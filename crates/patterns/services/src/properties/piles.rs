@@ -29,6 +29,8 @@ struct Level {
 pub(super) struct Pile {
     /// How much waits where, in words.
     pub(super) text: String,
+    /// Whether that is in a queue.
+    pub(super) is_queue: bool,
     /// Whether it still grew in the last tenth of the run.
     pub(super) is_growing: bool,
     /// Whether it began before the first fault or release.
@@ -100,6 +102,7 @@ impl Piles {
         }
         Some(Pile {
             text,
+            is_queue,
             is_growing: waiting > nine_tenths[node.index()].waiting,
             is_old: disturbed.is_none_or(|disturbed| was_empty.as_nanos() < disturbed.as_nanos() / 2),
         })

@@ -1,0 +1,223 @@
+//! What a change of an architecture has made worse, and what better.
+
+mod pairs;
+mod renames;
+mod suspects;
+
+use super::experiment::Experiment;
+use super::loss::is_clearly_more;
+use super::{Fault, Options, Ranking, Target, experiment_of, rank};
+use crate::changes::get;
+use crate::what_if::Subject;
+use crate::{Control, Loaded, Result};
+use faultlab_check::Verdict;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::{Share, Span};
+use renames::{old_name, renamed};
+use std::cmp::Reverse;
+use suspects::Suspect;
+
+/// For how many of the worst differences the cause is looked for.
+const EXPLAINED: usize = 5;
+
+/// How two versions of an architecture differ in what failures cost.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Comparison {
+    /// The title of the new version.
+    pub title: String,
+    /// Its ranking; none if it fails too much without any fault.
+    pub ranking: Option<Ranking>,
+    /// If the new version is worse without any fault: how.
+    pub without_faults: Option<String>,
+    /// The failures that cost more, the greatest change first.
+    pub worse: Vec<Difference>,
+    /// Those that cost less.
+    pub better: Vec<Difference>,
+    /// If the old version fails too much without any fault and the new one does not: how. No failures are compared then.
+    pub mended: Option<String>,
+    /// The services that are taken to have a new name, each with its old one first.
+    pub renamed: Vec<(String, String)>,
+    /// The changes whose effect the comparison may not show.
+    pub notes: Vec<String>,
+    /// Whether all runs of both versions came to their end.
+    pub is_complete: bool,
+}
+
+/// A failure whose cost has changed.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Difference {
+    /// What fails.
+    pub target: Target,
+    /// Whether that is the worst zone or machine, and the old share is that of the worst before.
+    pub is_worst_place: bool,
+    /// How.
+    pub fault: Fault,
+    /// The endpoint or queue that the shares are of, unless they are of all requests.
+    pub part: Option<String>,
+    /// The share that the old version lost and whether it recovered; none if it has no such target.
+    pub old: Option<(Share, bool)>,
+    /// The same for the new version.
+    pub new: (Share, bool),
+    /// If the difference is in how long the system takes to recover: the old time and the new.
+    pub recovery: Option<[Span; 2]>,
+    /// What a run of the new version names as the cause.
+    pub cause: Option<String>,
+}
+
+impl Comparison {
+    /// It fails if anything has become worse.
+    pub fn verdict(&self) -> Verdict {
+        match self.without_faults.is_some() || !self.worse.is_empty() {
+            true => Verdict::Fail,
+            false if self.is_complete => Verdict::Pass,
+            false => Verdict::Unknown,
+        }
+    }
+}
+
+impl Difference {
+    fn size(&self) -> (bool, u32) {
+        let (old, recovered) = self.old.unwrap_or((Share::NEVER, true));
+        (recovered != self.new.1, old.as_ppm().abs_diff(self.new.0.as_ppm()))
+    }
+}
+
+/// Ranks the failures of two versions by the same measure, and compares them. No cures are tried.
+///
+/// # Errors
+/// As for [`impact`](super::impact()). That one of the versions fails without any fault is no error, but a result.
+pub fn compare(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) -> Result<Comparison> {
+    control.perform_on(new, |new, control| control.perform_on(old, |old, control| both(new, old, options, control)))
+}
+
+fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) -> Result<Comparison> {
+    control.step(0, None)?;
+    let [after, before] = experiments(new, old, options)?;
+    let renamed = renamed(&after.subject, &before.subject);
+    let mut comparison = Comparison {
+        notes: notes(&after, &before.subject, &renamed),
+        title: new.scenario().title().to_owned(),
+        ranking: None,
+        without_faults: decline(&after, &before),
+        worse: Vec::new(),
+        better: Vec::new(),
+        mended: None,
+        renamed,
+        is_complete: true,
+    };
+    match (after.check_health(), before.check_health()) {
+        (Err(error), Err(_)) => return Err(error),
+        (Err(error), Ok(())) => {
+            comparison.without_faults.get_or_insert(error.message());
+            return Ok(comparison);
+        }
+        (Ok(()), Err(error)) => {
+            let ranking = rank(&comparison.title, after, control)?;
+            let is_complete = ranking.is_complete();
+            return Ok(Comparison { mended: Some(error.message()), ranking: Some(ranking), is_complete, ..comparison });
+        }
+        (Ok(()), Ok(())) => {}
+    }
+    let before = rank(old.scenario().title(), before, control)?;
+    let after = rank(&comparison.title, after, control)?;
+    comparison.is_complete = before.is_complete() && after.is_complete();
+    let pairs = pairs::of(&after, &before, &comparison.renamed);
+    let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
+    // What is lost anyway is not lost to a failure, and that is no gain.
+    suspects.retain(|suspect| suspect.is_worse || comparison.without_faults.is_none());
+    let versions = [&after.experiment, &before.experiment];
+    let mut suspects = suspects::confirmed(suspects, versions, &comparison.renamed, control)?;
+    suspects.order_by_key(|Suspect { difference, .. }| Reverse((difference.old.is_some(), difference.size())));
+    for Suspect { mut difference, is_worse, loss, .. } in suspects {
+        if is_worse && comparison.worse.len() < EXPLAINED {
+            difference.cause = after.experiment.cause(&difference.target, difference.fault, loss)?;
+        }
+        if is_worse { &mut comparison.worse } else { &mut comparison.better }.push(difference);
+    }
+    Ok(Comparison { ranking: Some(after), ..comparison })
+}
+
+/// Both versions with faults of the same length, and the same measure of what is late.
+fn experiments(new: &Loaded, old: &Loaded, options: &Options) -> Result<[Experiment; 2]> {
+    let mut options = Options { cures: 0, ..options.clone() };
+    let mut after = experiment_of(new, &options)?;
+    let mut before = experiment_of(old, &options)?;
+    // A failover shows only in a fault that outlasts it.
+    let changed = after.subject.services().filter_map(|(name, _)| {
+        let [new, old] = [&after.subject, &before.subject]
+            .map(|subject| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
+        new.into_iter().chain(old).min().filter(|_| new != old)
+    });
+    let lasts =
+        options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
+    if [after.lasts, before.lasts] != [lasts; 2] {
+        options.lasts = Some(lasts);
+        after = experiment_of(new, &options)?;
+        before = experiment_of(old, &options)?;
+    }
+    after.standards.tighten(&before.standards);
+    before.standards.tighten(&after.standards);
+    Ok([after, before])
+}
+
+/// Whether more requests are lost even without a fault, in words.
+fn decline(new: &Experiment, old: &Experiment) -> Option<String> {
+    let [new_share, old_share] = [new, old].map(Experiment::usual_loss);
+    let percent = |(share, _): (Share, u64)| Share::from_ppm(share.as_ppm().next_multiple_of(1_000));
+    let cause = new.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
+    let more = is_clearly_more(new_share, old_share).then(|| {
+        format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
+    });
+    Some(format!("{}.{}", more.or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
+}
+
+fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {
+    let is_gone = |name: &&str| new.subject.services().all(|(own, _)| old_name(own, renamed) != *name);
+    let gone = old.services().map(|(name, _)| name).filter(is_gone);
+    let mut notes: Vec<String> =
+        gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
+    let is_dropped =
+        |places: &&str| old.count(places) > Some(1) && get(&new.subject.written, &["config", places]).is_none();
+    let dropped = ["zones", "machines"].into_iter().filter(is_dropped);
+    notes.extend(
+        dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
+    );
+    notes.extend(crowded_zone(&new.subject, old));
+    let is_idle = |name: &str| {
+        let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
+        services.any(|service| service.name == name && service.total.requests == 0)
+    };
+    for (name, settings) in new.subject.services() {
+        match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
+            None if is_idle(name) && !settings.contains_key("load") => {
+                notes.push(format!("{name} is new, and no request reaches it. Check who calls it."))
+            }
+            Some((_, before))
+                if before.get("cpu_limit") != settings.get("cpu_limit") && new.subject.has_guessed("time") =>
+            {
+                notes.push(format!(
+                    "The CPU limit of {name} has changed, but the import guesses so little CPU time that a limit suffices. Correct \
+                     its `time` and `wait` to see the effect."
+                ));
+            }
+            _ => {}
+        }
+    }
+    notes
+}
+
+/// A further instance can make the loss of a zone worse, which few expect.
+fn crowded_zone(new: &Subject, old: &Subject) -> Option<String> {
+    let zones = new.count("zones").filter(|zones| *zones > 1 && old.count("zones") == Some(*zones))?;
+    new.services().find_map(|(name, _)| {
+        let (now, before) = (new.instances(name)?, old.instances(name)?);
+        let [most, most_before] = [now, before].map(|instances| instances.div_ceil(zones));
+        (now > before && most * before > most_before * now).then(|| {
+            format!(
+                "One zone now has {most} of the {now} instances of {name}, and before it had {most_before} of {before}."
+            )
+        })
+    })
+}

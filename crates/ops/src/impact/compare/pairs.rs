@@ -1,0 +1,57 @@
+//! Which failure of the old version is the measure for one of the new.
+
+use super::renames::old_name;
+use crate::impact::{Ranking, Row, Scope, Target};
+
+/// The rows of both versions that are compared. Of several, the worst counts.
+pub(super) struct Pair<'r> {
+    pub(super) new: Vec<&'r Row>,
+    /// None if the target is new.
+    pub(super) old: Vec<&'r Row>,
+    /// Whether they are all zones or all machines of their versions.
+    pub(super) is_summary: bool,
+    /// Whether the placement is an assumption that differs between the versions. Their shares then differ by that alone.
+    pub(super) is_shifted: bool,
+}
+
+pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String, String)]) -> Vec<Pair<'r>> {
+    let single = |row: &'r Row, old_rows: &'r [Row]| {
+        let old = Vec::from_iter(counterpart(&row.target, old_rows, renamed));
+        Pair { new: vec![row], old, is_summary: false, is_shifted: false }
+    };
+    let mut pairs = Vec::new();
+    for (rows, old_rows) in [(&after.rows, &before.rows), (&after.events, &before.events)] {
+        pairs.extend(rows.iter().filter(|row| !row.target.scope.is_place()).map(|row| single(row, old_rows)));
+    }
+    let has_moved = !after.experiment.subject.is_placed_like(&before.experiment.subject);
+    for scope in [Scope::Zone, Scope::Machine] {
+        let [new, old] = [after, before].map(|ranking| {
+            let rows = ranking.rows.iter().chain(&ranking.assumed_places);
+            rows.filter(|row| row.target.scope == scope).collect::<Vec<_>>()
+        });
+        let is_assumed = |rows: &[&Row]| rows.iter().any(|row| !row.target.setup.is_empty());
+        // A zone is no new danger because a file declares it.
+        if new.is_empty() || old.is_empty() || is_assumed(&old) && !is_assumed(&new) {
+            continue;
+        }
+        // Once instances have moved, the number of a machine says nothing about what it held before.
+        match has_moved || new[0].target.assumed.is_some() {
+            true => pairs.push(Pair { is_shifted: has_moved && is_assumed(&new), is_summary: true, new, old }),
+            false => pairs.extend(new.into_iter().map(|row| single(row, &before.rows))),
+        }
+    }
+    pairs
+}
+
+fn counterpart<'r>(target: &Target, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {
+    let mut target = target.clone();
+    target.name = old_name(&target.name, renamed);
+    target.services.iter_mut().for_each(|service| service.name = old_name(&service.name, renamed));
+    let find = |fits: &dyn Fn(&Target) -> bool| old.iter().find(|old| fits(&old.target));
+    let is_of_service = |old: &Target| {
+        [old, &target].iter().all(|it| it.scope.instances().is_some())
+            && old.services[0].name == target.services[0].name
+    };
+    // A service that had one instance had no row of its own, and its first instance stands for those that it has got.
+    find(&|old| target.is_same(old)).or_else(|| find(&|old| !old.is_service() && is_of_service(old)))
+}

@@ -1,0 +1,46 @@
+//! Which zones or machines must be tried to find the one whose loss costs most.
+
+use super::Subject;
+use crate::changes::{entries, get};
+use faultlab_core::engine::ordered::OrderedSet;
+
+impl Subject {
+    /// The numbers of the zones or machines that have instances, without those that have the same as an earlier one.
+    ///
+    /// The one with most instances need not be the worst. It may take a batch job with it, or a caller that the others can do without,
+    /// and so relieve what those call.
+    pub(crate) fn unlike_places(&self, kind: &str) -> Vec<usize> {
+        let content = |number: &usize| -> Vec<(&str, &str)> {
+            let region = format!("{kind}-{number}");
+            let nodes = self.nodes.iter().filter(|node| !node.client && node.lies_in(&region));
+            nodes.map(|node| self.role(&node.name)).collect()
+        };
+        let mut seen = OrderedSet::from_iter([Vec::new()]);
+        (1..=self.count(&format!("{kind}s")).unwrap_or(1)).filter(|number| seen.insert(content(number))).collect()
+    }
+
+    /// The service of a node, with its name if it is unlike the other instances. The first is there whatever their number, and the
+    /// connections to a database stay with their replicas.
+    fn role<'n>(&self, node: &'n str) -> (&'n str, &'n str) {
+        let listed = |table, name| get(&self.complete, &["config", table, name]);
+        let is_listed = listed("services", node).or(listed("queues", node)).is_some();
+        let is_database = |name| listed("services", name).is_some_and(|service| service.get("database").is_some());
+        match node.rsplit_once('-') {
+            Some((service, number)) if number != "1" && !is_listed && !is_database(service) => (service, ""),
+            _ => (node, node),
+        }
+    }
+
+    /// Whether both have the same instances in the same zones and on the same machines.
+    pub(crate) fn is_placed_like(&self, other: &Self) -> bool {
+        let placement = |subject: &Self| {
+            let listed = |table| entries(get(&subject.complete, &["config", table]));
+            let services = listed("services").chain(listed("queues"));
+            let place = |(name, it): (&String, &toml::Value)| {
+                (name.clone(), it.get("instances").cloned(), it.get("machines").cloned())
+            };
+            (subject.count("zones"), subject.count("machines"), services.map(place).collect::<Vec<_>>())
+        };
+        placement(self) == placement(other)
+    }
+}
