@@ -390,6 +390,14 @@ fn the_machine_of_the_primary_is_the_worst_wherever_it_is() {
 }
 
 #[test]
+fn a_quick_start_of_one_service_does_not_prolong_the_crash_of_its_zone() {
+    let quick = SPREAD.replace("api = {", "api = { startup = '0s',").replace("[config]", "[config]\nzones = 3");
+    let result = impact(&Place::with(&[("s.toml", &quick.replace("2s", "none"))]), &["--no-files", "--cures", "0"]);
+    let recovery = |target| row(&result, target)["faults"]["crash"]["recovery_ns"].as_f64().unwrap() / 1e9;
+    assert!((recovery("zone 1") - recovery("db-1")).abs() < 1.5, "{result}");
+}
+
+#[test]
 fn more_zones_are_not_worse_because_the_primary_is_on_another_machine() {
     for machines in ["", "machines = 3"] {
         let with = |zones| SPREAD.replace("[config]", &format!("[config]\nzones = {zones}\n{machines}"));
@@ -405,7 +413,7 @@ fn more_zones_are_not_worse_because_the_primary_is_on_another_machine() {
 fn a_consumer_that_is_cut_off_is_the_cause_of_its_backlog() {
     let file = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '20/s'\n\
         fault = [{ at = '4s', for = '10s', partition = [['work'], '*'] }]\n[config]\nqueues.jobs.consumer = 'work'\n\
-        services = { web.calls = ['jobs'], mail = {}, work = { workers = 4, time = '100ms', calls = ['mail'] } }";
+        services = { web.calls = ['jobs'], mail = {}, work = { workers = 9, time = '300ms', calls = ['mail'] } }";
     let out = Place::with(&[("s.toml", file)]).run(&["run", "s.toml", "--no-files"]).out;
     assert!(out.contains("Cause       work was cut off"), "{out}");
 }

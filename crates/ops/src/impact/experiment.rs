@@ -187,16 +187,20 @@ impl Experiment {
 
     /// The changes that make the file a run with this failure.
     pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<String> {
-        // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
-        let starting = target.services.iter().map(|service| service.startup).min().filter(|_| fault == Fault::Crash);
-        let lasts = self.lasts.as_nanos().saturating_sub(starting.unwrap_or_default().as_nanos());
-        let lasts = Span::from_nanos(lasts).max(Span::from_millis(1));
         let who = Value::from(target.nodes.clone());
-        let timed = |what: String| format!("fault=[{{ at = \"{}\", for = \"{lasts}\", {what} }}]", self.begins());
+        let entry = |lasts: Span, what: String| format!("{{ at = \"{}\", for = \"{lasts}\", {what} }}", self.begins());
+        let timed = |what: String| format!("fault=[{}]", entry(self.lasts, what));
+        // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
+        let crash = |(startup, nodes): (Span, Vec<String>)| {
+            let lasts = Span::from_nanos(self.lasts.as_nanos().saturating_sub(startup.as_nanos()));
+            entry(lasts.max(Span::from_millis(1)), format!("crash = {}", Value::from(nodes)))
+        };
         let failure = match fault {
             Fault::Slow => timed(format!("slow = {{ who = {who}, work = {} }}", self.options.slow)),
             Fault::Errors => timed(format!("errors = {{ who = {who} }}")),
-            Fault::Crash => timed(format!("crash = {who}")),
+            Fault::Crash => {
+                format!("fault=[{}]", Vec::from_iter(target.by_startup().into_iter().map(crash)).join(", "))
+            }
             // "rest" would leave clients connected.
             Fault::CutOff => timed(format!("partition = [{who}, \"*\"]")),
             Fault::Peak => timed(format!("surge = {}", self.options.peak)),

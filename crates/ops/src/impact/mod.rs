@@ -143,7 +143,8 @@ fn rank(title: &str, experiment: Experiment, control: &mut Control) -> Result<Ra
 fn worst_of(places: &[Row], scope: Scope) -> Option<Row> {
     let places = places.iter().filter(|row| row.target.scope == scope);
     let all = places.flat_map(|row| row.losses.iter().map(move |loss| (row, loss)));
-    // A run that was stopped may have been the worst.
-    let (row, loss) = all.min_by_key(|(_, (_, loss))| (loss.is_complete, Reverse(loss.severity())))?;
+    // Two may each lose a whole endpoint, and differ in the rest. A run that was stopped may have been the worst.
+    let cost = |loss: &Loss| (!loss.is_complete, loss.is_lasting(), loss.share().as_ppm() + loss.of_all.as_ppm());
+    let (row, loss) = all.min_by_key(|(_, (_, loss))| Reverse(cost(loss)))?;
     Some(Row { losses: vec![loss.clone()], ..row.clone() })
 }

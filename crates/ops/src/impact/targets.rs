@@ -5,6 +5,7 @@ use crate::what_if::Subject;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Span, SpanRange};
 use faultlab_core::sim::names;
+use std::collections::BTreeMap;
 use toml::{Table, Value};
 
 /// The proxies of a mesh that all services share. They are a service that the file does not list.
@@ -169,6 +170,19 @@ impl Target {
             Scope::Service { .. } => format!("{name} (whole service)"),
             Scope::Zone | Scope::Machine | Scope::Load => name.clone(),
         }
+    }
+
+    /// Its nodes, by the time that they need to start.
+    pub(super) fn by_startup(&self) -> BTreeMap<Span, Vec<String>> {
+        let mut groups: BTreeMap<Span, Vec<String>> = BTreeMap::new();
+        for node in &self.nodes {
+            // The longest name is that of its own service: `shop-2` and `shop-proxy-2` both belong to `shop`.
+            let is_own =
+                |name: &str| node.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'));
+            let service = self.services.iter().filter(|it| is_own(&it.name)).max_by_key(|it| it.name.len());
+            groups.entry(service.map_or(Span::ZERO, |it| it.startup)).or_default().push(node.clone());
+        }
+        groups
     }
 
     /// Whether this is what became of the other in a changed system. An only instance has the name of its service, and gets a number

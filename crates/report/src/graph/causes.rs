@@ -108,8 +108,10 @@ pub(super) fn find(graph: &mut CallGraph) {
         // Requests that hang in silence may fail later, and for another reason.
         Effect::Failed => failed.saturating_mul(MINOR) >= most || cause.phases.iter().any(|it| it.health.is_silent()),
         Effect::Slowed => true,
-        // A queue that was down has a trouble of its own, whatever its consumer did.
-        Effect::Backlog => !is_explained(cause) || cause.phases.iter().any(|it| it.health == Health::Down),
+        // A queue or a consumer that was away has a trouble of its own, whatever happened behind it.
+        Effect::Backlog => {
+            !is_explained(cause) || cause.phases.iter().any(|it| it.health == Health::Down || it.health.is_silent())
+        }
         Effect::None => worst == Effect::None,
     };
     graph.causes = causes.iter().filter(matters).map(|(_, cause)| cause.clone()).collect();
