@@ -80,7 +80,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
         let unlike = spread.unlike_places(scope.name());
         let all = unlike.into_iter().filter_map(|number| targets::place(&spread, scope, number));
         let assumed = Some(format!(
-            "the instances of each service are spread over {count} {}s, and the one whose loss costs most is shown",
+            "the instances of each service are spread over {count} {}s, and the one that loses most requests is shown",
             scope.name()
         ));
         let assume = |target| Target { assumed: assumed.clone(), setup: setup.clone(), ..target };

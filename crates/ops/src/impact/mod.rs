@@ -139,12 +139,12 @@ fn rank(title: &str, experiment: Experiment, control: &mut Control) -> Result<Ra
     Ok(Ranking { assumed_places, ..Ranking::new(title, experiment, rows, events, skipped) })
 }
 
-/// The zone or machine whose loss costs most, with the fault by which it does.
+/// The zone or machine whose loss costs most requests, with the fault by which it does.
 fn worst_of(places: &[Row], scope: Scope) -> Option<Row> {
     let places = places.iter().filter(|row| row.target.scope == scope);
     let all = places.flat_map(|row| row.losses.iter().map(move |loss| (row, loss)));
-    // Two may each lose a whole endpoint, and differ in the rest. A run that was stopped may have been the worst.
-    let cost = |loss: &Loss| (!loss.is_complete, loss.is_lasting(), loss.share().as_ppm() + loss.of_all.as_ppm());
+    // The rows of the instances show what single endpoints lose. A run that was stopped may have been the worst.
+    let cost = |loss: &Loss| (!loss.is_complete, loss.is_lasting(), loss.of_all, loss.share());
     let (row, loss) = all.min_by_key(|(_, (_, loss))| Reverse(cost(loss)))?;
     Some(Row { losses: vec![loss.clone()], ..row.clone() })
 }
