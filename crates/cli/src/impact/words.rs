@@ -152,7 +152,11 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     let part = after.leading_part().map(|part| format!(" of {}", whose(part))).unwrap_or_default();
     let [before, after] = [before, after].map(|loss| percent(loss.share()));
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
-    format!("if {}, the loss{part} {growth}{lasting}", happening(target, *fault))
+    // It need not be the assumed machine or the fault that the table shows.
+    let is_assumed = target.assumed.is_some() && !target.is_service();
+    let what =
+        if is_assumed { format!("one {} {}", target.scope.name(), fault.verb()) } else { happening(target, *fault) };
+    format!("if {what}, the loss{part} {growth}{lasting}")
 }
 
 /// The cures that do more harm than good, each with its harm.

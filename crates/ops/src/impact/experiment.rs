@@ -131,6 +131,15 @@ impl Experiment {
         (share(total.bad, total.all), total.all)
     }
 
+    /// The queues, each with the share of its messages that it gives up without any fault, and of how many that is.
+    pub(super) fn usual_dead_letters(&self) -> impl Iterator<Item = (&str, (Share, u64))> {
+        outcomes(&self.healthy).queues.iter().map(|(name, series)| {
+            let dead: u64 = series.bins().iter().map(|bin| bin.failed).sum();
+            let all = dead + series.bins().iter().map(|bin| bin.latency.count()).sum::<u64>();
+            (name.as_str(), (share(dead, all), all))
+        })
+    }
+
     /// The smallest loss that a run of this length can tell from the failures of the healthy one.
     pub(super) fn resolution(&self, length: Span) -> Option<Share> {
         let rung = self.rung(length);

@@ -36,7 +36,7 @@ pub struct Comparison {
     pub better: Vec<Difference>,
     /// If the old version fails too much without any fault and the new one does not: how. No failures are compared then.
     pub mended: Option<String>,
-    /// The services that are taken to have a new name, each with its old one first.
+    /// The services, queues and endpoints that are taken to have a new name, each with its old one first.
     pub renamed: Vec<(String, String)>,
     /// The changes whose effect the comparison may not show.
     pub notes: Vec<String>,
@@ -100,7 +100,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
         notes: notes(&after, &before.subject, &renamed),
         title: new.scenario().title().to_owned(),
         ranking: None,
-        without_faults: decline(&after, &before),
+        without_faults: decline(&after, &before, &renamed),
         worse: Vec::new(),
         better: Vec::new(),
         mended: None,
@@ -162,15 +162,21 @@ fn experiments(new: &Loaded, old: &Loaded, options: &Options) -> Result<[Experim
     Ok([after, before])
 }
 
-/// Whether more requests are lost even without a fault, in words.
-fn decline(new: &Experiment, old: &Experiment) -> Option<String> {
+/// Whether more requests or messages are lost even without a fault, in words.
+fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> Option<String> {
     let [new_share, old_share] = [new, old].map(Experiment::usual_loss);
     let percent = |(share, _): (Share, u64)| Share::from_ppm(share.as_ppm().next_multiple_of(1_000));
     let cause = new.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
     let more = is_clearly_more(new_share, old_share).then(|| {
         format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
     });
-    Some(format!("{}.{}", more.or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
+    let more_dead = new.usual_dead_letters().find_map(|(queue, now)| {
+        let before = old.usual_dead_letters().find(|(own, _)| *own == old_name(queue, renamed));
+        let before = before.map_or((Share::NEVER, now.1), |(_, before)| before);
+        let words = format!("{queue} gives up {} of its messages, and before it was {}", percent(now), percent(before));
+        is_clearly_more(now, before).then_some(words)
+    });
+    Some(format!("{}.{}", more.or(more_dead).or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
 }
 
 fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {

@@ -1,11 +1,35 @@
-//! Services that have another name in the new version.
+//! Services, queues and endpoints that have another name in the new version.
 
+use crate::changes::{entries, get};
 use crate::impact::cures;
 use crate::what_if::Subject;
-use toml::Table;
+use toml::{Table, Value};
 
-/// The services that only one version has each, and that have the same settings or the same callers. The old name comes first.
+/// All that has a new name. The old name comes first.
 pub(super) fn renamed(new: &Subject, old: &Subject) -> Vec<(String, String)> {
+    let mut pairs = services(new, old);
+    let queues = [new, old].map(|subject| get(&subject.complete, &["config", "queues"]));
+    pairs.extend(only_change(queues).map(|(old, new)| (old.to_owned(), new.to_owned())));
+    for (name, settings) in new.services() {
+        let former = old_name(name, &pairs);
+        let before = get(&old.complete, &["config", "services", &former, "endpoints"]);
+        let change = only_change([settings.get("endpoints"), before]);
+        pairs.extend(change.map(|(old, new)| (format!("{former}/{old}"), format!("{name}/{new}"))));
+    }
+    pairs
+}
+
+/// The old name and the new, if one entry of a table is gone and one has come. The new table comes first.
+fn only_change([new, old]: [Option<&Value>; 2]) -> Option<(&str, &str)> {
+    let [added, gone] = [(new, old), (old, new)].map(|(own, other)| {
+        let names = entries(own).map(|(name, _)| name.as_str());
+        names.filter(|name| other.and_then(|other| other.get(name)).is_none()).collect::<Vec<_>>()
+    });
+    (added.len() == 1 && gone.len() == 1).then(|| (gone[0], added[0]))
+}
+
+/// The services that only one version has each, and that have the same settings or the same callers.
+fn services(new: &Subject, old: &Subject) -> Vec<(String, String)> {
     let only = |own: &Subject, other: &Subject| -> Vec<(String, Table)> {
         let own = own.services().filter(|(name, _)| other.services().all(|(other, _)| other != *name));
         own.map(|(name, settings)| (name.to_owned(), settings.clone())).collect()
@@ -40,6 +64,9 @@ pub(super) fn old_name(name: &str, renamed: &[(String, String)]) -> String {
 
 /// What the new version calls a service or one of its endpoints.
 pub(super) fn new_name(name: &str, renamed: &[(String, String)]) -> String {
+    if let Some((_, new)) = renamed.iter().find(|(old, _)| old == name) {
+        return new.clone();
+    }
     let (service, endpoint) = name.split_at(name.find('/').unwrap_or(name.len()));
     renamed.iter().find(|(old, _)| old == service).map_or(service, |(_, new)| new).to_owned() + endpoint
 }
