@@ -350,7 +350,7 @@ endpoints = { select.time = "12ms", update.time = "20ms" }
 fn a_quick_failover_that_leaves_writes_at_the_old_primary_is_no_cure() {
     let place = Place::with(&[("s.toml", REPLICAS), ("quick.toml", &REPLICAS.replace("20s", "5s"))]);
     let out = place.run(&["impact", "s.toml", "--cures", "1", "--no-files"]).exits(code::PASSED).out;
-    assert!(out.contains("✗ a quick failover: it helps here, but if a "), "{out}");
+    assert!(out.contains("✗ a quick failover: it helps here, but if one "), "{out}");
     place.run(&["impact", "quick.toml", "--against", "s.toml", "--no-files"]).exits(code::VIOLATED);
     let cut = "fault=[{ at = '10s', for = '10s', partition = [['api-1', 'pg-1'], '*'] }]";
     let out = place.run(&["run", "quick.toml", "--no-files", "--set", "duration=200s", "--set", cut]).out;
@@ -416,4 +416,33 @@ fn a_consumer_that_is_cut_off_is_the_cause_of_its_backlog() {
         services = { web.calls = ['jobs'], mail = {}, work = { workers = 9, time = '300ms', calls = ['mail'] } }";
     let out = Place::with(&[("s.toml", file)]).run(&["run", "s.toml", "--no-files"]).out;
     assert!(out.contains("Cause       work was cut off"), "{out}");
+}
+
+const MAIL: &str = "title = 's'\npattern = 'services'\nduration = '10s'\n\
+    workload = { pace.rate = '40/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config]\n\
+    queues.jobs = { consumer = 'work', deliveries = 1 }\n\
+    services = { web.endpoints = { buy.calls = ['jobs'], look = {} }, work = { time = '5ms' } }";
+
+#[test]
+fn more_dead_letters_are_worse_and_new_names_of_queues_and_endpoints_are_not() {
+    let compare = |new: &str| {
+        let place = Place::with(&[("old.toml", MAIL), ("new.toml", new)]);
+        place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"])
+    };
+    let out = compare(&MAIL.replace("time = '5ms'", "time = '5ms', errors = '30%'")).exits(code::VIOLATED).out;
+    assert!(out.contains("jobs gives up"), "{out}");
+    compare(&MAIL.replace("jobs", "outbox").replace("buy", "purchase")).exits(code::PASSED);
+}
+
+#[test]
+fn the_old_roles_do_not_overtake_the_news_of_a_failover() {
+    // The primary is missed at 5 s and replaced at 10 s, when its controller also repeats the roles. Few seeds reorder the two.
+    let file = "title = 's'\npattern = 'services'\nduration = '16s'\nconfig.calls.timeout = '1s'\n\
+        fault = [{ at = '4s', for = '12s', partition = [['db-1'], '*'] }]\n\
+        config.services = { api.calls = ['db'], db = { instances = 2, database.failover = '5s' } }";
+    let place = Place::with(&[("s.toml", file)]);
+    for seed in 1..=24 {
+        let out = place.run(&["run", "s.toml", "--no-files", "--seed", &seed.to_string()]).out;
+        assert!(out.contains("failovers 1") && !out.contains("read_only"), "{out}");
+    }
 }

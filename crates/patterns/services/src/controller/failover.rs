@@ -26,6 +26,11 @@ impl Failover {
         let first_reader = u32::from(instances > 1);
         Self { after, primary: 0, gone_since: None, readers: (first_reader..instances).collect() }
     }
+
+    /// Whether the primary is gone, and no replica has taken its place yet.
+    pub(super) fn is_pending(&self) -> bool {
+        self.gone_since.is_some()
+    }
 }
 
 impl Controller {

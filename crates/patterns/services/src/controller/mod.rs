@@ -185,6 +185,8 @@ pub struct Controller {
     avoided: Vec<usize>,
     /// Whether a change of the list is on its way.
     telling: bool,
+    /// When it last repeated its list.
+    repeated: Option<LocalTime>,
     /// Whether it has restarted and waits for the reports of instances. Callers keep their lists meanwhile: a part of the list would
     /// overload the first instances that report.
     recovering: bool,
@@ -213,6 +215,7 @@ impl Controller {
             failover: None,
             avoided: Vec::new(),
             telling: false,
+            repeated: None,
             recovering: false,
             calls,
             plan: Fixed::new(plan),
@@ -267,7 +270,10 @@ impl Controller {
         if (replicas_changed || *usable != *self.usable) && self.may_list(&usable) {
             self.usable = usable.into();
             ctx.count(ENDPOINT_CHANGES, 1);
-            if self.plan.known_after.is_zero() && !self.telling {
+            // Checks and repetitions both fall on whole seconds. The new list could overtake the old one, which callers would then keep.
+            let is_crowded = self.repeated.is_some_and(|repeated| ctx.steady().since(repeated) < BATCH);
+            let delay = if is_crowded { self.plan.known_after.max(BATCH) } else { self.plan.known_after };
+            if delay.is_zero() && !self.telling {
                 self.announce(ctx);
                 // A second list could overtake this one, and callers would keep the older.
                 if self.habits.supervises {
@@ -275,7 +281,7 @@ impl Controller {
                     ctx.arm(Timer::Tell, BATCH);
                 }
             } else if !std::mem::replace(&mut self.telling, true) {
-                ctx.arm(Timer::Tell, self.plan.known_after);
+                ctx.arm(Timer::Tell, delay);
             }
         }
     }

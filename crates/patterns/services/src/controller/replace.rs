@@ -105,8 +105,12 @@ impl Controller {
             // Instances that have not reported by now are left out.
             self.publish(ctx);
         }
-        self.tell_primary(&self.plan.to, ctx);
+        // The news of a failover could overtake this, and the new primary would take itself for a replica again.
+        if !self.failover.as_ref().is_some_and(|failover| failover.is_pending()) {
+            self.tell_primary(&self.plan.to, ctx);
+        }
         if !self.telling {
+            self.repeated = Some(ctx.steady());
             self.announce(ctx);
         }
     }
