@@ -60,3 +60,23 @@ fn an_autoscaler_starts_no_pod_in_a_zone_that_is_lost() {
     let stats = run(120, &format!("config = {{ zones = 3, services.{api} }}\n{fault}"));
     assert!(stats.ok > 1_100, "two pods answer only 1,000: {stats:?}");
 }
+
+#[test]
+fn a_pool_spreads_its_new_connections_over_all_instances() {
+    for instance in 1..=4 {
+        let web = "web.calls = [{ to = 'api', pool.lifetime = '100ms' }]";
+        let fault = format!("fault = [{{ at = '0s', errors.who = 'api-{instance}' }}]");
+        let stats = run(100, &format!("config.services = {{ {web}, api.instances = 4 }}\n{fault}"));
+        assert!((200..300).contains(&stats.failed), "api-{instance} gets {} of 1,000", stats.failed);
+    }
+}
+
+#[test]
+fn a_pool_does_not_lead_back_to_an_instance_that_is_avoided() {
+    for (policy, most) in [("retries = 1, retry_elsewhere = true", 0), ("eject = { failures = 5, most = '50%' }", 10)] {
+        let web = format!("web.calls = [{{ to = 'api', pool = 4, {policy} }}]");
+        let services = format!("config.services = {{ {web}, api = {{ instances = 2, time = '15ms' }} }}");
+        let stats = run(100, &format!("{services}\nfault = [{{ at = '1s', errors.who = 'api-1' }}]"));
+        assert!(stats.failed <= most, "{policy}: {}", stats.failed);
+    }
+}

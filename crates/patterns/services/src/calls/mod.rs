@@ -226,10 +226,11 @@ impl<T: Copy> Calls<T> {
         }
         // A second request beside the first goes to another instance.
         let avoids = call.open > 0 || call.made > 0 && route.plan.retry_elsewhere;
-        let reused = route.pool.as_mut().and_then(|pool| pool.take(now));
+        let avoided = avoids.then_some(call.asked);
+        let reused = route.reuse(now, avoided);
         let instance = match reused {
-            Some(reused) => route.balancer.pick(now, &[reused.instance], ctx) as u32,
-            None => route.pick(now, call.need.asked.key, avoids.then_some(call.asked), ctx),
+            Some(reused) => reused.instance,
+            None => route.pick(now, call.need.asked.key, avoided, ctx),
         };
         let opened = reused.map(|reused| reused.opened);
         let attempt =

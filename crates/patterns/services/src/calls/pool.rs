@@ -62,16 +62,19 @@ impl Pool {
     }
 
     /// Takes a connection for a request; `None` is a new one.
-    pub(super) fn take(&mut self, now: LocalTime) -> Option<Reused> {
+    pub(super) fn take(&mut self, now: LocalTime, is_avoided: impl Fn(u32) -> bool) -> Option<Reused> {
         self.in_use += 1;
         let Rules { idle_timeout, lifetime, notices_after, .. } = self.rules;
         let kept_for = idle_timeout.unwrap_or(Span::MAX).min(self.closed_after + notices_after);
-        while let Some(Idle { instance, opened, since }) = self.idle.pop() {
+        while let Some(place) = self.idle.iter().rposition(|idle| !is_avoided(idle.instance)) {
+            let Idle { instance, opened, since } = self.idle.remove(place);
             let idle_for = now.since(since);
             if idle_for < kept_for && lifetime.is_none_or(|lifetime| now.since(opened) < lifetime) {
                 return Some(Reused { instance, opened, is_closed: idle_for >= self.closed_after });
             }
         }
+        // Connections to avoided instances make room for the new one.
+        self.idle.truncate((self.rules.size - self.in_use) as usize);
         None
     }
 

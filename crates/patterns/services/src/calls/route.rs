@@ -7,6 +7,7 @@ use super::super::fixed::Fixed;
 use super::super::limiter::Limiter;
 use super::super::message::{Attempt, Failure};
 use super::super::slab::SlabKey;
+use super::pool::Reused;
 use super::{Broken, Choice, Pool, SlowStart, Split};
 use faultlab_core::actor::Choices;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
@@ -312,6 +313,17 @@ impl Route {
         if let Some(retries) = &mut self.retries_at_once {
             retries.ended();
         }
+    }
+
+    /// Takes a connection of its pool, if possible not to `other` or to an ejected instance. `None` if it needs a new one.
+    #[inline]
+    pub(super) fn reuse(&mut self, now: LocalTime, other: Option<u32>) -> Option<Reused> {
+        let pool = self.pool.as_mut()?;
+        let other = other.filter(|_| self.usable.len() > 1);
+        let is_ejected = |instance| !self.usable.contains(&instance) && self.listed.contains(&instance);
+        let reused = pool.take(now, |instance| Some(instance) == other || is_ejected(instance))?;
+        self.balancer.begin(reused.instance as usize);
+        Some(reused)
     }
 
     /// The instance to ask for this key, if possible not `other`.

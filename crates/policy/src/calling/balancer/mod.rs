@@ -126,8 +126,17 @@ impl Balancer {
                 latency::pick(self.choose == Choose::PeakEwma, &mut self.known, open, now, usable, rng)
             }
         } as usize;
-        self.open[instance] = self.open[instance].saturating_add(1);
+        self.begin(instance);
         instance
+    }
+
+    /// Counts a request as open at an instance that the caller has chosen itself, as by a connection that it reuses. Round robin keeps
+    /// its turn.
+    ///
+    /// # Panics
+    /// If the instance does not exist.
+    pub fn begin(&mut self, instance: usize) {
+        self.open[instance] = self.open[instance].saturating_add(1);
     }
 
     /// Makes round robin pass over `instance` in its next pick from `usable`. Returns false for other balancers, whose callers leave the
