@@ -124,7 +124,6 @@ fn a_batch_job_counts_although_it_begins_after_the_run_or_lies_in_the_first_zone
 
 #[test]
 fn what_sets_the_limit_is_named() {
-    let system = |services: &str| EVEN.replace("api = { workers = 1, time = \"50ms\" }", services);
     for (services, limit) in [
         (
             "api.calls = ['jobs']\nwork.calls = ['db']\ndb.limit = '20/s'\n[config.queues]\njobs = { consumer = 'work', deliveries = 1 }",
@@ -139,6 +138,14 @@ fn what_sets_the_limit_is_named() {
              ads = { workers = 1, time = '60ms', queue = 1 }\ndb = { workers = 1, time = '48ms' }\n[config.queues]\njobs.consumer = 'db'",
             "piles_up",
         ),
+        (
+            "api = { workers = 4, cores = 1, time = '30ms', calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'",
+            "latency_p99",
+        ),
+        (
+            "api = { workers = 1, time = '30ms', calls = ['jobs'] }\ndb.time = '48ms'\n[config.queues]\njobs = { consumer = 'db', prefetch = 1 }",
+            "piles_up",
+        ),
         ("api = { workers = 99, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'", "latency_p99"),
         (
             "api = { workers = 99, calls = [{ to = 'ads', optional = true, timeout = '9ms' }, 'db'] }\n\
@@ -146,7 +153,7 @@ fn what_sets_the_limit_is_named() {
             "latency_p99",
         ),
     ] {
-        let result = capacity(&system(services), &["--seeds", "1"]);
+        let result = capacity(&with_services(services), &["--seeds", "1"]);
         let answer = &result["without_faults"];
         assert!((19.0..21.0).contains(&per_second(answer)), "{result}");
         assert_eq!((&answer["saturates"], &answer["fails_first"][0]), (&"db".into(), &limit.into()), "{result}");
@@ -174,4 +181,48 @@ fn jobs_that_outlast_the_run_obey_the_bottleneck_law() {
 fn cores_are_searched_in_thousandths() {
     let result = capacity(&EVEN.replace("workers = 1", "cores = '500m'"), &["--seeds", "1", "--vary", "api.cores"]);
     assert!((295..310).contains(&result["without_faults"]["limit"].as_u64().unwrap()), "6 × 50 ms a second: {result}");
+}
+
+fn with_services(services: &str) -> String {
+    EVEN.replace("api = { workers = 1, time = \"50ms\" }", services)
+}
+
+#[test]
+fn consumers_that_scale_on_their_backlog_take_what_the_most_of_them_can() {
+    for backlog in [5, 1_000] {
+        let text = with_services(&format!(
+            "api.calls = ['jobs']\nwork = {{ workers = 1, time = '100ms', scale = {{ max = 4, backlog = {backlog} }} }}\n\
+             [config.queues]\njobs.consumer = 'work'"
+        ));
+        let result = capacity(&text, &["--seeds", "1", "--set", "duration=60s"]);
+        assert!((39.0..41.5).contains(&per_second(&result["without_faults"])), "{result}");
+        // 15 s of 80 a second leave 600 messages, which must be gone after 45 s.
+        assert!((24.0..30.0).contains(&per_second(&result["recovery"])), "{result}");
+    }
+}
+
+#[test]
+fn a_search_finds_the_values_between_too_few_and_too_many() {
+    let text = with_services(
+        "api = { instances = 4, workers = 1, time = '45ms', calls = ['db'], scale = 16 }\n\
+         db = { time = '1ms', connections = { most = 55, each = 10 } }",
+    );
+    let ask =
+        ["capacity", "s.toml", "--no-files", "--rate", "95/s", "--vary", "api.instances", "--set", "duration=10s"];
+    let out = Place::with(&[("s.toml", &text)]).run(&ask).exits(code::PASSED).out;
+    assert!(out.contains("at least 5") && out.contains("also fails at 6"), "{out}");
+}
+
+#[test]
+fn a_lost_zone_spares_a_replicated_queue_and_leaves_nothing_of_a_single_zone() {
+    let text = with_services(
+        "api = { instances = 3, calls = ['jobs'] }\nwork = { instances = 3, workers = 1, time = '98ms' }\n\
+         [config.queues]\njobs = { consumer = 'work', replicated = true }",
+    );
+    let answer = &capacity(&text, &["--seeds", "1", "--lose", "zone"])["with_faults"];
+    assert!((19.0..21.5).contains(&per_second(answer)) && answer["saturates"] == "work", "{answer}");
+    let ask = ["capacity", "s.toml", "--lose", "zone", "--set", "config.zones=1"];
+    assert!(
+        Place::with(&[("s.toml", &text)]).run(&ask).exits(code::BAD_INPUT).err.contains("no instance would be left")
+    );
 }

@@ -351,6 +351,7 @@ fn a_quick_failover_that_leaves_writes_at_the_old_primary_is_no_cure() {
     let place = Place::with(&[("s.toml", REPLICAS), ("quick.toml", &REPLICAS.replace("20s", "5s"))]);
     let out = place.run(&["impact", "s.toml", "--cures", "1", "--no-files"]).exits(code::PASSED).out;
     assert!(out.contains("✗ a quick failover: it helps here, but if one "), "{out}");
+    assert!(out.contains("✓ a quick failover, and pools that reconnect after an error"), "{out}");
     place.run(&["impact", "quick.toml", "--against", "s.toml", "--no-files"]).exits(code::VIOLATED);
     let cut = "fault=[{ at = '10s', for = '10s', partition = [['api-1', 'pg-1'], '*'] }]";
     let out = place.run(&["run", "quick.toml", "--no-files", "--set", "duration=200s", "--set", cut]).out;
@@ -361,7 +362,7 @@ fn a_quick_failover_that_leaves_writes_at_the_old_primary_is_no_cure() {
 fn pools_are_not_blamed_for_a_replica_that_is_saturated() {
     let place = Place::with(&[("s.toml", REPLICAS)]);
     let out = place.run(&["capacity", "s.toml", "--lose", "zone", "--seeds", "1", "--no-files"]).out;
-    assert!(out.contains("saturated") && !out.contains("pools"), "{out}");
+    assert!(out.matches("pg saturates first").count() == 2 && !out.contains("pools"), "{out}");
 }
 
 /// Three instances of each service, and a database of two. Without zones, its primary is not on the first machine.
@@ -445,4 +446,67 @@ fn the_old_roles_do_not_overtake_the_news_of_a_failover() {
         let out = place.run(&["run", "s.toml", "--no-files", "--seed", &seed.to_string()]).out;
         assert!(out.contains("failovers 1") && !out.contains("read_only"), "{out}");
     }
+}
+
+/// A scenario of ten seconds with these settings.
+fn system(settings: &str) -> Place {
+    Place::with(&[("s.toml", &format!("title = 's'\npattern = 'services'\nduration = '10s'\n{settings}"))])
+}
+
+#[test]
+fn a_fault_meets_the_few_instances_that_an_autoscaler_has_left() {
+    // The load needs 1.4 cores, so two pods are below the target of 80 %.
+    let place = system(
+        "workload.pace.rate = '40/s'\n\
+         config.services.app = { instances = 6, cores = 1, time = '35ms', scale = { min = 1, max = 8 } }",
+    );
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    assert!((0.4..0.6).contains(&share(&result, "app-1", "errors")), "{result}");
+}
+
+#[test]
+fn a_backlog_that_drains_slowly_loses_no_message() {
+    // Ten seconds leave 180 messages, and two more are finished in a second than come.
+    let place = system(
+        "workload.pace = { rate = '18/s', arrivals = 'constant' }\nconfig.queues.jobs.consumer = 'work'\n\
+         config.services = { web.calls = ['jobs'], work = { workers = 4, time = '198ms' } }",
+    );
+    let out = place.run(&["impact", "s.toml", "--for", "10s", "--json", "--no-files", "--cures", "0"]).out;
+    let result: Value = serde_json::from_str(&out).unwrap();
+    let recovery = row(&result, "work")["faults"]["crash"]["recovery_ns"].as_f64().unwrap() / 1e9;
+    assert!(share(&result, "work", "crash") == 0.0 && (70.0..110.0).contains(&recovery), "{result}");
+}
+
+#[test]
+fn the_cause_in_a_lost_zone_is_not_the_service_that_passes_errors_on() {
+    let place = system(
+        "fault = [{ at = '2s', crash.zone = 2 }]\nconfig.zones = 3\n[config.services]\n\
+         api = { instances = 6, platform = 'kubernetes', calls = ['auth'] }\n\
+         auth = { instances = 3, platform = 'kubernetes', limit = { rate = '40/s', burst = 20 } }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       auth was down") && out.contains("the rest rejected"), "{out}");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_retry_that_keeps_the_services_behind_it_down_is_no_cure() {
+    let place = system(
+        "workload.call = { timeout = '1s', retries = 0 }\nconfig.calls = { timeout = '300ms', retries = 1 }\n\
+         [config.services]\nweb = { instances = 3, workers = 100, time = '2ms', calls = ['app'] }\n\
+         app = { instances = 4, workers = 30, cores = 1, time = '15ms', calls = ['pg'] }\npg.time = '3ms'",
+    );
+    let out = place.run(&["impact", "s.toml", "--no-files"]).out;
+    let cures = out.split("\n\n").find(|part| part.starts_with("If web-1")).unwrap();
+    assert!(cures.contains("✗ a retry on another instance (") && cures.contains("no recovery"), "{out}");
+}
+
+#[test]
+fn a_rare_endpoint_and_an_optional_call_do_not_break_unnoticed() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\n\
+        workload = { pace.rate = '40/s', ask = { 'web/look' = 50, 'web/pay' = 1 } }\n[config.services]\nads = {}\nbank = {}\n\
+        web = { errors = '5%', endpoints = { look.calls = [{ to = 'ads', optional = true }], pay.calls = ['bank'] } }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("{}", "{ errors = '100%' }"))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("100% of the requests to web/pay fail") && out.contains("Optional calls fail"), "{out}");
 }

@@ -121,6 +121,7 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
         lines.extend(bottleneck(findings, trial));
+        lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }
     lines.extend(
         answer.refused().map(|(value, reason)| format!("The search ends before {}: {reason}.", unit.show(*value))),
@@ -179,7 +180,13 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
             return Some(format!("{} turns down {}.", service.name, count(service.total.errors.overloaded, "request")));
         }
         None if busy < 90 => {
-            return Some(format!("No service saturates yet. The busiest is {}, with up to {busy}%.", service.name));
+            let name = &service.name;
+            return Some(match trial.limiting_queue() {
+                Some(queue) => {
+                    format!("{name} has idle workers, and yet does not keep up. Check the `prefetch` of {queue}.")
+                }
+                None => format!("No service saturates yet. The busiest is {name}, with up to {busy}%."),
+            });
         }
         None => {}
     }

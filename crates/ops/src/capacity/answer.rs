@@ -2,7 +2,7 @@
 
 use super::question::{given_up, unmet};
 use super::{Edge, Side};
-use crate::what_if::{PILES_UP, backlog};
+use crate::what_if::{PILES_UP, backlog, outcomes};
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_report::graph::Service;
@@ -17,6 +17,7 @@ pub struct Trial {
     pub value: u64,
     /// What came of it.
     pub report: RunReport,
+    pub(super) holds: bool,
 }
 
 impl Trial {
@@ -40,12 +41,14 @@ impl Trial {
     /// [`failing`](Answer::failing) or as its [`best_failure`](Answer::best_failure) know it.
     pub fn bottleneck(&self) -> Option<&Service> {
         let graph = self.report.graph()?;
-        let is_in_queue = self.report.stats.remarks().iter().any(|remark| remark.counts.get("in_queue") == Some(&1));
-        // Another service may be saturated too, and do the objective no harm.
-        match is_in_queue && self.unmet().eq([PILES_UP]) && graph.saturated().is_some() {
-            true => graph.bottleneck_of_queue(),
-            false => graph.bottleneck(),
-        }
+        // Another service may be busier, and do the objective no harm.
+        self.limiting_queue().map_or_else(|| graph.bottleneck(), |queue| graph.bottleneck_of_queue(queue))
+    }
+
+    /// The queue in which messages pile up, if the run lacks nothing but bounds on backlogs.
+    pub fn limiting_queue(&self) -> Option<&str> {
+        let is_all = self.unmet().all(|name| name == PILES_UP || name.starts_with("backlog"));
+        outcomes(&self.report).piling_queue.as_deref().filter(|_| is_all)
     }
 }
 
@@ -68,6 +71,16 @@ pub struct Search {
 impl Search {
     pub(super) fn trial_at(&self, value: u64) -> Option<&Trial> {
         self.trials.iter().find(|trial| trial.value == value)
+    }
+
+    /// Of runs that all miss the objective, the one that comes nearest to it.
+    pub(super) fn nearest_miss(&self) -> Option<&Trial> {
+        self.trials.iter().min_by_key(|trial| {
+            let stats = &trial.report.stats;
+            // Less than a percent is chance.
+            let success = stats.success_rate().map(|share| share.as_ppm() / 10_000);
+            (Reverse(success), trial.unmet().count(), stats.latency.quantile(990))
+        })
     }
 }
 
@@ -111,10 +124,11 @@ impl Answer {
         limits
     }
 
-    /// The median of the [`limits`](Self::limits), which is the answer in one number.
+    /// The median of the [`limits`](Self::limits), which is the answer in one number. Of two in the middle it is the safer one.
     pub fn median(&self) -> Option<(u64, &Search)> {
         let limits = self.limits();
-        limits.get(limits.len().saturating_sub(1) / 2).copied()
+        let is_minimum = self.edge().and_then(Edge::side) == Some(Side::Above);
+        limits.get(limits.len().saturating_sub(usize::from(!is_minimum)) / 2).copied()
     }
 
     /// Of several answers to one question, the one that allows least has the lowest.
@@ -135,13 +149,14 @@ impl Answer {
 
     /// If no value meets the objective, the run that came nearest to it.
     pub fn best_failure(&self) -> Option<&Trial> {
-        let trials = self.0[0].trials.iter().filter(|_| matches!(self.edge(), Some(Edge::Never(_))));
-        trials.min_by_key(|trial| {
-            let stats = &trial.report.stats;
-            // Less than a percent is chance.
-            let success = stats.success_rate().map(|share| share.as_ppm() / 10_000);
-            (Reverse(success), trial.unmet().count(), stats.latency.quantile(990))
-        })
+        self.0[0].nearest_miss().filter(|_| matches!(self.edge(), Some(Edge::Never(_))))
+    }
+
+    /// The nearest value that was seen to fail on the good side of the limit, as too many instances may.
+    pub fn fails_again_at(&self) -> Option<u64> {
+        let Edge::Between { holds, fails } = self.edge()? else { return None };
+        let failed = self.0[0].trials.iter().filter(|trial| !trial.holds).map(|trial| trial.value);
+        failed.filter(|value| (*value > holds) != (fails > holds)).min_by_key(|value| value.abs_diff(holds))
     }
 
     /// The first run beyond the limit, or the file's own if no value meets the objective.

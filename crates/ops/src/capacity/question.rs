@@ -1,19 +1,22 @@
 //! The questions that are answered by a search, each under several seeds.
 
 use super::answer::{Answer, Search, Trial};
-use super::search::{self, Side, Stop};
+use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, percentile_99};
+use super::situation::FAULTS;
+use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
-use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::{Limit, PropertyReport, RunOptions, RunReport, Status};
 
 /// A search does not lower the rate to fewer requests than this in a run. So few could meet an objective by chance.
 const FEWEST: u64 = 100;
+
+/// How often a search in which all values fail halves the gaps between them.
+const HALVINGS: usize = 4;
 
 /// Another part of every objective: that queues give up no more of their messages than requests may fail.
 pub const GIVES_UP: &str = "gives_up";
@@ -90,33 +93,56 @@ impl Searcher<'_, '_> {
 
 /// Searches with a first step of so many percent.
 fn search(seed: u64, &Question { start, guess, side, attempt }: &Question, step: u64) -> Search {
-    let mut trials = Vec::new();
-    let mut cut_short_at = None;
-    let mut refused = None;
-    let probe = &mut |value| {
-        if let Some(known) = trials.iter().find(|(_, trial): &&(bool, Trial)| trial.value == value) {
-            return Ok(known.0);
-        }
-        let (holds, report) = attempt(value, seed, false).map_err(|reason| {
-            let stop = if reason.is_some() { Stop::Refused } else { Stop::Undecided };
-            // There is no news in that a count cannot be 0.
-            refused = reason.filter(|_| value > 0).map(|reason| (value, reason)).or(refused.take());
-            stop
-        })?;
-        if report.end != End::Finished {
-            cut_short_at.get_or_insert(value);
-            return Err(Stop::Undecided);
-        }
-        trials.push((holds, Trial { value, report }));
-        Ok(holds)
-    };
+    let mut found = Search { seed, edge: None, trials: Vec::new(), cut_short_at: None, refused: None };
+    let probe = &mut |value| found.probe(value, attempt);
     // The run halfway gives the chart its shape, and costs little.
     let guess =
         guess.filter(|guess| probe(start) == Ok(true) && probe(search::rounded(start.midpoint(*guess))) == Ok(true));
-    let edge =
+    found.edge =
         guess.and_then(|guess| search::edge(guess, 8, side, probe)).or_else(|| search::edge(start, step, side, probe));
-    let trials = trials.into_iter().map(|(_, trial)| trial).collect();
-    Search { seed, edge, trials, cut_short_at, refused }
+    if side.is_none() && matches!(found.edge, Some(Edge::Never(_))) {
+        found.edge = found.look_between(start, attempt).or(found.edge);
+    }
+    found
+}
+
+impl Search {
+    /// Whether the condition holds at a value.
+    fn probe(&mut self, value: u64, attempt: Try) -> std::result::Result<bool, Stop> {
+        if let Some(known) = self.trial_at(value) {
+            return Ok(known.holds);
+        }
+        let (holds, report) = attempt(value, self.seed, false).map_err(|reason| {
+            let stop = if reason.is_some() { Stop::Refused } else { Stop::Undecided };
+            // There is no news in that a count cannot be 0.
+            self.refused = reason.filter(|_| value > 0).map(|reason| (value, reason)).or(self.refused.take());
+            stop
+        })?;
+        if report.end != End::Finished {
+            self.cut_short_at.get_or_insert(value);
+            return Err(Stop::Undecided);
+        }
+        self.trials.push(Trial { value, report, holds });
+        Ok(holds)
+    }
+
+    /// Too few instances fail, and too many may exhaust a database. Doubling can jump over all values between, so this halves the gaps
+    /// beside the one that came nearest.
+    fn look_between(&mut self, start: u64, attempt: Try) -> Option<Edge> {
+        for _ in 0..HALVINGS {
+            let best = self.nearest_miss()?.value;
+            let values = || self.trials.iter().map(|trial| trial.value);
+            let neighbours = [values().filter(|it| *it < best).max(), values().filter(|it| *it > best).min()];
+            for neighbour in neighbours.into_iter().flatten() {
+                let middle = search::rounded(best.midpoint(neighbour));
+                if self.probe(middle, attempt) == Ok(true) {
+                    let fails = if start < middle { best.min(neighbour) } else { best.max(neighbour) };
+                    return Some(search::bisect(middle, fails, &mut |value| self.probe(value, attempt)));
+                }
+            }
+        }
+        None
+    }
 }
 
 /// What of `[expect]` a run does not meet.
@@ -136,11 +162,9 @@ pub(super) fn given_up(run: &RunReport) -> Option<(&str, Share)> {
         Some(Limit::Share(least)) => 1_000_000 - least.as_ppm(),
         _ => 10_000,
     };
-    run.stats.attached::<Outcomes>()?.queues.iter().find_map(|(name, series)| {
-        let dead: u64 = series.bins().iter().map(|bin| bin.failed).sum();
-        let all = dead + series.bins().iter().map(|bin| bin.latency.count()).sum::<u64>();
-        let share = (dead * 1_000_000).checked_div(all)? as u32;
-        (share > allowed).then_some((name.as_str(), Share::from_ppm(share)))
+    dead_letters(run).find_map(|(name, Count { all, bad })| {
+        let share = (bad * 1_000_000).checked_div(all)? as u32;
+        (share > allowed).then_some((name, Share::from_ppm(share)))
     })
 }
 
@@ -151,15 +175,37 @@ pub(super) fn expected_properties(run: &RunReport) -> impl Iterator<Item = &Prop
 
 /// Whether `[expect]` holds with this value of the setting.
 pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: u64, has_graph: bool) -> Attempt {
-    let scenario = subject.read(&setting.changes(subject, value).ok_or(None)?).map_err(|error| match error {
+    let changes = setting.changes(subject, value).ok_or(None)?;
+    let scenario = subject.read(&changes).map_err(|error| match error {
         Error::Changed { problem, .. } => Some(problem.message),
         _ => None,
     })?;
     let options = RunOptions { seed: Some(seed), trace: false };
     let run = if has_graph { scenario.run_with_graph(&options) } else { scenario.run(&options) };
+    let run = once_scaled(subject, &changes, &run).unwrap_or(run);
     let holds = unmet(&run).next().is_none();
     let is_too_quiet = setting.key.is_none() && value < setting.start && run.stats.invoked < FEWEST;
     (run.end != End::Finished || !is_too_quiet).then_some((holds, run)).ok_or(None)
+}
+
+/// An autoscaler may let a backlog grow for a while before it acts. If that is all that a run lacks, this is the run which begins with
+/// the instances for its load, provided that it meets the objective.
+fn once_scaled(subject: &Subject, changes: &[String], run: &RunReport) -> Option<RunReport> {
+    if !unmet(run).eq([PILES_UP]) {
+        return None;
+    }
+    scaled_up(&subject.with(changes).ok()?, run).map(|(_, run)| run).filter(|run| unmet(run).next().is_none())
+}
+
+/// The system with the instances that its autoscalers add at its load, and this run again. None if they add none.
+fn scaled_up(subject: &Subject, run: &RunReport) -> Option<(Subject, RunReport)> {
+    let scaled = subject.without(FAULTS).scaled(run.duration).into_iter();
+    let grown = scaled.filter(|service| Some(service.instances) > subject.instances(&service.name));
+    let changes: Vec<String> = grown.flat_map(|service| service.changes).collect();
+    if changes.is_empty() {
+        return None;
+    }
+    Some((subject.with(&changes).ok()?, subject.run(&changes, Some(run.seed)).ok()?))
 }
 
 /// The utilisation law: at which rate the fullest service would be nine tenths full, if that is far above the rate of this run.
@@ -192,6 +238,9 @@ impl Overload {
     /// Finds a rate that really overloads the system. A strict objective can fail long before anything saturates.
     pub(super) fn new(subject: &Subject, capacity: u64, at_capacity: &RunReport) -> Option<Self> {
         let subject = subject.with(&subject.at_rate(setting::rate(capacity))).ok()?;
+        // What piles up while autoscalers catch up is not normal.
+        let scaled = scaled_up(&subject, at_capacity);
+        let (subject, at_capacity) = scaled.as_ref().map_or((subject, at_capacity), |(it, run)| (it.clone(), run));
         let lasts = at_capacity.duration / 4;
         let slow = percentile_99(&at_capacity.stats.series).times(2);
         let normal = Normal::of(&counts(&at_capacity.stats.series, slow), at_capacity.stats.series.width());

@@ -108,7 +108,7 @@ fn next(from: u64, percent: u64, is_up: bool) -> u64 {
     }
 }
 
-fn bisect(mut holds: u64, mut fails: u64, probe: Probe) -> Edge {
+pub(super) fn bisect(mut holds: u64, mut fails: u64, probe: Probe) -> Edge {
     while holds.abs_diff(fails) > holds / PRECISION {
         let middle = rounded(holds.midpoint(fails));
         let is_new = middle > holds.min(fails) && middle < holds.max(fails);

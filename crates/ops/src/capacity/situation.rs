@@ -182,6 +182,11 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
         let help = "name `zone`, `machine`, one of them as in `zone-2`, a service, or an instance such as `shop-1`; an only instance has the name of its service";
         return Err(Error::input(format!("--lose {lost}: {} has no such thing", file.name), help));
     };
+    if kind == "zone" && file.has_one_zone() {
+        let message = format!("--lose {lost}: {} has `zones = 1`, so no instance would be left", file.name);
+        return Err(Error::input(message, "ask about more zones with --set config.zones=3"));
+    }
+    notes.extend(file.note_on_brokers());
     let mut setup = Vec::new();
     let declared = file.count(&format!("{kind}s")).filter(|count| *count > 1 || kind == "machine");
     let count = declared.unwrap_or(USUAL_PLACES.next_multiple_of(file.count("zones").unwrap_or(1)));

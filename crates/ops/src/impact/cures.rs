@@ -13,6 +13,9 @@ use toml::{Table, Value};
 /// How long a failover is assumed to take. Few databases are quicker.
 const FAILOVER: Span = Span::from_secs(5);
 
+/// The timeout of a call for which the file names none.
+const DEFAULT_TIMEOUT: Span = Span::from_secs(1);
+
 /// A change of the system that may help against a failure.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -63,6 +66,12 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
         Cure { name, changes: calls(file, target, &settings), calls: settings, ..Cure::default() }
     };
     let elsewhere = with_calls("a retry on another instance", &retry_elsewhere(file, target, attempt));
+    // A shorter timeout can turn a slow service into an outage, and a crash needs none.
+    let patient = present_timeout(file, target).filter(|present| *present > attempt).map(|present| {
+        let settings = [vec![("timeout", present.to_string().into())], retry_elsewhere(file, target, present)].concat();
+        let name = "a retry on another instance, with the present timeout";
+        Cure { name, changes: calls(file, target, &settings), calls: settings, ..Cure::default() }
+    });
     let mut cures = match fault {
         Fault::Peak => Vec::new(),
         Fault::Rollout => vec![pre_stop(experiment, &target.name), elsewhere],
@@ -73,7 +82,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
                 cures.push(Cure { name: "a retry budget", changes, ..Cure::default() });
             }
             cures.push(with_calls("a breaker", &[("breaker", 5.into())]));
-            cures.extend(redundancy(file, target, elsewhere));
+            cures.extend(redundancy(file, target, elsewhere, patient));
             cures.extend(optional(file, target, timeout));
             cures
         }
@@ -83,7 +92,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
 }
 
 /// The cures in which another instance does the work of the one that has failed.
-fn redundancy(file: &Table, target: &Target, elsewhere: Cure) -> Vec<Cure> {
+fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cure>) -> Vec<Cure> {
     let more = more_instances(file, target);
     if target.is_service() {
         return vec![more];
@@ -95,12 +104,27 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure) -> Vec<Cure> {
     };
     let primaries: Vec<&Affected> = target.services.iter().filter(is_primary).filter(is_slow).collect();
     let changes = primaries.iter().map(|service| failover(file, &service.name)).collect();
-    let mut cures = vec![Cure { name: "a quick failover", changes, caveat: caveat(&primaries), ..Cure::default() }];
+    let quick = Cure { name: "a quick failover", changes, caveat: caveat(&primaries), ..Cure::default() };
+    // A pool keeps its connections to the former primary, which is read-only when it comes back.
+    let closing = closing_pools(file, target);
+    let with_closing = |name, cure: &Cure| {
+        let is_both = !closing.is_empty() && cure.caveat.is_some();
+        is_both.then(|| Cure { name, changes: [&cure.changes[..], &closing].concat(), ..cure.clone() })
+    };
+    let combined = [
+        with_closing("a quick failover, and pools that reconnect after an error", &quick),
+        with_closing("a replica with failover, and pools that reconnect after an error", &more),
+    ];
+    let mut cures = vec![quick];
+    if target.services.iter().any(|service| service.is_database && !service.is_whole) {
+        cures.push(Cure { name: "pools that reconnect after an error", changes: closing, ..Cure::default() });
+    }
     // Only a replica has the data of another instance, and it takes no writes.
     let has_others =
         |service: &Affected| !service.is_whole && (!service.is_stateful || service.is_database && target.index > 0);
     if target.services.iter().any(has_others) {
         cures.push(elsewhere.clone());
+        cures.extend(patient);
     }
     let has_replica_only = target.services.iter().all(|service| service.is_stateful);
     let both = (!more.changes.is_empty() && !has_replica_only).then(|| Cure {
@@ -111,7 +135,26 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure) -> Vec<Cure> {
     });
     cures.push(more);
     cures.extend(both);
+    cures.extend(combined.into_iter().flatten());
     cures
+}
+
+/// The changes with which pools close a connection to one of the target's stores after an error.
+fn closing_pools(file: &Table, target: &Target) -> Vec<String> {
+    let is_store = |name: &&str| target.services.iter().any(|it| it.is_stateful && belongs(name, &it.name));
+    let mut lines = OrderedSet::new();
+    for (_, key, list) in lists_of_calls(file) {
+        for call in changes::calls(list) {
+            let Some(pool) = call.get("pool").or(get(file, &["config", "calls", "pool"])) else { continue };
+            let mut pool =
+                pool.as_table().cloned().unwrap_or_else(|| Table::from_iter([("size".to_owned(), pool.clone())]));
+            let closed_before = pool.insert("close_on_error".to_owned(), true.into()) == Some(true.into());
+            if let Some(name) = changes::targets(call).into_iter().find(is_store).filter(|_| !closed_before) {
+                lines.insert(format!("{key}.{} = {{ pool = {} }}", Document::key(name), Value::from(pool)));
+            }
+        }
+    }
+    lines.into_iter().collect()
 }
 
 fn retry_elsewhere(file: &Table, target: &Target, attempt: Span) -> Vec<Setting> {
@@ -188,6 +231,14 @@ fn timeout(experiment: &Experiment, target: &Target) -> Span {
     let needed = needed.max(late_after.unwrap_or_default() / 5);
     let mut round = (1..8).flat_map(|power| [1, 2, 5].map(|digit| Span::from_millis(digit * 10_u64.pow(power))));
     round.find(|round| *round >= needed).unwrap_or(needed)
+}
+
+/// The timeout of the calls to the target, unless it is that of a product or there is none.
+fn present_timeout(file: &Table, target: &Target) -> Option<Span> {
+    match in_force(file, target, "timeout") {
+        Some(written) => written.as_str()?.parse().ok(),
+        None => in_force(file, target, "profile").is_none().then_some(DEFAULT_TIMEOUT),
+    }
 }
 
 /// A service that keeps data gets a replica. A second instance behind the same name would be another database.

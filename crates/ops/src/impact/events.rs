@@ -72,7 +72,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
     // So many that no machine has two instances of a service.
     let machines = instances.fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
-    let has_one_zone = zones == 1 && get(&subject.written, &["config", "zones"]).is_some();
+    let has_one_zone = subject.has_one_zone();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
     let mut assume = |scope: Scope, count: usize| {
         let setup = vec![format!("config.{}s={count}", scope.name())];

@@ -6,7 +6,7 @@ use super::loss::{Loss, Standards, chance, is_clearly_more, share};
 use super::steady::Steady;
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
-use crate::what_if::{Count, Subject, backlog, counts, key_of};
+use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outcomes};
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
@@ -25,6 +25,9 @@ const LONGEST: Span = Span::from_secs(24 * 3_600);
 
 /// For how many lengths of the fault a system is watched that does not recover at once.
 const WATCHED: u64 = 6;
+
+/// How long a run may become while the backlog of a queue shrinks, in lengths of the fault.
+const DRAINING: u64 = 40;
 
 /// How long a run may be, in lengths of the fault. With the first six, a fault begins and ends where a slice of the run does.
 const LENGTHS: [u64; 9] = [2, 4, 5, 8, 20, 40, 100, 400, 2_000];
@@ -95,7 +98,7 @@ impl Experiment {
         let subject = self.subject.with(changes)?;
         let healthy = subject.run(&[duration(self.healthy.duration)], None)?;
         let mut standards = Standards::of(&self.objective, outcomes(&healthy));
-        standards.tighten(&self.standards);
+        standards.tighten(&self.standards, &str::to_owned);
         let Self { peak, lasts, .. } = *self;
         let (options, objective) = (self.options.clone(), self.objective.clone());
         Ok(Self {
@@ -131,13 +134,10 @@ impl Experiment {
         (share(total.bad, total.all), total.all)
     }
 
-    /// The queues, each with the share of its messages that it gives up without any fault, and of how many that is.
-    pub(super) fn usual_dead_letters(&self) -> impl Iterator<Item = (&str, (Share, u64))> {
-        outcomes(&self.healthy).queues.iter().map(|(name, series)| {
-            let dead: u64 = series.bins().iter().map(|bin| bin.failed).sum();
-            let all = dead + series.bins().iter().map(|bin| bin.latency.count()).sum::<u64>();
-            (name.as_str(), (share(dead, all), all))
-        })
+    /// The same for each endpoint, and for the messages that each queue gives up.
+    pub(super) fn usual_losses(&self) -> impl Iterator<Item = (&str, (Share, u64))> {
+        let parts = self.standards.by_endpoint(outcomes(&self.healthy)).chain(dead_letters(&self.healthy));
+        parts.map(|(name, Count { all, bad })| (name, (share(bad, all), all)))
     }
 
     /// The smallest loss that a run of this length can tell from the failures of the healthy one.
@@ -152,6 +152,12 @@ impl Experiment {
         let endpoints = outcomes(&self.healthy).endpoints.iter();
         let rare = endpoints.filter(move |(_, it)| counts(it, Span::MAX).iter().sum::<Count>().all < 2 * requests);
         rare.map(|(name, _)| name.as_str())
+    }
+
+    /// The services for which a target waits, directly or through others.
+    pub(super) fn behind(&self, target: &Target) -> Vec<&str> {
+        let Some(graph) = self.healthy.graph() else { return Vec::new() };
+        target.services.iter().flat_map(|service| graph.awaited_by(&service.name)).map(|it| it.name.as_str()).collect()
     }
 
     /// Refuses a system that fails by itself: no failure could be told from that.
@@ -228,25 +234,38 @@ impl Experiment {
         let ended = self.begins() + if fault == Fault::Rollout { away } else { self.lasts };
         let shortest = self.begins() + away + self.standards.slowest().max((self.lasts + self.standards.slowest()) / 2);
         let longest = self.begins() + away + self.watched().max(self.standards.slowest().times(2));
-        let mut rung = self.rung(shortest);
+        let mut loss = self.run_for(target, fault, ended, self.rung(shortest))?;
         loop {
-            let length = self.lasts.times(LENGTHS[rung]);
-            let run = self.subject.run(&self.changes(target, fault, length), None)?;
-            let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
-            let compared = healthy.map(|healthy| self.standards.compare(outcomes(&run), healthy, self.lasts, ended));
-            let loss = Loss {
-                p99: run.stats.latency.quantile(990),
-                is_complete: compared.is_some(),
-                guessed: guesses::of(self, target, fault),
-                retries: run.stats.note("retries"),
-                duration: length,
-                ..compared.unwrap_or_default()
-            };
-            if !loss.is_lasting() && !loss.is_open || length >= longest || rung + 1 == LENGTHS.len() {
+            let is_watched = loss.duration >= longest;
+            let until = if is_watched && loss.is_draining { self.lasts.times(DRAINING) } else { longest };
+            let rung = self.rung(loss.duration.times(2).min(until));
+            if !loss.is_lasting() && !loss.is_open || self.lasts.times(LENGTHS[rung]) <= loss.duration {
                 return Ok(loss);
             }
-            rung = self.rung(length.times(2).min(longest));
+            let longer = self.run_for(target, fault, ended, rung);
+            if is_watched && !longer.as_ref().is_ok_and(|longer| longer.is_complete) {
+                return Ok(loss);
+            }
+            loss = longer?;
         }
+    }
+
+    /// One run of a failure that has ended at this moment.
+    fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
+        let length = self.lasts.times(LENGTHS[rung]);
+        let run = self.subject.run(&self.changes(target, fault, length), None)?;
+        let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
+        let compared = healthy.map(|healthy| self.standards.compare(outcomes(&run), healthy, self.lasts, ended));
+        let has_backlog = outcomes(&run).oldest.iter().any(|age| *age > Span::from_secs(1));
+        Ok(Loss {
+            p99: run.stats.latency.quantile(990),
+            is_complete: compared.is_some(),
+            guessed: guesses::of(self, target, fault),
+            retries: run.stats.note("retries"),
+            duration: length,
+            is_draining: has_backlog && backlog(&run).is_none(),
+            ..compared.unwrap_or_default()
+        })
     }
 
     /// What a run with this failure names as its cause.
@@ -299,12 +318,6 @@ fn check(lasts: Span, options: &Options) -> Result<()> {
         return Err(Error::input(message, "choose --peak from 2 to 100"));
     }
     Ok(())
-}
-
-pub(super) fn outcomes(run: &RunReport) -> &Outcomes {
-    static NONE: Outcomes = Outcomes { endpoints: Vec::new(), queues: Vec::new() };
-    // A run that was stopped has none.
-    run.stats.attached().unwrap_or(&NONE)
 }
 
 pub(super) fn duration(length: Span) -> String {

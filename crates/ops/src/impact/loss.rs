@@ -42,6 +42,8 @@ pub struct Loss {
     pub(super) sample: u64,
     /// Whether requests were open at the end that could still have been answered in time.
     pub(super) is_open: bool,
+    /// Whether a queue had a backlog at the end that no longer grew.
+    pub(super) is_draining: bool,
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
@@ -159,10 +161,12 @@ impl Standards {
         Self(parts(healthy).map(standard).collect())
     }
 
-    /// Takes over the other's standards where they are stricter.
-    pub(super) fn tighten(&mut self, other: &Self) {
+    /// Takes over the other's standards where they are stricter. It may have other names.
+    pub(super) fn tighten(&mut self, other: &Self, its_name: &dyn Fn(&str) -> String) {
         for (name, own) in &mut self.0 {
-            let Some(other) = other.0.get(name).filter(|other| other.late_after < own.late_after) else { continue };
+            let Some(other) = other.0.get(&its_name(name)).filter(|other| other.late_after < own.late_after) else {
+                continue;
+            };
             own.late_after = other.late_after;
             own.is_objective = other.is_objective;
         }
@@ -175,8 +179,14 @@ impl Standards {
 
     /// The requests of all clients in a whole run.
     pub(super) fn total(&self, run: &Outcomes) -> Count {
-        let of = |(name, series): &(String, Series)| self.0.get(name).map_or(Vec::new(), |it| it.lost(series));
-        run.endpoints.iter().flat_map(of).collect::<Vec<_>>().iter().sum()
+        self.by_endpoint(run).map(|(_, count)| count).collect::<Vec<_>>().iter().sum()
+    }
+
+    /// The same for each endpoint.
+    pub(super) fn by_endpoint<'r>(&self, run: &'r Outcomes) -> impl Iterator<Item = (&'r str, Count)> {
+        run.endpoints
+            .iter()
+            .filter_map(|(name, series)| Some((name.as_str(), self.0.get(name)?.lost(series).iter().sum())))
     }
 
     /// Whether most requests of a run are lost, or most of those in its last quarter.
@@ -209,8 +219,12 @@ impl Standards {
             let standard = self.0[name];
             let pair =
                 |count: &dyn Fn(&Series) -> Vec<Count>| Pair { run: count(series), healthy: count(usual), is_queue };
-            let lost = pair(&|series| standard.lost(series));
-            let failed = pair(&|series| standard.decided(series, Span::MAX));
+            let mut lost = pair(&|series| standard.lost(series));
+            let mut failed = pair(&|series| standard.decided(series, Span::MAX));
+            if let Some(queue) = run.queues.iter().position(|(own, _)| is_queue && own == name) {
+                lost.spare_waiting(series, run.oldest[queue].min(standard.late_after));
+                failed.spare_waiting(series, run.oldest[queue]);
+            }
             let slow = pair(&|series| standard.decided(series, standard.slow_after));
             recoveries.push(slow.recovery(width, ended));
             loss.is_open |= standard.undecided(series) > standard.undecided(usual);
@@ -294,6 +308,13 @@ impl Pair {
         for (own, other) in [(&mut self.run, &other.run), (&mut self.healthy, &other.healthy)] {
             let sums = own.iter().zip(other).map(|(own, other)| [*own, *other].iter().sum()).collect();
             *own = if own.is_empty() { other.clone() } else { sums };
+        }
+    }
+
+    /// A message that still waits in its queue is not lost, if it is at most so old.
+    fn spare_waiting(&mut self, series: &Series, age: Span) {
+        for (count, bin) in self.run.iter_mut().zip(series.bins()).skip(slices_before(series, age)) {
+            count.bad -= bin.unknown;
         }
     }
 

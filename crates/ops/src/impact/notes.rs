@@ -2,7 +2,7 @@
 
 use super::{Ranking, Scope, cures};
 use faultlab_core::engine::Share;
-use faultlab_report::graph::{Cause, Health, Phase};
+use faultlab_report::graph::{Call, CallNumbers, Cause, Health, Kind, Phase};
 use faultlab_report::words::short;
 use faultlab_scenario::RunReport;
 use toml::Value;
@@ -52,6 +52,14 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "Calls to {} are optional. A message that cannot be sent is dropped, and no row counts it.";
     note(optional.cloned().collect(), text);
 
+    let text = "Optional calls fail even without a fault, and no row counts that: {}.";
+    note(failing_optional_calls(&experiment.healthy), text);
+
+    let ageing = subject.services().filter(|(_, settings)| settings.contains_key("breaks"));
+    let text =
+        "The instances of {} break after some time, and these runs may end before that. `faultlab run` shows it.";
+    note(ageing.map(|(name, _)| name.to_owned()).collect(), text);
+
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
     let text = "The failover of {} takes longer than a fault lasts, so the instance is back before a replica takes over. A longer --for shows the failover.";
     note(late.map(|(name, _)| name.to_owned()).collect(), text);
@@ -72,4 +80,17 @@ fn strain(healthy: &RunReport) -> Option<&str> {
     let is_full = |phase: &Phase| matches!(phase.health, Health::Saturated | Health::PoolExhausted);
     let is_strained = |cause: &&Cause| cause.phases.iter().any(|phase| is_full(phase) && is_long(phase));
     graph.causes.iter().find(is_strained).map(|cause| &*cause.text)
+}
+
+/// The optional calls of which more than a tenth get no answer, in words.
+fn failing_optional_calls(healthy: &RunReport) -> Vec<String> {
+    let Some(graph) = healthy.graph() else { return Vec::new() };
+    let words = |call: &Call| {
+        let [from, to] = [call.from, call.to].map(|node| &graph.nodes[node]);
+        let numbers = CallNumbers::over(&call.slices);
+        let answered = numbers.requests.saturating_sub(numbers.failed_requests);
+        let percent = numbers.calls.saturating_sub(answered + numbers.failed_calls) * 100 / numbers.calls.max(1);
+        (percent > 10 && from.kind != Kind::Queue).then(|| format!("{percent}% from {} to {}", from.name, to.name))
+    };
+    graph.calls.iter().filter_map(words).collect()
 }

@@ -7,7 +7,7 @@ use crate::{Control, Result};
 use faultlab_core::engine::ordered::Sorting;
 
 /// Against how many failures of other rows a cure is tried, at most.
-const NEIGHBOURS: usize = 20;
+const NEIGHBOURS: usize = 40;
 
 /// Makes runs, and counts them.
 pub(super) struct Runner<'r, 'c> {
@@ -66,7 +66,7 @@ impl<'r, 'c> Runner<'r, 'c> {
                 if tried.cure.is_harmless() {
                     break;
                 }
-                tried.harm = self.harm(system, &row.target, all)?;
+                tried.harm = self.harm(system, &row.target, &experiment.behind(&row.target), all)?;
                 tried.helps = !tried.harm.as_ref().is_some_and(|harm| harm.outweighs(row.worst().1, &tried.loss));
                 if tried.helps {
                     break;
@@ -115,11 +115,12 @@ impl<'r, 'c> Runner<'r, 'c> {
 
     /// The worst that a cure does to other failures. Timeouts and retries do harm where the service that they guard is short of
     /// capacity: in a peak, in its rollout, when all of it is slow or starts again, and when it loses a zone or a machine. A
-    /// failover does harm if a caller is cut off together with the primary.
-    fn harm(&mut self, system: &Experiment, own: &Target, all: &[Row]) -> Result<Option<Harm>> {
+    /// failover does harm if a caller is cut off together with the primary. And retries can keep down what lies behind the service.
+    fn harm(&mut self, system: &Experiment, own: &Target, behind: &[&str], all: &[Row]) -> Result<Option<Harm>> {
         let is_near = |target: &Target| {
             target.services.iter().any(|service| own.services.iter().any(|own| own.name == service.name))
         };
+        let is_behind = |target: &Target| target.services.iter().any(|service| behind.contains(&service.name.as_str()));
         let mut neighbours = Vec::new();
         for row in all {
             let target = &row.target;
@@ -131,15 +132,15 @@ impl<'r, 'c> Runner<'r, 'c> {
                     (Scope::Zone | Scope::Machine, Fault::Crash | Fault::CutOff) => is_near(target),
                     _ => false,
                 };
-                if strains && !is_own {
-                    neighbours.push((target, fault, before));
+                if !is_own && (strains || is_near(target) || is_behind(target)) {
+                    neighbours.push((target, fault, before, strains));
                 }
             }
         }
-        // Zones and machines are much alike, so they are the ones that are left out.
-        neighbours.order_by_key(|(target, ..)| target.scope.is_place());
+        // Zones and machines are much alike, so they are the first to be left out.
+        neighbours.order_by_key(|(target, .., strains)| (!strains, target.scope.is_place()));
         neighbours.truncate(NEIGHBOURS);
-        let in_system = |(target, fault, before)| Some((moved(system, target, fault)?, fault, before));
+        let in_system = |(target, fault, before, _)| Some((moved(system, target, fault)?, fault, before));
         let neighbours: Vec<(Target, Fault, &Loss)> = neighbours.into_iter().filter_map(in_system).collect();
         let trials: Vec<Trial> = neighbours.iter().map(|(target, fault, _)| (system, target, *fault)).collect();
         let losses = self.run(&trials)?;

@@ -3,11 +3,11 @@
 //! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, caches whose answers are
 //! all fresh, and no batch job.
 
-use super::experiment::duration;
 use crate::Result;
 use crate::changes::{get, merged, parsed};
 use crate::what_if::{Subject, key_of};
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::printable::count;
+use faultlab_core::engine::{Rate, Span};
 use toml::{Table, Value};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
@@ -27,7 +27,7 @@ impl Steady {
     pub(super) fn of(file: &Subject, lasts: Span) -> Result<Self> {
         let peak = file.curve().into_iter().map(|(_, rate)| rate).max();
         let mut changes = [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file)].concat();
-        let mut notes = Vec::from_iter(file.note_on_caches());
+        let mut notes = Vec::from_iter(file.note_on_caches().into_iter().chain(file.note_on_brokers()));
         for (name, settings) in file.services() {
             if let Some(load) = settings.get("load").filter(|_| is_scheduled(settings)) {
                 changes.push(format!("{}={{ rate = {} }}", key_of(name, "load"), load["rate"]));
@@ -44,52 +44,17 @@ impl Steady {
                 ));
             }
         }
-        let mut steady = Self { subject: file.without(LEFT_OUT).with(&changes)?, peak, notes };
-        steady.scale_up(lasts.times(2))?;
-        Ok(steady)
-    }
-
-    /// Gives each service as many instances as its autoscaler keeps at this load. A run with all that it may have shows the demand.
-    fn scale_up(&mut self, length: Span) -> Result<()> {
-        let count = |settings: &Table, keys: &[&str]| Some(get(settings, keys)?.as_integer()?.unsigned_abs());
-        let scaled = self.subject.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));
-        let scaled: Vec<(&str, &Table, u64)> = scaled.collect();
-        let sized = |name: &str, settings: &Table, instances: u64, least: u64| {
-            let least = Table::from_iter([("min".to_owned(), (least as i64).into())]).into();
-            let written = get(&self.subject.written, &["config", "services", name, "scale"]).filter(|it| it.is_table());
-            let scale = merged(written.or(settings.get("scale")), &least);
-            [format!("{}={instances}", key_of(name, "instances")), format!("{}={scale}", key_of(name, "scale"))]
-        };
-        let mut changes: Vec<String> =
-            scaled.iter().flat_map(|(name, it, most)| sized(name, it, *most, *most)).collect();
-        if changes.is_empty() {
-            return Ok(());
+        let subject = file.without(LEFT_OUT).with(&changes)?;
+        let scaled = subject.scaled(lasts.times(2));
+        for service in scaled.iter().filter(|it| subject.instances(&it.name) != Some(it.instances)) {
+            notes.push(format!(
+                "At this load the autoscaler of {} keeps {}, so all runs begin with that number.",
+                service.name,
+                count(service.instances as u64, "instance")
+            ));
         }
-        changes.push(duration(length));
-        // Other settings, such as a list of machines, may allow no other number of instances.
-        let Ok(run) = self.subject.run_with_graph(&changes) else { return Ok(()) };
-        changes.clear();
-        for (name, settings, most) in scaled {
-            let Some(service) = run.graph().and_then(|graph| graph.services().iter().find(|it| it.name == name)) else {
-                continue;
-            };
-            let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
-            let is_by_cpu = has_cores && get(settings, &["scale", "on"]).and_then(Value::as_str) != Some("workers");
-            let used = if is_by_cpu { service.total.busy } else { service.total.occupied };
-            // Kubernetes changes nothing within a tenth of its target.
-            let target = u64::from(parsed(settings, &["scale", "target"]).map_or(800_000, Share::as_ppm)).max(1);
-            let demand = most * u64::from(used.as_ppm());
-            let first = count(settings, &["instances"]).unwrap_or(1);
-            let needed = demand.div_ceil(target).min(most);
-            if needed > first && demand * 10 > first * target * 11 {
-                changes.extend(sized(name, settings, needed, count(settings, &["scale", "min"]).unwrap_or(first)));
-                self.notes.push(format!(
-                    "At this load the autoscaler of {name} keeps {needed} instances, so all runs begin with those."
-                ));
-            }
-        }
-        self.subject = self.subject.with(&changes)?;
-        Ok(())
+        let changes: Vec<String> = scaled.into_iter().flat_map(|service| service.changes).collect();
+        Ok(Self { subject: subject.with(&changes)?, peak, notes })
     }
 }
 

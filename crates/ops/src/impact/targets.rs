@@ -211,6 +211,10 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
     let mut targets = Vec::new();
     for Service { affected, nodes } in &services {
         let Affected { name, running, is_database, .. } = affected;
+        if get(&subject.complete, &["config", "queues", name, "replicated"]) == Some(&true.into()) {
+            targets.push(Target::new(name, Scope::Service { of: 1 }, vec![affected.clone()], nodes.clone()));
+            continue;
+        }
         // The connections of a pool stay with their replicas, so those are not alike.
         let tried = if every_instance || *is_database { *running } else { (*running).min(1) };
         for (index, node) in nodes.iter().take(tried).enumerate() {

@@ -4,6 +4,7 @@
 
 mod normal;
 mod places;
+mod scaled;
 
 pub(super) use normal::{Count, Normal, counts, percentile_99};
 
@@ -11,6 +12,7 @@ use crate::changes::{self, get};
 use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{Rate, Span};
+use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
 use std::fmt;
 use toml::{Table, Value};
@@ -112,9 +114,11 @@ impl Subject {
         guessed.is_some_and(|guessed| guessed.contains(&what.into()))
     }
 
-    /// How long the failover of a service takes, if it is a database that has one.
+    /// How long the failover of a service takes until its callers know, if it is a database that has one.
     pub(super) fn failover(&self, service: &str) -> Option<Span> {
-        changes::parsed(&self.complete, &["config", "services", service, "database", "failover"])
+        let settings = get(&self.complete, &["config", "services", service])?.as_table()?;
+        let failover: Span = changes::parsed(settings, &["database", "failover"])?;
+        Some(failover + changes::parsed(settings, &["known_after"]).unwrap_or_default())
     }
 
     /// What a reader must know if any service has a cache.
@@ -130,9 +134,27 @@ impl Subject {
         })
     }
 
+    /// What a reader must know if a queue does not say whether it is replicated.
+    pub(super) fn note_on_brokers(&self) -> Option<String> {
+        let queues = changes::entries(get(&self.written, &["config", "queues"]));
+        let names: Vec<&str> =
+            queues.filter(|(_, it)| it.get("replicated").is_none()).map(|(name, _)| &**name).collect();
+        (!names.is_empty()).then(|| {
+            format!(
+                "There is one broker for {}. A managed or clustered queue needs `replicated = true`.",
+                names.join(", ")
+            )
+        })
+    }
+
     /// A count in `[config]`, such as `zones`.
     pub(super) fn count(&self, name: &str) -> Option<usize> {
         get(&self.complete, &["config", name])?.as_integer()?.try_into().ok()
+    }
+
+    /// Whether the user has written that all runs in one zone. A file that says nothing may have any number.
+    pub(super) fn has_one_zone(&self) -> bool {
+        get(&self.written, &["config", "zones"]).and_then(Value::as_integer) == Some(1)
     }
 
     /// The points of the load's curve; none if the load is steady.
@@ -165,6 +187,23 @@ fn complete(scenario: &dyn AnyScenario) -> Table {
         }
     }
     file
+}
+
+/// What became of the requests and messages of a run.
+pub(super) fn outcomes(run: &RunReport) -> &Outcomes {
+    static NONE: Outcomes =
+        Outcomes { endpoints: Vec::new(), queues: Vec::new(), oldest: Vec::new(), piling_queue: None };
+    // A run that was stopped has none.
+    run.stats.attached().unwrap_or(&NONE)
+}
+
+/// The queues of a run, each with its messages that have ended. The dead letters are bad.
+pub(super) fn dead_letters(run: &RunReport) -> impl Iterator<Item = (&str, Count)> {
+    outcomes(run).queues.iter().map(|(name, series)| {
+        let bad: u64 = series.bins().iter().map(|bin| bin.failed).sum();
+        let consumed: u64 = series.bins().iter().map(|bin| bin.latency.count()).sum();
+        (name.as_str(), Count { all: bad + consumed, bad })
+    })
 }
 
 /// What piles up at the end of a run, in words.

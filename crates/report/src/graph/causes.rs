@@ -109,9 +109,7 @@ pub(super) fn find(graph: &mut CallGraph) {
         Effect::Failed => failed.saturating_mul(MINOR) >= most || cause.phases.iter().any(|it| it.health.is_silent()),
         Effect::Slowed => true,
         // A queue or a consumer that was away has a trouble of its own, whatever happened behind it.
-        Effect::Backlog => {
-            !is_explained(cause) || cause.phases.iter().any(|it| it.health == Health::Down || it.health.is_silent())
-        }
+        Effect::Backlog => !is_explained(cause) || cause.phases.iter().any(|it| it.health.is_absence()),
         Effect::None => worst == Effect::None,
     };
     graph.causes = causes.iter().filter(matters).map(|(_, cause)| cause.clone()).collect();
@@ -143,7 +141,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let users = Numbers::over(&graph.users().slices[window.clone()]);
     let own = Numbers::over(&node.slices[window.clone()]);
     let troubled = node.health[slices.clone()].iter().filter(|other| **other == health).count();
-    let is_fault = health.is_silent() || health == Health::Down;
+    let is_fault = health.is_absence();
     let lasts = is_fault || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
     if users.errors.sum() == 0 && !lasts {
         return None;
@@ -159,6 +157,11 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         Health::Failing => own.own_errors,
         Health::Slow => own.errors.timeout,
         Health::Saturated => own.errors.timeout + own.errors.overloaded + own.held_back,
+        // The instances that are left may only pass on the errors of what they call.
+        _ if is_fault => {
+            let passed_on = own.errors.error.saturating_sub(own.own_errors);
+            failed - failed * passed_on / (own.errors.sum() + own.held_back).max(1)
+        }
         _ => u64::MAX,
     });
     // A delay travels up through calls that may all succeed, until a user gives up.
@@ -252,9 +255,8 @@ fn cause(graph: &CallGraph, service: usize, episodes: &[Episode]) -> Option<(u64
     let worst = episodes.iter().max_by_key(|episode| (episode.effect, episode.failed))?;
     let mut phases: Vec<Phase> = Vec::new();
     for episode in episodes {
-        let is_fault = episode.health.is_silent() || episode.health == Health::Down;
         let is_brief = episode.slices.len() * BRIEF < worst.slices.len() && episode.health != worst.health;
-        if !is_fault && (is_brief || episode.failed.saturating_mul(MINOR) < worst.failed) {
+        if !episode.health.is_absence() && (is_brief || episode.failed.saturating_mul(MINOR) < worst.failed) {
             continue;
         }
         match phases.iter_mut().find(|phase| phase.health == episode.health) {

@@ -88,6 +88,11 @@ impl Health {
         matches!(self, Self::Paused | Self::CutOff)
     }
 
+    /// Whether an instance is away: down, or silent.
+    pub(super) fn is_absence(self) -> bool {
+        self == Self::Down || self.is_silent()
+    }
+
     /// Whether it makes callers wait.
     pub(super) fn delays(self) -> bool {
         self.hides_the_wait() || matches!(self, Self::Saturated | Self::Slow | Self::Network | Self::TimingOut)
@@ -126,13 +131,25 @@ fn is_full(numbers: &Numbers) -> bool {
 }
 
 /// Whether an instance is full of its own work.
-pub(super) fn is_saturated(numbers: &Numbers) -> bool {
-    is_full(numbers) && numbers.busy.as_ppm() * 2 >= numbers.occupied.as_ppm()
+fn is_saturated(numbers: &Numbers) -> bool {
+    is_full(numbers) && !numbers.mostly_waits()
+}
+
+/// Whether most of its failed requests were turned down, as by a limit.
+pub(super) fn mostly_rejects(numbers: &Numbers) -> bool {
+    numbers.errors.overloaded * 2 > numbers.errors.sum() && !is_full(numbers)
 }
 
 /// Whether most calls waited for a connection of their pool.
 pub(super) fn lacks_connections(numbers: &Numbers) -> bool {
     numbers.pool_waits * 2 > numbers.requests
+}
+
+/// Whether the instances that a crash had left were saturated in most of these slices.
+pub(super) fn is_rest_saturated(slices: &[Numbers]) -> bool {
+    let is_strained =
+        |it: &&Numbers| it.instances > 0 && (is_saturated(it) || it.busy >= PRESSED && !lacks_connections(it));
+    slices.iter().filter(is_strained).count() * 2 > slices.len()
 }
 
 fn has_backlog(numbers: &Numbers) -> bool {

@@ -138,12 +138,18 @@ impl CallGraph {
 
     /// The service whose saturation did most harm. A caller whose workers only wait for a service in trouble is not saturated.
     pub fn saturated(&self) -> Option<&Service> {
-        let is_saturated = |cause: &&Cause| cause.phases.iter().any(|phase| phase.health == Health::Saturated);
-        self.causes
-            .iter()
-            .filter(is_saturated)
-            .find(|cause| !self.is_given_up(cause.service))
-            .map(|cause| &self.nodes[cause.service])
+        self.all_saturated().find(|service| !self.is_given_up(*service)).map(|service| &self.nodes[service])
+    }
+
+    /// The places of the causes that saturated, the worst first.
+    fn all_saturated(&self) -> impl Iterator<Item = usize> {
+        let is_saturated = |cause: &&Cause| {
+            cause.phases.iter().any(|phase| match phase.health {
+                Health::Down => health::is_rest_saturated(&self.nodes[cause.service].slices[phase.slices.clone()]),
+                other => other == Health::Saturated,
+            })
+        };
+        self.causes.iter().filter(is_saturated).map(|cause| cause.service)
     }
 
     /// The worst cause in which a limit was reached: of a rate, of connections, of a pool or of memory.
@@ -153,7 +159,8 @@ impl CallGraph {
         };
         // While an instance is down, that is the only trouble which its service shows.
         let has_limit = |cause: &&Cause| {
-            cause.phases.iter().any(is_limit) || health::lacks_connections(&self.nodes[cause.service].total)
+            let total = &self.nodes[cause.service].total;
+            cause.phases.iter().any(is_limit) || health::lacks_connections(total) || health::mostly_rejects(total)
         };
         self.causes.iter().filter(has_limit).find(|cause| !self.is_given_up(cause.service))
     }
@@ -171,15 +178,19 @@ impl CallGraph {
             .or_else(|| Some(&self.nodes[limited.or_else(|| (USERS + 1..self.nodes.len()).max_by_key(strain))?]))
     }
 
-    /// The service that limits the queue which is longest at the end: its consumer, or a saturated service for which that waits.
-    pub fn bottleneck_of_queue(&self) -> Option<&Service> {
-        let queues = (0..self.nodes.len()).filter(|place| self.nodes[*place].kind == Kind::Queue);
-        let queue = queues.max_by_key(|place| self.nodes[*place].slices.last().map(|last| last.queue))?;
-        let consumer = self.calls.iter().find(|call| call.from == queue)?.to;
+    /// The service that limits a queue: its consumer, or a service at its limit for which that waits.
+    pub fn bottleneck_of_queue(&self, queue: &str) -> Option<&Service> {
+        let consumer = self.calls.iter().find(|call| self.nodes[call.from].name == queue)?.to;
         let awaited = health::awaited(self, consumer);
-        let is_saturated = |cause: &&Cause| cause.phases.iter().any(|phase| phase.health == Health::Saturated);
-        let mut saturated = self.causes.iter().filter(is_saturated).map(|cause| cause.service);
-        Some(&self.nodes[saturated.find(|service| awaited.contains(service)).unwrap_or(consumer)])
+        let full = awaited.iter().copied().filter(|service| self.nodes[*service].is_full()).max();
+        let mut strained = self.all_saturated().chain(self.limited().map(|cause| cause.service)).chain(full);
+        Some(&self.nodes[strained.find(|service| awaited.contains(service)).unwrap_or(consumer)])
+    }
+
+    /// The services for which one waits, directly or through others.
+    pub fn awaited_by(&self, service: &str) -> Vec<&Service> {
+        let place = self.nodes.iter().rposition(|node| node.name == service);
+        place.into_iter().flat_map(|place| health::awaited(self, place)).map(|place| &self.nodes[place]).collect()
     }
 
     /// Whether many requests to a service fail, and its callers do without them. Then it limits nobody, however busy it is.

@@ -78,6 +78,10 @@ pub struct Numbers {
     pub busy: Share,
     /// The same with the workers that waited for calls.
     pub occupied: Share,
+    /// The share of its cores that computed; zero if it has no limit on those.
+    pub computing: Share,
+    /// The share of the occupied workers that waited for calls.
+    pub blocked: Share,
     /// The occupied share of its fullest instance.
     pub fullest: Share,
     /// The most requests that waited at once for a worker or a core; of a queue, messages that waited for a consumer.
@@ -125,6 +129,8 @@ impl Numbers {
             all.usual_work = all.usual_work + slice.usual_work;
             all.busy = all.busy.max(slice.busy);
             all.occupied = all.occupied.max(slice.occupied);
+            all.blocked = all.blocked.max(slice.blocked);
+            all.computing = all.computing.max(slice.computing);
             all.fullest = all.fullest.max(slice.fullest);
             all.queue = all.queue.max(slice.queue);
             all.mean_queue = all.mean_queue.max(slice.mean_queue);
@@ -144,6 +150,11 @@ impl Numbers {
     /// How long callers waited on average, in nanoseconds.
     pub(super) fn mean_latency(&self) -> Option<u64> {
         self.waited.as_nanos().checked_div(self.ended())
+    }
+
+    /// Whether its workers spent more time on waiting for calls than on their own work.
+    pub(super) fn mostly_waits(&self) -> bool {
+        self.blocked > Share::from_ppm(500_000)
     }
 
     /// How many times as long as usual its work took, if that is at least twice and more than chance explains.

@@ -1,6 +1,6 @@
 //! A cause in words.
 
-use super::health::{is_saturated, lacks_connections};
+use super::health::{is_rest_saturated, lacks_connections, mostly_rejects};
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
@@ -70,12 +70,16 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
         notes.push(format!("{out} of {} instances", out + middle.instances));
     }
     if health == Health::Down && middle.instances > 0 {
-        let mostly = |holds: &dyn Fn(&Numbers) -> bool| slices.iter().filter(|it| holds(it)).count() * 2 > slices.len();
         // A saturated service exhausts any pool, and a larger one would only add to its load.
-        if lacks_connections(numbers) && !mostly(&is_saturated) {
-            notes.push("its callers' pools were too small".to_owned());
-        } else if mostly(&|slice| health.holds_up(slice)) {
+        if is_rest_saturated(slices) {
             notes.push("the rest was saturated".to_owned());
+        } else if lacks_connections(numbers) {
+            notes.push("its callers' pools were too small".to_owned());
+        } else if mostly_rejects(numbers) {
+            notes.push(format!(
+                "the rest rejected {} of the requests",
+                percent(numbers.errors.overloaded, numbers.ended())
+            ));
         }
     }
     if let (Health::Saturated | Health::Slow, Some(times)) = (health, slowdown(slices)) {
@@ -98,7 +102,7 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     }
     if numbers.occupied.as_ppm() < 750_000 {
         notes.push("not on all instances".to_owned());
-    } else if middle.busy.as_ppm() * 2 < middle.occupied.as_ppm() {
+    } else if middle.mostly_waits() {
         notes.push("its workers mostly waited for calls".to_owned());
     }
     if numbers.retries * 4 > numbers.requests {

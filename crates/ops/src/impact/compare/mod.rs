@@ -13,7 +13,7 @@ use crate::{Control, Loaded, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
-use renames::{old_name, renamed};
+use renames::{new_name, old_name, renamed};
 use std::cmp::Reverse;
 use suspects::Suspect;
 
@@ -94,8 +94,8 @@ pub fn compare(new: &Loaded, old: &Loaded, options: &Options, control: &mut Cont
 
 fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) -> Result<Comparison> {
     control.step(0, None)?;
-    let [after, before] = experiments(new, old, options)?;
-    let renamed = renamed(&after.subject, &before.subject);
+    let renamed = renamed(&Subject::of(new)?, &Subject::of(old)?);
+    let [after, before] = experiments(new, old, &renamed, options)?;
     let mut comparison = Comparison {
         notes: notes(&after, &before.subject, &renamed),
         title: new.scenario().title().to_owned(),
@@ -140,14 +140,14 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
 }
 
 /// Both versions with faults of the same length, and the same measure of what is late.
-fn experiments(new: &Loaded, old: &Loaded, options: &Options) -> Result<[Experiment; 2]> {
+fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options: &Options) -> Result<[Experiment; 2]> {
     let mut options = Options { cures: 0, ..options.clone() };
     let mut after = experiment_of(new, &options)?;
     let mut before = experiment_of(old, &options)?;
     // A failover shows only in a fault that outlasts it.
     let changed = after.subject.services().filter_map(|(name, _)| {
-        let [new, old] = [&after.subject, &before.subject]
-            .map(|subject| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
+        let [new, old] = [(&after.subject, name), (&before.subject, &old_name(name, renamed))]
+            .map(|(subject, name)| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
         new.into_iter().chain(old).min().filter(|_| new != old)
     });
     let lasts =
@@ -157,8 +157,8 @@ fn experiments(new: &Loaded, old: &Loaded, options: &Options) -> Result<[Experim
         after = experiment_of(new, &options)?;
         before = experiment_of(old, &options)?;
     }
-    after.standards.tighten(&before.standards);
-    before.standards.tighten(&after.standards);
+    after.standards.tighten(&before.standards, &|name| old_name(name, renamed));
+    before.standards.tighten(&after.standards, &|name| new_name(name, renamed));
     Ok([after, before])
 }
 
@@ -170,13 +170,18 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
     let more = is_clearly_more(new_share, old_share).then(|| {
         format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
     });
-    let more_dead = new.usual_dead_letters().find_map(|(queue, now)| {
-        let before = old.usual_dead_letters().find(|(own, _)| *own == old_name(queue, renamed));
-        let before = before.map_or((Share::NEVER, now.1), |(_, before)| before);
-        let words = format!("{queue} gives up {} of its messages, and before it was {}", percent(now), percent(before));
-        is_clearly_more(now, before).then_some(words)
+    let more_of_one = new.usual_losses().find_map(|(name, now)| {
+        let is_queue = new.standards.0[name].is_queue;
+        let before = old.usual_losses().find(|(own, _)| *own == old_name(name, renamed)).map(|(_, before)| before);
+        // A new endpoint may fail as often as the others did.
+        let before = before.unwrap_or(if is_queue { (Share::NEVER, now.1) } else { old_share });
+        let what = match is_queue {
+            true => format!("{name} gives up {} of its messages", percent(now)),
+            false => format!("{} of the requests to {name} fail or are late", percent(now)),
+        };
+        is_clearly_more(now, before).then(|| format!("{what}, and before it was {}", percent(before)))
     });
-    Some(format!("{}.{}", more.or(more_dead).or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
+    Some(format!("{}.{}", more.or(more_of_one).or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
 }
 
 fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {

@@ -57,16 +57,18 @@ fn callers<'s>(subject: &'s Subject, service: &str) -> Vec<&'s str> {
     cures::calls_of(&subject.written, service).into_iter().map(|(caller, _)| caller).collect()
 }
 
-/// What the old version calls a service.
+/// What the old version calls a service, a queue or an endpoint.
 pub(super) fn old_name(name: &str, renamed: &[(String, String)]) -> String {
-    renamed.iter().find(|(_, new)| new == name).map_or(name, |(old, _)| old).to_owned()
+    translated(name, |name| renamed.iter().find(|(_, new)| new == name).map(|(old, _)| old.clone()))
 }
 
-/// What the new version calls a service or one of its endpoints.
+/// What the new version calls it.
 pub(super) fn new_name(name: &str, renamed: &[(String, String)]) -> String {
-    if let Some((_, new)) = renamed.iter().find(|(old, _)| old == name) {
-        return new.clone();
-    }
+    translated(name, |name| renamed.iter().find(|(old, _)| old == name).map(|(_, new)| new.clone()))
+}
+
+/// An endpoint is also renamed with its service.
+fn translated(name: &str, other: impl Fn(&str) -> Option<String>) -> String {
     let (service, endpoint) = name.split_at(name.find('/').unwrap_or(name.len()));
-    renamed.iter().find(|(old, _)| old == service).map_or(service, |(_, new)| new).to_owned() + endpoint
+    other(name).or_else(|| Some(other(service)? + endpoint)).unwrap_or_else(|| name.to_owned())
 }

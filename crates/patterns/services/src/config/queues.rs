@@ -31,6 +31,10 @@ pub struct MessageQueue {
     /// messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub memory: Option<Brief<Memory>>,
+    /// Whether it survives the loss of any zone or machine, as a managed queue or a cluster of brokers does. Otherwise it is one broker
+    /// in the first zone.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub replicated: bool,
 }
 
 impl Default for MessageQueue {
@@ -43,6 +47,7 @@ impl Default for MessageQueue {
             redeliver_after: Span::from_secs(1),
             deliveries: None,
             memory: None,
+            replicated: false,
         }
     }
 }

@@ -60,6 +60,8 @@ impl Usage {
     pub(super) fn write_to(&self, numbers: &mut Numbers, length: Span) {
         numbers.busy = self.share(self.working);
         numbers.occupied = self.share(self.occupied);
+        numbers.computing = self.share(0);
+        numbers.blocked = Share::from_ppm(((self.occupied - self.working) * 1_000_000 / self.occupied.max(1)) as u32);
         numbers.mean_queue = self.queue.checked_div(length.as_nanos().into()).unwrap_or(0) as u64;
         // Requests that share cores take longer without more work being done.
         let work = if self.cores > 0 { self.computing / u128::from(Cores::ONE) } else { self.working };

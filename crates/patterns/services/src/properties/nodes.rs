@@ -109,11 +109,10 @@ impl Monitor<Msg> for Nodes {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        self.tally.finish(world, findings);
         let pile = self.piles.highest(world, self.recovery.disturbed());
+        self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);
         if let Some(pile) = &pile {
-            let counts = [("piles_up", 1), ("in_queue", pile.is_queue.into())];
-            findings.remark(Remark::new("Backlog", &pile.text).with_counts(counts));
+            findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
         }
         self.recovery.judge(world, &self.tally.endpoints, pile.filter(|pile| pile.is_growing), findings);
     }

@@ -65,6 +65,7 @@ impl Tally {
         self.outcomes.get_or_insert_with(|| Outcomes {
             endpoints: self.endpoints.iter().map(empty).collect(),
             queues: self.queues.iter().map(|(name, _)| empty(name)).collect(),
+            ..Outcomes::default()
         })
     }
 
@@ -108,9 +109,13 @@ impl Tally {
         }
     }
 
-    /// Leaves the numbers and their remarks.
-    pub(super) fn finish(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let outcomes = std::mem::take(self.outcomes(world));
+    /// Leaves the numbers and their remarks. Most may pile up at one node.
+    pub(super) fn finish(&mut self, world: &World<Msg>, piling: Option<NodeId>, findings: &mut Findings) {
+        let mut outcomes = std::mem::take(self.outcomes(world));
+        outcomes.piling_queue =
+            self.queues.iter().find(|(_, node)| Some(*node) == piling).map(|(name, _)| name.clone());
+        let age = |node| backlog(world, node).map_or(Span::ZERO, |backlog| backlog.age(world.steady_clock(node)));
+        outcomes.oldest = self.queues.iter().map(|(_, node)| age(*node)).collect();
         if let Some(remark) = remark_on_endpoints(&outcomes) {
             findings.remark(remark);
         }
@@ -122,13 +127,10 @@ impl Tally {
 
     fn remark_on_queues(&self, outcomes: &Outcomes, world: &World<Msg>) -> Remark {
         let bins = || outcomes.queues.iter().flat_map(|(_, series)| series.bins());
-        let mut age = bins().filter_map(|bin| bin.latency.max()).max().unwrap_or_default();
-        let mut at_end = 0;
-        for (_, node) in self.queues.iter().filter(|(_, node)| world.is_up(*node)) {
-            let Some(backlog) = world.actor::<Instance>(*node).and_then(Instance::backlog) else { continue };
-            at_end += backlog.messages() as u64;
-            age = age.max(backlog.age(world.steady_clock(*node)));
-        }
+        let age =
+            bins().filter_map(|bin| bin.latency.max()).chain(outcomes.oldest.iter().copied()).max().unwrap_or_default();
+        let at_end =
+            self.queues.iter().filter_map(|(_, node)| backlog(world, *node)).map(|it| it.messages() as u64).sum();
         let lost = bins().map(|bin| bin.unknown).sum::<u64>().saturating_sub(at_end);
         let most = count(self.most_messages, "message");
         let mut text = format!("up to {most}, the oldest for {}; {} at the end", short(age), thousands(at_end));
@@ -145,6 +147,11 @@ impl Tally {
         let counts = [("most", self.most_messages), ("at_end", at_end), ("age_ns", age.as_nanos()), ("lost", lost)];
         Remark::new(QUEUES, text).with_counts(counts)
     }
+}
+
+/// The messages of a broker, unless it is down.
+fn backlog(world: &World<Msg>, node: NodeId) -> Option<&Backlog> {
+    world.actor::<Instance>(node).filter(|_| world.is_up(node))?.backlog()
 }
 
 /// A request or a message has succeeded after some time, or has failed.

@@ -29,8 +29,7 @@ struct Level {
 pub(super) struct Pile {
     /// How much waits where, in words.
     pub(super) text: String,
-    /// Whether that is in a queue.
-    pub(super) is_queue: bool,
+    pub(super) node: NodeId,
     /// Whether it still grew in the last tenth of the run.
     pub(super) is_growing: bool,
     /// Whether it began before the first fault or release.
@@ -86,7 +85,8 @@ impl Piles {
             // Messages that wait for another delivery are a stock that scatters by its square root, and never empties.
             let earlier = half[node.index()].waiting;
             let scatter = if redelivery(world, *node).is_some() { 4 * earlier.isqrt() } else { 0 };
-            let has_grown = waiting > earlier + scatter.max(earlier / 10);
+            // A large pile, as a slow start leaves it, must not hide that it still grows.
+            let has_grown = waiting > earlier + scatter.max((earlier / 10).min(came_lately.isqrt()));
             world.is_up(*node) && was_empty < mark(world, 1) && is_long && has_grown
         };
         let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
@@ -102,7 +102,7 @@ impl Piles {
         }
         Some(Pile {
             text,
-            is_queue,
+            node,
             is_growing: waiting > nine_tenths[node.index()].waiting,
             is_old: disturbed.is_none_or(|disturbed| was_empty.as_nanos() < disturbed.as_nanos() / 2),
         })

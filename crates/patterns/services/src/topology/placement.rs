@@ -15,6 +15,9 @@ impl Topology<'_> {
         }
         let mut infos: Vec<_> = cluster.infos_mut().collect();
         for service in 0..self.names.len() as u32 {
+            if self.config.queues.get(self.names[service as usize]).is_some_and(|queue| queue.replicated) {
+                continue;
+            }
             for (place, node) in (0..).zip(self.instances(service)) {
                 let zone = place % zones + 1;
                 // A sidecar runs beside its instance.

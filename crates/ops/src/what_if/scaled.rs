@@ -1,0 +1,71 @@
+//! How many instances autoscalers keep once a steady load has gone on for long.
+//!
+//! A run could show that, but would have to last many minutes. So a short one with all the instances that there may be shows the demand.
+
+use super::{Subject, key_of};
+use crate::changes::{get, merged, parsed};
+use faultlab_core::engine::{Share, Span};
+use faultlab_report::graph::Numbers;
+use toml::{Table, Value};
+
+/// An autoscaler that remembers a greater need for so long removes no instance during a short experiment.
+const LONG_MEMORY: Span = Span::from_secs(60);
+
+/// A service whose autoscaler has settled.
+pub(crate) struct Scaled {
+    pub(crate) name: String,
+    pub(crate) instances: usize,
+    /// The changes that let a run begin in this state.
+    pub(crate) changes: [String; 2],
+}
+
+impl Subject {
+    /// The services that have an autoscaler, by the demand in a run of this length.
+    pub(crate) fn scaled(&self, length: Span) -> Vec<Scaled> {
+        let scaled = || self.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));
+        let mut changes: Vec<String> = scaled().flat_map(|(name, it, most)| self.sized(name, it, most, most)).collect();
+        if changes.is_empty() {
+            return Vec::new();
+        }
+        changes.push(format!("duration={length}"));
+        // Other settings, such as a list of machines, may allow no other number of instances.
+        let Ok(run) = self.run_with_graph(&changes) else { return Vec::new() };
+        let settle = |(name, settings, most): (&str, &Table, u64)| {
+            let service = run.graph()?.services().iter().find(|service| service.name == name)?;
+            let least = count(settings, &["scale", "min"]).or(count(settings, &["instances"])).unwrap_or(1);
+            let kept = kept(settings, &service.total, most).max(least).min(most);
+            // At the start of a run its memory is empty, and the first quiet moment would take instances away.
+            let remembers = parsed(settings, &["scale", "window"]).is_none_or(|window: Span| window >= LONG_MEMORY);
+            let changes = self.sized(name, settings, kept, if remembers && least > 0 { kept } else { least });
+            Some(Scaled { name: name.to_owned(), instances: kept as usize, changes })
+        };
+        scaled().filter_map(settle).collect()
+    }
+
+    /// The changes that give a service so many instances at first, and at least.
+    fn sized(&self, name: &str, settings: &Table, instances: u64, least: u64) -> [String; 2] {
+        let least = Table::from_iter([("min".to_owned(), (least as i64).into())]).into();
+        let written = get(&self.written, &["config", "services", name, "scale"]).filter(|it| it.is_table());
+        let scale = merged(written.or(settings.get("scale")), &least);
+        [format!("{}={instances}", key_of(name, "instances")), format!("{}={scale}", key_of(name, "scale"))]
+    }
+}
+
+/// How many instances meet the autoscaler's target, if the `most` had these numbers.
+fn kept(settings: &Table, numbers: &Numbers, most: u64) -> u64 {
+    let rule = |name| get(settings, &["scale", name]);
+    let says = |name, word| rule(name).and_then(Value::as_str) == Some(word);
+    let counts_requests = says("on", "workers") || says("profile", "knative") || rule("backlog").is_some();
+    let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
+    let used = if has_cores && !counts_requests { numbers.computing } else { numbers.occupied };
+    let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
+    // In millionths of an instance.
+    let needed = most * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
+    let first = count(settings, &["instances"]).unwrap_or(1);
+    let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * ppm("tolerance", 100_000);
+    if is_tolerated { first } else { needed.div_ceil(1_000_000) }
+}
+
+fn count(settings: &Table, keys: &[&str]) -> Option<u64> {
+    Some(get(settings, keys)?.as_integer()?.unsigned_abs())
+}
