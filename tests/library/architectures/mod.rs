@@ -15,8 +15,9 @@ use faultlab::report::graph::Effect;
 use faultlab::scenario::{RunOptions, RunReport};
 use faultlab::sim::End;
 
-/// Rare kinds of systems: few requests with a late one among them, a slow service behind a long queue, and two at their limit.
-const ONCE_WRONG: [u64; 4] = [10_361, 10_803, 1_500, 10_849];
+/// Rare kinds of systems: few requests with a late one among them, a slow service behind a long queue, two at their limit, and two
+/// with a rollout while a service is slow.
+const ONCE_WRONG: [u64; 6] = [10_361, 10_803, 1_500, 10_849, 3_969, 4_184];
 
 /// A law holds, or says what was found.
 type Outcome = Result<(), String>;

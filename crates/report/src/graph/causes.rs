@@ -3,8 +3,9 @@
 //! An *episode* is a stretch of slices in which a service had one trouble. It matters if requests of users failed meanwhile along some path
 //! to the service, or if it lasted. Any busy service is saturated for a moment now and then, and that is no news.
 
+use super::health::mostly;
 use super::numbers::lower_quartile;
-use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, sentence};
+use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, blocking, sentence};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
@@ -132,6 +133,15 @@ fn stretches(health: &[Health]) -> Vec<(Health, Range<usize>)> {
     found
 }
 
+/// For how many slices a stretch had its trouble. A slow service is saturated on and off, and that is one trouble.
+fn length(all: &[Health], health: Health, slices: &Range<usize>) -> usize {
+    let is_strain = |health: Health| matches!(health, Health::Slow | Health::Saturated);
+    let is_same = |other: &&Health| **other == health || is_strain(**other) && is_strain(health);
+    let before = all[..slices.start].iter().rev().take_while(is_same);
+    let after = all[slices.end..].iter().take_while(is_same);
+    before.count() + all[slices.clone()].iter().filter(is_same).count() + after.count()
+}
+
 /// What came of a stretch of trouble; `None` if it does not matter.
 fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>) -> Option<Episode> {
     let node = &graph.nodes[service];
@@ -140,7 +150,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let window = slices.start..(slices.end + graph.slices_in(lag)).min(graph.slices());
     let users = Numbers::over(&graph.users().slices[window.clone()]);
     let own = Numbers::over(&node.slices[window.clone()]);
-    let troubled = node.health[slices.clone()].iter().filter(|other| **other == health).count();
+    let troubled = length(&node.health, health, &slices);
     let is_fault = health.is_absence();
     let lasts = is_fault || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
     if users.errors.sum() == 0 && !lasts {
@@ -155,11 +165,14 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         widest_path(graph, service, |call| u64::from(is_awaited(call)) * numbers(call).failed_calls);
     let failed = failed.min(match health {
         Health::Failing => own.own_errors,
-        Health::Slow => own.errors.timeout,
-        Health::Saturated => own.errors.timeout + own.errors.overloaded + own.held_back,
+        Health::Slow => own.errors.timeout + own.pool_waits,
+        Health::Saturated => own.errors.timeout + own.errors.overloaded + own.held_back + own.pool_waits,
         // The instances that are left may only pass on the errors of what they call.
-        _ if is_fault => {
-            let passed_on = own.errors.error.saturating_sub(own.own_errors);
+        _ if is_fault || matches!(health, Health::NotReady | Health::Rejecting | Health::ClosedIdle) => {
+            let mut passed_on = own.errors.error.saturating_sub(own.own_errors);
+            if health == Health::Down && blocking::is_held_up(graph, service, &slices) {
+                passed_on += own.errors.timeout + own.errors.overloaded;
+            }
             failed - failed * passed_on / (own.errors.sum() + own.held_back).max(1)
         }
         _ => u64::MAX,
@@ -173,21 +186,24 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let is_slowed = node.slices[slices.clone()].iter().any(|numbers| numbers.slowdown().is_some());
     let onset = slices.start..slices.start + slices.len().div_ceil(4);
     let is_large_part = is_large_in(&window) || (lasts || is_slowed) && [&slices, &onset].into_iter().any(is_large_in);
-    let holds_up = node.slices[slices.clone()].iter().filter(|it| health.holds_up(it)).count() * 2 > slices.len();
-    // Callers that soon give up and do without the answer lose little time.
-    let is_skipped = failing.is_empty() && own.errors.timeout > 0 && health.is_silent() && !is_large_part;
-    let delays = health.hides_the_wait() || holds_up && (is_fault || is_large_part || own.errors.timeout > 0);
     let (calls, waiting) = widest_path(graph, service, |call| u64::from(is_awaited(call)) * numbers(call).calls);
     // Callers whose workers all wait begin no new calls, so the ones that wait began earlier.
     let earlier = slices.start.saturating_sub(graph.slices_in(lag))..window.end;
     let begun = |call: &Call| u64::from(is_awaited(call)) * CallNumbers::over(&call.slices[earlier.clone()]).calls;
     let (calls, waiting) = if calls > 0 { (calls, waiting) } else { widest_path(graph, service, begun) };
+    let blocked = if lasts { blocking::blocked_on(graph, &waiting, &slices) } else { Vec::new() };
+    let is_large_part = is_large_part || !blocked.is_empty();
+    let holds_up = mostly(&node.slices[slices.clone()], |numbers| health.holds_up(numbers));
+    // Callers that soon give up and do without the answer lose little time.
+    let is_skipped = failing.is_empty() && own.errors.timeout > 0 && health.is_silent() && !is_large_part;
+    let delays = health.hides_the_wait() || holds_up && (is_fault || is_large_part || own.errors.timeout > 0);
     let delayed = if delays && !is_skipped { calls } else { 0 };
-    // Or until a caller on the way gives up, or is so full of waiting requests that it turns others down.
+    // Or until a caller on the way gives up, is stopped, or is so full of waiting requests that it turns others down.
     let given_up = |node: &usize| {
         let numbers = Numbers::over(&graph.nodes[*node].slices[window.clone()]);
-        let is_victim = graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
-        u64::from(is_victim) * (numbers.errors.timeout + numbers.errors.overloaded + numbers.held_back)
+        let is_victim = blocked.contains(node) || graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
+        let errors = numbers.errors;
+        u64::from(is_victim) * (errors.timeout + errors.overloaded + errors.reset + numbers.held_back)
     };
     let on_the_way = waiting.iter().filter(|node| ![USERS, service].contains(node)).map(given_up).max().unwrap_or(0);
     let given_up = users.errors.timeout.max(on_the_way.min(users.errors.sum()));
@@ -210,7 +226,10 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     // A queue takes what it is sent, so no trouble behind it fills the queues in front of it.
     let nearest = path.iter().rev().skip(1).find(|node| graph.nodes[**node].kind == Kind::Queue);
     let has_backlog = |node: &usize| graph.nodes[*node].health[window.clone()].contains(&Health::Backlog);
-    if path.last().into_iter().chain(nearest).any(has_backlog) {
+    // Behind a consumer, a lost instance does no harm if the others answer in its place.
+    let is_behind = path.iter().rev().take(2).all(|node| graph.nodes[*node].kind != Kind::Queue);
+    let is_replaced = health == Health::Down && !holds_up && (own.errors.sum() + own.held_back) * 100 < own.requests;
+    if !(is_behind && is_replaced) && path.last().into_iter().chain(nearest).any(has_backlog) {
         return episode(Effect::Backlog, 0, path);
     }
     episode(Effect::None, 0, Vec::new())

@@ -126,7 +126,7 @@ fn first_of(rules: &[(Health, bool)]) -> Option<Health> {
     rules.iter().find(|(_, applies)| *applies).map(|(health, _)| *health)
 }
 
-fn is_full(numbers: &Numbers) -> bool {
+pub(super) fn is_full(numbers: &Numbers) -> bool {
     numbers.fullest >= FULL && (numbers.mean_queue > 0 || numbers.errors.overloaded > 0)
 }
 
@@ -147,9 +147,12 @@ pub(super) fn lacks_connections(numbers: &Numbers) -> bool {
 
 /// Whether the instances that a crash had left were saturated in most of these slices.
 pub(super) fn is_rest_saturated(slices: &[Numbers]) -> bool {
-    let is_strained =
-        |it: &&Numbers| it.instances > 0 && (is_saturated(it) || it.busy >= PRESSED && !lacks_connections(it));
-    slices.iter().filter(is_strained).count() * 2 > slices.len()
+    mostly(slices, |it| it.instances > 0 && (is_saturated(it) || it.busy >= PRESSED && !lacks_connections(it)))
+}
+
+/// Whether something holds in most of these slices.
+pub(super) fn mostly(slices: &[Numbers], holds: impl Fn(&Numbers) -> bool) -> bool {
+    slices.iter().filter(|numbers| holds(numbers)).count() * 2 > slices.len()
 }
 
 fn has_backlog(numbers: &Numbers) -> bool {

@@ -3,6 +3,7 @@
 //! The numbers need no trace, so they cover the whole run. A pattern gathers them, and this module reads them in two steps:
 //! `health` says how each service was in each slice, and `causes` follows each trouble up the calls to the users.
 
+mod blocking;
 mod causes;
 mod health;
 mod numbers;

@@ -1,0 +1,41 @@
+//! Callers whose workers are all taken, because they wait for another service.
+//!
+//! Latencies mislead here. Requests wait far longer in the caller's queue than at the service that fills it, so that service seems to
+//! play a small part. What counts is its share of the time for which the caller's workers are blocked.
+
+use super::health::{awaited, is_full, lacks_connections, mostly};
+use super::{Call, CallGraph, CallNumbers, Numbers};
+use std::ops::Range;
+
+/// The callers on a path that are full because they wait for its last service.
+pub(super) fn blocked_on(graph: &CallGraph, path: &[usize], slices: &Range<usize>) -> Vec<usize> {
+    let upwards = path.windows(2).rev().take_while(|call| is_main_wait(graph, call[0], call[1], slices));
+    upwards.map(|call| call[0]).filter(|caller| is_blocked(graph, *caller, slices)).collect()
+}
+
+/// Whether a service is full because it waits, and one for which it waits is in trouble.
+pub(super) fn is_held_up(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+    is_blocked(graph, service, slices)
+        && awaited(graph, service).into_iter().any(|other| holds_up(graph, other, slices))
+}
+
+fn holds_up(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+    let node = &graph.nodes[service];
+    slices.clone().filter(|slice| node.health[*slice].holds_up(&node.slices[*slice])).count() * 2 > slices.len()
+}
+
+fn is_blocked(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+    mostly(&graph.nodes[service].slices[slices.clone()], |numbers| is_full(numbers) && numbers.mostly_waits())
+}
+
+/// Whether a caller waits for the connections to this service, or spends at least a third of its waiting on it.
+fn is_main_wait(graph: &CallGraph, caller: usize, service: usize, slices: &Range<usize>) -> bool {
+    let numbers = |node: usize| Numbers::over(&graph.nodes[node].slices[slices.clone()]);
+    let waited = |call: &Call| {
+        let requests = CallNumbers::over(&call.slices[slices.clone()]).requests;
+        u128::from(requests) * u128::from(numbers(call.to).mean_latency().unwrap_or(0))
+    };
+    let calls = || graph.calls.iter().filter(|call| call.from == caller);
+    let own: u128 = calls().filter(|call| call.to == service).map(waited).sum();
+    lacks_connections(&numbers(service)) || own * 3 > calls().map(waited).sum()
+}
