@@ -226,3 +226,16 @@ fn a_lost_zone_spares_a_replicated_queue_and_leaves_nothing_of_a_single_zone() {
         Place::with(&[("s.toml", &text)]).run(&ask).exits(code::BAD_INPUT).err.contains("no instance would be left")
     );
 }
+
+#[test]
+fn autoscalers_have_settled_before_a_limit_is_measured_and_named() {
+    let text = with_services(
+        "api = { instances = 3, cores = 1, time = '100ms', calls = ['db'], scale = 9 }\n\
+         db = { instances = 3, workers = 1, time = '1ms' }",
+    );
+    let result = capacity(&text, &["--seeds", "1", "--lose", "zone"]);
+    assert!((85.0..91.0).contains(&per_second(&result["without_faults"])), "nine pods: {result}");
+    assert!((57.0..61.0).contains(&per_second(&result["with_faults"])), "six pods: {result}");
+    let answer = &capacity(&text.replace("1ms", "60ms").replace("200ms", "1s"), &["--seeds", "1"])["without_faults"];
+    assert!((48.0..52.0).contains(&per_second(answer)) && answer["saturates"] == "db", "{answer}");
+}

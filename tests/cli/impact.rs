@@ -510,3 +510,31 @@ fn a_rare_endpoint_and_an_optional_call_do_not_break_unnoticed() {
     let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
     assert!(out.contains("100% of the requests to web/pay fail") && out.contains("Optional calls fail"), "{out}");
 }
+
+#[test]
+fn a_saturated_database_is_the_cause_although_requests_wait_longer_in_its_caller() {
+    for fault in ["", "fault = [{ at = '1s', crash = 'api-1' }]"] {
+        let place = system(&format!(
+            "{fault}\nworkload.pace.rate = '600/s'\n[config.services]\ndb = {{ cores = 4, workers = 100, time = '10ms' }}\n\
+             api = {{ instances = 3, platform = 'kubernetes', workers = 5, calls = ['db'] }}"
+        ));
+        let out = place.run(&["run", "s.toml", "--no-files"]).out;
+        assert!(out.contains("Cause       db was saturated") && !out.contains("not clear"), "{out}");
+    }
+}
+
+#[test]
+fn an_outage_that_is_half_as_long_again_is_worse() {
+    let old = SPREAD.replace("instances = 2, database.failover = \"2s\"", "startup = '20s'");
+    let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("20s", "30s"))]);
+    let compare = ["impact", "new.toml", "--against", "old.toml", "--for", "5s", "--no-files"];
+    assert!(place.run(&compare).exits(code::VIOLATED).out.contains("db crashes"));
+}
+
+#[test]
+fn a_failover_that_outlasts_the_faults_is_tried_too() {
+    let result = impact(&Place::with(&[("s.toml", &SPREAD.replace("2s", "12s"))]), &["--cures", "0"]);
+    let event = result["events"].as_array().unwrap().iter().find(|event| event["worst"] == "failover").unwrap();
+    let lost = event["faults"]["failover"]["lost"].as_u64().unwrap();
+    assert!((450..680).contains(&lost), "40 a second, for 12 s and the time to notice: {event}");
+}

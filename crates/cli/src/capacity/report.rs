@@ -33,7 +33,8 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     }
     if let Some((overload, answer)) = &findings.recovery {
         let Overload { peak, lasts, watched, .. } = overload;
-        let method = format!("The load was {peak} for {lasts}, and the system had {watched} to recover.");
+        let method =
+            format!("Without faults, the load was {peak} for {lasts}, and the system had {watched} to recover.");
         let lines = [spread(answer, Unit::Millihertz), cut_short(answer, Unit::Millihertz), Some(method)];
         let lines = lines.into_iter().flatten().collect();
         paragraph(format!("After an overload: {}", recovery(answer)), lines);
@@ -190,16 +191,21 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
         }
         None => {}
     }
+    let has_settled = findings.has_settled(&service.name);
     let autoscaler = match findings.autoscaler(trial) {
         Some((had, most)) if had >= most => {
             format!(" Its autoscaler reached its maximum of {}.", count(most, "instance"))
+        }
+        Some((had, most)) if has_settled => {
+            format!(" Its autoscaler keeps only {had} of its {most} instances at that load. Check its `target`.")
         }
         Some((had, most)) => format!(" Its autoscaler came to {had} of its {most} instances."),
         None => return Some(format!("{} saturates first.", service.name)),
     };
     let start = " The run begins with `instances`, so the time until more have started counts against the objective.";
+    let start = if has_settled { "" } else { start };
     let is_short = service.slices.last().is_some_and(|last| last.down > 0);
-    let lost = if is_short { " Lost instances count as idle for it, and are not replaced." } else { "" };
+    let lost = if is_short { " Lost instances count among those, and are not replaced." } else { "" };
     Some(format!("{} saturates first.{autoscaler}{lost}{start}", service.name))
 }
 

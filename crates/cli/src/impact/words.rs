@@ -186,7 +186,10 @@ pub(super) fn remarks_on(comparison: &Comparison) -> Vec<(&'static str, String)>
         .iter()
         .chain(comparison.ranking.iter().flat_map(|ranking| &ranking.notes))
         .map(|note| ("Note", note.clone()));
-    renamed.chain(mended).chain(notes).collect()
+    let rollouts = comparison.worse.iter().filter(|it| it.fault == Fault::Rollout).map(|it| &it.target);
+    let rollouts =
+        rollouts.filter_map(|it| Some(("Assumed", format!("For a rollout of {}: {}.", it.name, it.assumed.as_ref()?))));
+    renamed.chain(rollouts).chain(mended).chain(notes).collect()
 }
 
 /// What the reader should know beside the numbers, each with a word for what it is.

@@ -83,7 +83,7 @@ impl Capacity {
     pub fn first_failure(&self) -> Option<(Vec<String>, u64)> {
         let trial = self.faulty.as_ref().unwrap_or(&self.healthy).failing()?;
         let Situation { subject, changes, .. } = &self.situation;
-        Some(([changes.clone(), self.setting.changes(subject, trial.value)?].concat(), trial.report.seed))
+        Some(([changes.clone(), self.setting.settled(subject, trial.value)?].concat(), trial.report.seed))
     }
 
     /// If the service that limits a run has an autoscaler: how many instances it had at most, and how many it may have.
@@ -92,7 +92,12 @@ impl Capacity {
         let scale = changes::get(&self.situation.subject.complete, &["config", "services", &service.name, "scale"])?;
         let is_varied = self.setting.key.as_deref() == Some(&key_of(&service.name, "scale.max"));
         let most = if is_varied { trial.value } else { scale.get("max")?.as_integer()?.unsigned_abs() };
-        Some((service.slices.iter().map(|slice| u64::from(slice.instances)).max()?, most))
+        Some((service.slices.iter().map(|slice| u64::from(slice.instances + slice.down)).max()?.min(most), most))
+    }
+
+    /// Whether the runs began with the instances that the autoscaler of this service keeps at their load.
+    pub fn has_settled(&self, service: &str) -> bool {
+        self.setting.settling(&self.situation.subject).contains(&service)
     }
 
     /// The properties that belong to the objective, beside the bounds in the `expectations` of [`written`](Self::written).
@@ -124,6 +129,8 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
             Some(key) => situation.setting(key)?,
             None => rate,
         };
+        let setting = Setting { is_after_loss: options.lose.is_some(), ..setting };
+        situation.note_autoscalers(&setting);
         // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
         situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
 

@@ -3,7 +3,6 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use super::situation::FAULTS;
 use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
@@ -175,37 +174,16 @@ pub(super) fn expected_properties(run: &RunReport) -> impl Iterator<Item = &Prop
 
 /// Whether `[expect]` holds with this value of the setting.
 pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: u64, has_graph: bool) -> Attempt {
-    let changes = setting.changes(subject, value).ok_or(None)?;
+    let changes = setting.settled(subject, value).ok_or(None)?;
     let scenario = subject.read(&changes).map_err(|error| match error {
         Error::Changed { problem, .. } => Some(problem.message),
         _ => None,
     })?;
     let options = RunOptions { seed: Some(seed), trace: false };
     let run = if has_graph { scenario.run_with_graph(&options) } else { scenario.run(&options) };
-    let run = once_scaled(subject, &changes, &run).unwrap_or(run);
     let holds = unmet(&run).next().is_none();
     let is_too_quiet = setting.key.is_none() && value < setting.start && run.stats.invoked < FEWEST;
     (run.end != End::Finished || !is_too_quiet).then_some((holds, run)).ok_or(None)
-}
-
-/// An autoscaler may let a backlog grow for a while before it acts. If that is all that a run lacks, this is the run which begins with
-/// the instances for its load, provided that it meets the objective.
-fn once_scaled(subject: &Subject, changes: &[String], run: &RunReport) -> Option<RunReport> {
-    if !unmet(run).eq([PILES_UP]) {
-        return None;
-    }
-    scaled_up(&subject.with(changes).ok()?, run).map(|(_, run)| run).filter(|run| unmet(run).next().is_none())
-}
-
-/// The system with the instances that its autoscalers add at its load, and this run again. None if they add none.
-fn scaled_up(subject: &Subject, run: &RunReport) -> Option<(Subject, RunReport)> {
-    let scaled = subject.without(FAULTS).scaled(run.duration).into_iter();
-    let grown = scaled.filter(|service| Some(service.instances) > subject.instances(&service.name));
-    let changes: Vec<String> = grown.flat_map(|service| service.changes).collect();
-    if changes.is_empty() {
-        return None;
-    }
-    Some((subject.with(&changes).ok()?, subject.run(&changes, Some(run.seed)).ok()?))
 }
 
 /// The utilisation law: at which rate the fullest service would be nine tenths full, if that is far above the rate of this run.
@@ -238,9 +216,8 @@ impl Overload {
     /// Finds a rate that really overloads the system. A strict objective can fail long before anything saturates.
     pub(super) fn new(subject: &Subject, capacity: u64, at_capacity: &RunReport) -> Option<Self> {
         let subject = subject.with(&subject.at_rate(setting::rate(capacity))).ok()?;
-        // What piles up while autoscalers catch up is not normal.
-        let scaled = scaled_up(&subject, at_capacity);
-        let (subject, at_capacity) = scaled.as_ref().map_or((subject, at_capacity), |(it, run)| (it.clone(), run));
+        let scaled = subject.scaled(None).into_iter().flat_map(|service| service.changes);
+        let subject = subject.with(&scaled.collect::<Vec<_>>()).ok()?;
         let lasts = at_capacity.duration / 4;
         let slow = percentile_99(&at_capacity.stats.series).times(2);
         let normal = Normal::of(&counts(&at_capacity.stats.series, slow), at_capacity.stats.series.width());

@@ -1,6 +1,7 @@
 //! The setting that a search changes, as a whole number.
 
 use super::search::rounded;
+use super::situation::FAULTS;
 use crate::changes::{self, get};
 use crate::what_if::{Subject, key_of};
 use crate::{Error, Result};
@@ -110,6 +111,8 @@ pub struct Setting {
     pub unit: Unit,
     /// Its value in the file.
     pub start: u64,
+    /// Whether the faults of its runs are a loss that happened long ago.
+    pub(super) is_after_loss: bool,
 }
 
 impl Setting {
@@ -119,7 +122,7 @@ impl Setting {
         let written = get(&subject.written, &["workload", "pace", "rate"]).and_then(read).map(|(_, rate)| rate);
         let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
-        Self { key: None, unit: Unit::Millihertz, start }
+        Self { key: None, unit: Unit::Millihertz, start, is_after_loss: false }
     }
 
     pub(super) fn named(subject: &Subject, key: &str) -> Result<Self> {
@@ -145,7 +148,7 @@ impl Setting {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
             return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
-        Ok(Self { key: Some(key.to_owned()), unit, start })
+        Ok(Self { key: Some(key.to_owned()), unit, start, is_after_loss: false })
     }
 
     /// Where a search begins. From nothing, doubling would take too long to come to a share or a time that matters.
@@ -155,6 +158,27 @@ impl Setting {
             (0, Unit::Nanoseconds) => 10_000_000,
             (start, _) => start,
         }
+    }
+
+    /// The services whose autoscalers have settled when a run begins. With a curve, the question is how fast they follow it.
+    pub(super) fn settling<'s>(&self, subject: &'s Subject) -> Vec<&'s str> {
+        let scaled = subject.services().filter(|(_, it)| it.contains_key("scale") && subject.curve().is_empty());
+        scaled.map(|(name, _)| name).filter(|name| self.key != Some(key_of(name, "instances"))).collect()
+    }
+
+    /// The [changes](Self::changes) for a value, and those that let autoscalers begin with the instances that they then keep.
+    pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<String>> {
+        let mut changes = self.changes(subject, value)?;
+        let settling = self.settling(subject);
+        if !settling.is_empty()
+            && let Ok(changed) = subject.with(&changes)
+        {
+            // The file's own faults come as a surprise.
+            let changed = if self.is_after_loss { changed } else { changed.without(FAULTS) };
+            let scaled = changed.scaled(None).into_iter().filter(|service| settling.contains(&&*service.name));
+            changes.extend(scaled.flat_map(|service| service.changes));
+        }
+        Some(changes)
     }
 
     /// The changes that give it this value; `None` if its unit has no such value.

@@ -112,6 +112,28 @@ impl Situation {
         Err(Error::input(message, "write the loss as a [[fault]], and leave --lose out"))
     }
 
+    /// Says what an answer with settled autoscalers does not show.
+    pub(super) fn note_autoscalers(&mut self, setting: &Setting) {
+        let settling = setting.settling(&self.subject);
+        if settling.is_empty() {
+            return;
+        }
+        self.notes.push(format!(
+            "The load has grown slowly: each run begins with the instances that the autoscaler of {} keeps for it. To ask how fast it \
+             may grow, write a `curve`.",
+            settling.join(", ")
+        ));
+        for name in settling {
+            let Some(each) = get(&self.subject.complete, &["config", "services", name, "scale", "backlog"]) else {
+                continue;
+            };
+            self.notes.push(format!(
+                "Queues begin empty. Over minutes, the autoscaler of {name} lets {each} messages or more wait for each instance, so \
+                 check a bound on backlogs with a long run."
+            ));
+        }
+    }
+
     /// The file with its faults, or with the loss of each of its places.
     pub(super) fn with_faults(&self) -> Result<Vec<Subject>> {
         let others = self.places.iter().skip(1).map(|(_, fault)| self.subject.with(std::slice::from_ref(fault)));

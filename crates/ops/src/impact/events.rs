@@ -1,4 +1,4 @@
-//! What happens in an ordinary week: rollouts, a peak, and the loss of a machine or a zone.
+//! What happens in an ordinary week: rollouts, a peak, failovers, and the loss of a machine or a zone.
 //!
 //! Few files say enough for these. What is missing is assumed, and each target says what.
 
@@ -11,15 +11,27 @@ use toml::Table;
 /// How long callers are assumed to go on asking an instance that stops.
 const KNOWN_AFTER: Span = Span::from_secs(1);
 
+/// A failover that takes more lengths of a fault would need too long a run.
+const SLOWEST_FAILOVER: u64 = 30;
+
 /// A machine that is lost may refuse requests, or answer nothing at all.
 const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
 
 /// The events that the rows of a ranking do not cover, each with its faults.
-pub(super) fn of(subject: &Subject) -> Vec<(Target, &'static [Fault])> {
+pub(super) fn of(subject: &Subject, lasts: Span) -> Vec<(Target, &'static [Fault])> {
     let mut events: Vec<_> = rollouts(subject).into_iter().map(|target| (target, &[Fault::Rollout][..])).collect();
     events.push((Target::new("the load", Scope::Load, Vec::new(), Vec::new()), &[Fault::Peak]));
+    events.extend(slow_failovers(subject, lasts).map(|primary| (primary, &[Fault::Failover][..])));
     events.extend(assumed_places(subject).into_iter().map(|target| (target, LOSSES)));
     events
+}
+
+/// The primaries that are back from a fault of this length before a replica takes over.
+fn slow_failovers(subject: &Subject, lasts: Span) -> impl Iterator<Item = Target> {
+    let is_primary = |target: &Target| matches!(target.scope, Scope::Instance { of: 2.. }) && target.index == 0;
+    let is_slow = move |time| (lasts..=lasts.times(SLOWEST_FAILOVER)).contains(&time);
+    let primaries = targets::of(subject, false).into_iter().filter(is_primary);
+    primaries.filter(move |primary| subject.failover(&primary.services[0].name).is_some_and(is_slow))
 }
 
 pub(super) fn rollouts(subject: &Subject) -> Vec<Target> {

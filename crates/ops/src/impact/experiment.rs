@@ -26,7 +26,7 @@ const LONGEST: Span = Span::from_secs(24 * 3_600);
 /// For how many lengths of the fault a system is watched that does not recover at once.
 const WATCHED: u64 = 6;
 
-/// How long a run may become while the backlog of a queue shrinks, in lengths of the fault.
+/// How long a run may become while a queue has a backlog, in lengths of the fault.
 const DRAINING: u64 = 40;
 
 /// How long a run may be, in lengths of the fault. With the first six, a fault begins and ends where a slice of the run does.
@@ -218,10 +218,17 @@ impl Experiment {
             }
             // "rest" would leave clients connected.
             Fault::CutOff => timed(format!("partition = [{who}, \"*\"]")),
+            Fault::Failover => {
+                format!("fault=[{}]", entry(self.failover(target) + self.lasts, format!("partition = [{who}, \"*\"]")))
+            }
             Fault::Peak => timed(format!("surge = {}", self.options.peak)),
             Fault::Rollout => format!("{}=\"{}\"", key_of(&target.name, "release.at"), self.begins()),
         };
         [&target.setup[..], &[duration(length), failure]].concat()
+    }
+
+    fn failover(&self, primary: &Target) -> Span {
+        self.subject.failover(&primary.services[0].name).unwrap_or_default()
     }
 
     /// Runs a failure. Most systems recover at once, so only the others are watched for long.
@@ -229,15 +236,21 @@ impl Experiment {
         let away = match fault {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
+            Fault::Failover => self.failover(target) + self.lasts,
             _ => self.lasts,
         };
-        let ended = self.begins() + if fault == Fault::Rollout { away } else { self.lasts };
+        let until_recovery = match fault {
+            Fault::Rollout => away,
+            Fault::Failover => self.failover(target),
+            _ => self.lasts,
+        };
+        let ended = self.begins() + until_recovery;
         let shortest = self.begins() + away + self.standards.slowest().max((self.lasts + self.standards.slowest()) / 2);
         let longest = self.begins() + away + self.watched().max(self.standards.slowest().times(2));
         let mut loss = self.run_for(target, fault, ended, self.rung(shortest))?;
         loop {
             let is_watched = loss.duration >= longest;
-            let until = if is_watched && loss.is_draining { self.lasts.times(DRAINING) } else { longest };
+            let until = if is_watched && loss.has_backlog { self.lasts.times(DRAINING) } else { longest };
             let rung = self.rung(loss.duration.times(2).min(until));
             if !loss.is_lasting() && !loss.is_open || self.lasts.times(LENGTHS[rung]) <= loss.duration {
                 return Ok(loss);
@@ -263,7 +276,7 @@ impl Experiment {
             guessed: guesses::of(self, target, fault),
             retries: run.stats.note("retries"),
             duration: length,
-            is_draining: has_backlog && backlog(&run).is_none(),
+            has_backlog,
             ..compared.unwrap_or_default()
         })
     }
@@ -271,8 +284,11 @@ impl Experiment {
     /// What a run with this failure names as its cause.
     pub(super) fn cause(&self, target: &Target, fault: Fault, loss: &Loss) -> Result<Option<String>> {
         let run = self.subject.run_with_graph(&self.changes(target, fault, loss.duration))?;
-        let cause = run.graph().and_then(|graph| graph.causes.first()).filter(|cause| cause.effect != Effect::None);
-        Ok(cause.map(|cause| cause.text.clone()))
+        let causes =
+            run.graph().into_iter().flat_map(|graph| &graph.causes).filter(|cause| cause.effect != Effect::None);
+        // In a zone or on a machine several services fail, and the worst need not be the one that has changed.
+        let shown = if target.scope.is_place() { 3 } else { 1 };
+        Ok(causes.take(shown).map(|cause| cause.text.clone()).reduce(|all, text| format!("{all} {text}")))
     }
 
     /// The index of the first length that is at least this one.

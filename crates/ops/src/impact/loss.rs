@@ -42,8 +42,8 @@ pub struct Loss {
     pub(super) sample: u64,
     /// Whether requests were open at the end that could still have been answered in time.
     pub(super) is_open: bool,
-    /// Whether a queue had a backlog at the end that no longer grew.
-    pub(super) is_draining: bool,
+    /// Whether a queue had a backlog at the end.
+    pub(super) has_backlog: bool,
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
@@ -92,6 +92,13 @@ impl Loss {
 
     pub(super) fn severity(&self) -> (bool, Share, u64) {
         (self.is_lasting(), self.share(), self.lost)
+    }
+
+    /// The same loss, judged by the endpoint by which the other is.
+    pub(super) fn judged_like(mut self, other: &Self) -> Self {
+        let leading = other.leading_part().map(|part| &part.name);
+        self.parts.iter_mut().for_each(|part| part.stands_out |= Some(&part.name) == leading);
+        self
     }
 
     /// The worse of two in each respect.
@@ -248,6 +255,8 @@ impl Standards {
         loss.of_all = share(lost, of);
         loss.sample = of;
         for part in &mut loss.parts {
+            // Even two lost requests are no chance if both went to a rare endpoint.
+            part.stands_out |= part.share >= share(2, part.sample) && part.share.as_ppm() >= 10 * loss.of_all.as_ppm();
             part.stands_out |= is_clearly_more((part.share, part.sample), (loss.of_all, loss.sample));
         }
         loss

@@ -92,8 +92,12 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
 /// Runs every fault of every target, and the events.
 fn rank(title: &str, experiment: Experiment, control: &mut Control) -> Result<Ranking> {
     let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
-    let mut happenings = events::of(&experiment.subject);
-    let prefix = |target: &Target| if target.is_service() { "rollout-" } else { "" };
+    let mut happenings = events::of(&experiment.subject, experiment.lasts);
+    let prefix = |target: &Target| match target.scope {
+        Scope::Service { .. } => "rollout-",
+        Scope::Instance { .. } => "failover-",
+        _ => "",
+    };
     let of_events = happenings.iter_mut().map(|(target, _)| (prefix(target), target));
     targets::name_files(targets.iter_mut().map(|target| ("", target)).chain(of_events));
 

@@ -1,6 +1,6 @@
 //! Where a ranking says less than it seems to.
 
-use super::{Ranking, Scope, cures};
+use super::{Loss, Ranking, Row, Scope, cures};
 use faultlab_core::engine::Share;
 use faultlab_report::graph::{Call, CallNumbers, Cause, Health, Kind, Phase};
 use faultlab_report::words::short;
@@ -55,13 +55,17 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "Optional calls fail even without a fault, and no row counts that: {}.";
     note(failing_optional_calls(&experiment.healthy), text);
 
+    let has_lasting = ranking.rows.iter().chain(&ranking.events).flat_map(Row::losses).any(Loss::is_lasting);
+    let text = "No recovery means none within {} after the fault. A longer --for watches longer.";
+    note(Vec::from_iter(has_lasting.then(|| short(ranking.watched))), text);
+
     let ageing = subject.services().filter(|(_, settings)| settings.contains_key("breaks"));
     let text =
         "The instances of {} break after some time, and these runs may end before that. `faultlab run` shows it.";
     note(ageing.map(|(name, _)| name.to_owned()).collect(), text);
 
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
-    let text = "The failover of {} takes longer than a fault lasts, so the instance is back before a replica takes over. A longer --for shows the failover.";
+    let text = "The failover of {} takes longer than a fault lasts, so after a crash or a cut the primary is back before a replica takes over. A longer --for changes that.";
     note(late.map(|(name, _)| name.to_owned()).collect(), text);
 
     for scope in [Scope::Zone, Scope::Machine] {

@@ -48,7 +48,7 @@ pub struct Ranking {
     pub requests: u64,
     /// The worst comes first.
     pub rows: Vec<Row>,
-    /// Rollouts, a peak, and a lost machine and zone if the file has none: each with one fault. No verdict depends on them.
+    /// Rollouts, a peak, slow failovers, and a lost machine and zone if the file has none: each with one fault. No verdict depends on them.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,

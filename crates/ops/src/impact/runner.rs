@@ -86,7 +86,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             let mut cure = cures[number].clone();
             let system = experiment.with(&cure.changes).ok()?;
             let target = moved(&system, &row.target, fault)?;
-            let loss = system.run(&target, fault).ok()?;
+            let loss = system.run(&target, fault).ok()?.judged_like(uncured);
             cure.manifests = manifests::of(&experiment.subject.written, &target, &cure);
             let is_sound = !is_clearly_more(system.usual_loss(), experiment.usual_loss());
             let helps = is_sound && loss.is_better_than(uncured) && !loss.is_lasting();

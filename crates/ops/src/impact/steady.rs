@@ -45,7 +45,7 @@ impl Steady {
             }
         }
         let subject = file.without(LEFT_OUT).with(&changes)?;
-        let scaled = subject.scaled(lasts.times(2));
+        let scaled = subject.scaled(Some(lasts.times(2)));
         for service in scaled.iter().filter(|it| subject.instances(&it.name) != Some(it.instances)) {
             notes.push(format!(
                 "At this load the autoscaler of {} keeps {}, so all runs begin with that number.",

@@ -31,6 +31,8 @@ pub enum Fault {
     Rollout,
     /// Clients ask several times as often.
     Peak,
+    /// The primary of a database is cut off until a replica has taken over, and for the length of a fault more.
+    Failover,
 }
 
 impl Fault {
@@ -46,6 +48,7 @@ impl Fault {
             Self::CutOff => "cut off",
             Self::Rollout => "rollout",
             Self::Peak => "peak",
+            Self::Failover => "failover",
         }
     }
 
@@ -58,6 +61,7 @@ impl Fault {
             Self::CutOff => "is cut off",
             Self::Rollout => "is rolled out",
             Self::Peak => "has a peak",
+            Self::Failover => "fails over",
         }
     }
 }

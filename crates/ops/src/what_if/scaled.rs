@@ -5,7 +5,7 @@
 use super::{Subject, key_of};
 use crate::changes::{get, merged, parsed};
 use faultlab_core::engine::{Share, Span};
-use faultlab_report::graph::Numbers;
+use faultlab_report::graph::Service;
 use toml::{Table, Value};
 
 /// An autoscaler that remembers a greater need for so long removes no instance during a short experiment.
@@ -20,20 +20,20 @@ pub(crate) struct Scaled {
 }
 
 impl Subject {
-    /// The services that have an autoscaler, by the demand in a run of this length.
-    pub(crate) fn scaled(&self, length: Span) -> Vec<Scaled> {
+    /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
+    pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
         let scaled = || self.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));
         let mut changes: Vec<String> = scaled().flat_map(|(name, it, most)| self.sized(name, it, most, most)).collect();
         if changes.is_empty() {
             return Vec::new();
         }
-        changes.push(format!("duration={length}"));
+        changes.extend(length.map(|length| format!("duration={length}")));
         // Other settings, such as a list of machines, may allow no other number of instances.
         let Ok(run) = self.run_with_graph(&changes) else { return Vec::new() };
         let settle = |(name, settings, most): (&str, &Table, u64)| {
             let service = run.graph()?.services().iter().find(|service| service.name == name)?;
             let least = count(settings, &["scale", "min"]).or(count(settings, &["instances"])).unwrap_or(1);
-            let kept = kept(settings, &service.total, most).max(least).min(most);
+            let kept = kept(settings, service, most).max(least).min(most);
             // At the start of a run its memory is empty, and the first quiet moment would take instances away.
             let remembers = parsed(settings, &["scale", "window"]).is_none_or(|window: Span| window >= LONG_MEMORY);
             let changes = self.sized(name, settings, kept, if remembers && least > 0 { kept } else { least });
@@ -51,19 +51,21 @@ impl Subject {
     }
 }
 
-/// How many instances meet the autoscaler's target, if the `most` had these numbers.
-fn kept(settings: &Table, numbers: &Numbers, most: u64) -> u64 {
+/// How many instances meet the autoscaler's target, if the service fared so with the `most`.
+fn kept(settings: &Table, service: &Service, most: u64) -> u64 {
     let rule = |name| get(settings, &["scale", name]);
     let says = |name, word| rule(name).and_then(Value::as_str) == Some(word);
     let counts_requests = says("on", "workers") || says("profile", "knative") || rule("backlog").is_some();
     let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
-    let used = if has_cores && !counts_requests { numbers.computing } else { numbers.occupied };
+    let used = if has_cores && !counts_requests { service.total.computing } else { service.total.occupied };
     let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
+    let serving = service.slices.last().map_or(most, |last| last.instances.into()).clamp(1, most.max(1));
     // In millionths of an instance.
-    let needed = most * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
+    let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
     let first = count(settings, &["instances"]).unwrap_or(1);
     let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * ppm("tolerance", 100_000);
-    if is_tolerated { first } else { needed.div_ceil(1_000_000) }
+    // A zone that is lost takes the same share of fewer instances.
+    if is_tolerated && serving == most { first } else { (needed.div_ceil(1_000_000) * most).div_ceil(serving) }
 }
 
 fn count(settings: &Table, keys: &[&str]) -> Option<u64> {

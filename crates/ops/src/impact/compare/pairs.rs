@@ -1,7 +1,7 @@
 //! Which failure of the old version is the measure for one of the new.
 
 use super::renames::old_name;
-use crate::impact::{Ranking, Row, Scope, Target};
+use crate::impact::{Fault, Ranking, Row, Scope, Target};
 
 /// The rows of both versions that are compared. Of several, the worst counts.
 pub(super) struct Pair<'r> {
@@ -23,6 +23,8 @@ pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String
     for (rows, old_rows) in [(&after.rows, &before.rows), (&after.events, &before.events)] {
         pairs.extend(rows.iter().filter(|row| !row.target.scope.is_place()).map(|row| single(row, old_rows)));
     }
+    // A slow failover is no new danger if there was none before, and the row of the primary shows if there was a quick one.
+    pairs.retain(|pair| !pair.old.is_empty() || pair.new[0].worst().0 != Fault::Failover);
     let has_moved = !after.experiment.subject.is_placed_like(&before.experiment.subject);
     for scope in [Scope::Zone, Scope::Machine] {
         let [new, old] = [after, before].map(|ranking| {

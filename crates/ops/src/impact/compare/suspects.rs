@@ -142,12 +142,14 @@ fn difference(
     changed(new, before).map(|worse| (true, worse)).or_else(|| Some((false, changed(before, new)?)))
 }
 
-/// Whether a recovery takes twice as long as the other and some seconds more. Fewer seconds count if half as many requests again are
-/// lost meanwhile. A backlog loses none.
+/// Whether an outage lasts three seconds longer than the other and loses a fifth more requests. A backlog loses none, and must take twice
+/// as long and ten seconds more.
 fn lasts_much_longer(own: &Loss, other: &Loss) -> bool {
-    let loses_more = own.lost * other.sample * 2 > other.lost * own.sample * 3 && own.lost * 10 > own.sample;
-    let margin = Span::from_secs(if loses_more { 3 } else { 10 });
-    own.recovery.zip(other.recovery).is_some_and(|(own, other)| own > other.times(2) + margin)
+    let Some((time, other_time)) = own.recovery.zip(other.recovery) else { return false };
+    // The versions may have different loads.
+    let other_lost = other.lost * own.sample / other.sample.max(1);
+    let loses_more = own.lost > other_lost + (other_lost / 5).max(10);
+    time > if loses_more { other_time + Span::from_secs(3) } else { other_time.times(2) + Span::from_secs(10) }
 }
 
 /// The share that an endpoint, a queue or all requests lost, and of how many that is.
