@@ -80,3 +80,11 @@ fn a_pool_does_not_lead_back_to_an_instance_that_is_avoided() {
         assert!(stats.failed <= most, "{policy}: {}", stats.failed);
     }
 }
+
+#[test]
+fn a_rollout_stops_all_that_may_be_missing_although_they_drain() {
+    let api = "{ instances = 8, platform = 'kubernetes', startup = '4s', shutdown = '2s', \
+        release = { at = '1s', missing = '100%', surge = '0%' } }";
+    let stats = run(100, &format!("config.services.api = {api}"));
+    assert!(stats.failed.abs_diff(400) <= 5, "no pod is ready for four seconds: {stats:?}");
+}

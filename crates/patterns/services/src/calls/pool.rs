@@ -139,6 +139,11 @@ impl<T: Copy> Calls<T> {
         }
     }
 
+    /// About how many calls wait for a connection.
+    pub(crate) fn waiting_for_connections(&self) -> usize {
+        self.routes.iter().filter_map(|route| route.pool.as_ref()).map(|pool| pool.waiting.len()).sum()
+    }
+
     /// The program ends, and the next one begins without connections.
     pub(crate) fn close_connections(&mut self) {
         for pool in self.routes.iter_mut().filter_map(|route| route.pool.as_mut()) {

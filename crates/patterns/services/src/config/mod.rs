@@ -291,7 +291,8 @@ impl Service {
         let most = self.healing.as_ref().map_or(most, |healing| healing.most().max(most));
         let surge = |release: &Brief<Release>| match release.0.step {
             Some(_) => most,
-            None => part(most, release.0.surge).max(1),
+            // The successors of those that may be missing start while these still drain.
+            None => part(most, release.0.surge.max(release.0.missing)).max(1),
         };
         most.saturating_add(self.release.as_ref().map_or(0, surge))
     }

@@ -21,15 +21,16 @@ impl Controller {
         }
     }
 
-    /// The next step towards what should be there.
-    fn next_step(&self) -> Step {
+    /// The next step towards what should be there, if so many new instances wait for a place.
+    fn next_step(&self, pending: usize) -> Step {
         let see = |known: &Known| match known {
             Known::Starting(_) if self.plan.bug == Some(Bug::StartsUncounted) => Instance::Gone,
             Known::Starting(version) => Instance::Starting { new: *version == self.version },
             Known::Ready(version) => Instance::Ready { new: *version == self.version },
             Known::Absent | Known::Stopping | Known::Unknown => Instance::Gone,
         };
-        let instances: Vec<Instance> = self.known.iter().map(see).collect();
+        let pending = std::iter::repeat_n(Instance::Starting { new: true }, pending);
+        let instances: Vec<Instance> = self.known.iter().map(see).chain(pending).collect();
         let is_new =
             |instance: &&Instance| matches!(instance, Instance::Ready { new: true } | Instance::Starting { new: true });
         let new = instances.iter().filter(is_new).count();
@@ -55,12 +56,20 @@ impl Controller {
     /// Starts and stops what brings the service nearer to what it should be.
     pub(super) fn reconcile(&mut self, ctx: &mut Context<Msg>) {
         self.save(ctx);
+        let mut pending = 0;
         // An instance that has not reported may still run, so no count can be trusted until all have.
         while !self.known.contains(&Known::Unknown) {
-            let place = match self.next_step() {
+            let place = match self.next_step(pending) {
                 Step::Start => {
                     let free = (0..self.known.len()).filter(|place| self.is_free(self.known[*place]));
-                    let Some(place) = free.min_by_key(|place| self.avoided.contains(place)) else { break };
+                    let Some(place) = free.min_by_key(|place| self.avoided.contains(place)) else {
+                        // Instances that drain still have their places. That must not spare the old ones which may go.
+                        pending += 1;
+                        if self.stage == Stage::Rolling && pending <= self.wanted as usize {
+                            continue;
+                        }
+                        break;
+                    };
                     self.known[place] = Known::Starting(self.version);
                     place
                 }

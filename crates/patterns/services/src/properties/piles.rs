@@ -61,7 +61,7 @@ impl Piles {
         if level.waiting == 0 {
             level.was_empty = world.now();
         }
-        level.waiting = instance.queued() as u64;
+        level.waiting = (instance.queued() + instance.calls.waiting_for_connections()) as u64;
         level.came += u64::from(has_request);
     }
 
