@@ -146,6 +146,10 @@ fn what_sets_the_limit_is_named() {
             "api = { workers = 1, time = '30ms', calls = ['jobs'] }\ndb.time = '48ms'\n[config.queues]\njobs = { consumer = 'db', prefetch = 1 }",
             "piles_up",
         ),
+        (
+            "api.calls = ['jobs']\nwork = { workers = 250, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'\n[config.queues]\njobs.consumer = 'work'",
+            "piles_up",
+        ),
         ("api = { workers = 99, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'", "latency_p99"),
         (
             "api = { workers = 99, calls = [{ to = 'ads', optional = true, timeout = '9ms' }, 'db'] }\n\
@@ -230,12 +234,15 @@ fn a_lost_zone_spares_a_replicated_queue_and_leaves_nothing_of_a_single_zone() {
 #[test]
 fn autoscalers_have_settled_before_a_limit_is_measured_and_named() {
     let text = with_services(
-        "api = { instances = 3, cores = 1, time = '100ms', calls = ['db'], scale = 9 }\n\
+        "api = { instances = 3, cores = 1, time = '100ms', calls = ['db'], scale = { max = 9, target = '40%' } }\n\
          db = { instances = 3, workers = 1, time = '1ms' }",
     );
     let result = capacity(&text, &["--seeds", "1", "--lose", "zone"]);
     assert!((85.0..91.0).contains(&per_second(&result["without_faults"])), "nine pods: {result}");
     assert!((57.0..61.0).contains(&per_second(&result["with_faults"])), "six pods: {result}");
+    // At 80 %, a lost third overloads the rest. The average stays below the target, so no pod is added.
+    let result = capacity(&text.replace("40%", "80%"), &["--seeds", "1", "--lose", "zone"]);
+    assert!((19.0..21.0).contains(&per_second(&result["with_faults"])), "two pods: {result}");
     let answer = &capacity(&text.replace("1ms", "60ms").replace("200ms", "1s"), &["--seeds", "1"])["without_faults"];
     assert!((48.0..52.0).contains(&per_second(answer)) && answer["saturates"] == "db", "{answer}");
 }

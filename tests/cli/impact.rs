@@ -538,3 +538,15 @@ fn a_failover_that_outlasts_the_faults_is_tried_too() {
     let lost = event["faults"]["failover"]["lost"].as_u64().unwrap();
     assert!((450..680).contains(&lost), "40 a second, for 12 s and the time to notice: {event}");
 }
+
+#[test]
+#[ignore = "long"]
+fn a_cure_that_prolongs_a_total_outage_has_a_price() {
+    let place = system(
+        "workload.call.timeout = '1s'\nconfig.calls.timeout = '500ms'\nexpect.latency_p99 = '<= 500ms'\n\
+         config.services.pg = { time = '3ms', workers = 50 }\n[config.services.app]\ninstances = 4\ncores = 1\nworkers = 50\n\
+         time = '15ms'\nstartup = '20s'\nplatform = 'kubernetes'\nknown_after = '2s'\nshutdown = '5s'\ncalls = ['pg']",
+    );
+    let out = place.run(&["impact", "s.toml", "--no-files"]).out;
+    assert!(out.contains("✗ another instance, and a retry on it") && out.contains(" requests to "), "{out}");
+}

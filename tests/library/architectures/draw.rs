@@ -218,6 +218,15 @@ impl Architecture {
         if perfect.contains(&self.fault.0) { healed.without_fault() } else { healed }
     }
 
+    /// The same under a steady load, with all instances that it may have.
+    pub(super) fn steady(&self, rate: u64) -> Self {
+        let mut steady = Self { rate, pace: Pace::Steady, ..self.without_fault() };
+        for service in &mut steady.services {
+            service.instances += std::mem::take(&mut service.further);
+        }
+        steady
+    }
+
     pub(super) fn without_fault(&self) -> Self {
         Self { fault: (self.fault.0, String::new()), ..self.clone() }
     }

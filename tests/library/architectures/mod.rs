@@ -83,11 +83,39 @@ fn a_named_cause_is_one_without_which_the_failures_go_away(architecture: &Archit
     Ok(())
 }
 
-fn capacity_does_not_exceed_the_bottleneck_law(architecture: &Architecture) -> Outcome {
+fn capacity(architecture: &Architecture) -> Result<ops::capacity::Capacity, String> {
     let mut options = ops::capacity::Options::default();
     options.seeds = 1;
-    let found = ops::capacity(&load(&architecture.without_fault().text())?, &options, &mut control());
-    let found = found.map_err(|error| error.to_string())?;
+    ops::capacity(&load(&architecture.text())?, &options, &mut control()).map_err(|error| error.to_string())
+}
+
+/// Two services may have the same limit, so relief of the named one need not help. Then that of no other may help much.
+fn the_named_bottleneck_is_the_one_to_relieve(architecture: &Architecture) -> Outcome {
+    let found = capacity(&architecture.steady(10))?.healthy;
+    let Some(trial) = found.median().and(found.failing()) else { return Ok(()) };
+    let named = &trial.bottleneck().ok_or("no bottleneck is named")?.name;
+    let bears = |relieved: &[usize], percent: u64| -> Result<bool, String> {
+        let rate = (trial.value * percent).div_ceil(100_000);
+        let stats = run(&architecture.steady(rate).with_perfect(relieved).text())?.stats;
+        Ok(stats.success_rate() >= Some(Share::from_ppm(980_000))
+            && stats.remarks().iter().all(|it| it.about != "Backlog"))
+    };
+    if bears(draw::index(named).as_slice(), 100)? {
+        return Ok(());
+    }
+    for other in (0..architecture.services.len()).filter(|other| name(*other) != named) {
+        law!(
+            !bears(&[other], 130)?,
+            "{named} is named at {}/s, but only {} is worth relief",
+            trial.value / 1_000,
+            name(other)
+        );
+    }
+    Ok(())
+}
+
+fn capacity_does_not_exceed_the_bottleneck_law(architecture: &Architecture) -> Outcome {
+    let found = capacity(&architecture.without_fault())?;
     let is_unbounded = matches!(found.healthy.edge(), Some(ops::capacity::Edge::Always(_)));
     law!(!is_unbounded, "the capacity has no limit");
     let limit = found.healthy.median().map_or(0.0, |(millihertz, _)| millihertz as f64 / 1e3);
@@ -192,6 +220,12 @@ fn of_causes() {
 #[test]
 fn of_capacity() {
     holds_for_all(capacity_does_not_exceed_the_bottleneck_law);
+}
+
+#[test]
+#[ignore = "long"]
+fn of_bottlenecks() {
+    holds_for_all(the_named_bottleneck_is_the_one_to_relieve);
 }
 
 #[test]

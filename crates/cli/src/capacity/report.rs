@@ -122,6 +122,7 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
         lines.extend(bottleneck(findings, trial));
+        lines.extend(few_requests(trial));
         lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }
     lines.extend(
@@ -129,6 +130,18 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
+}
+
+/// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
+fn few_requests(trial: &Trial) -> Option<String> {
+    let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
+    let requests = service.total.requests;
+    Some(format!(
+        "{} got only {} in that run, so the limit may be off by {}%. A longer duration narrows that.",
+        service.name,
+        count(requests, "request"),
+        200 / requests.isqrt()
+    ))
 }
 
 /// What a run lacks of the objective.
@@ -154,7 +167,7 @@ fn missed(trial: &Trial) -> String {
 fn reason(findings: &Capacity, best: &Trial) -> Option<String> {
     let graph = best.report.graph()?;
     let cause = match graph.causes.first() {
-        _ if graph.saturated().is_some() => return bottleneck(findings, best),
+        Some(first) if graph.saturated() == Some(&graph.nodes[first.service]) => return bottleneck(findings, best),
         Some(cause) => &cause.text,
         None => {
             "No service is overloaded, so the objective asks for more than the times and error rates in the file allow."
@@ -173,8 +186,8 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
     };
     // Retries to a service that is gone may saturate its callers.
     let gone = graph.causes.iter().find(is_down);
-    match gone.or_else(|| graph.limited()) {
-        _ if gone.is_none() && graph.saturated().is_some() => {}
+    match gone.or_else(|| graph.limited().filter(|cause| graph.nodes[cause.service].name == service.name)) {
+        _ if gone.is_none() && graph.saturated().is_some_and(|saturated| saturated.name == service.name) => {}
         Some(cause) => return Some(cause.text.clone()),
         None if service.is_full() => {}
         None if service.total.errors.overloaded > 0 => {
@@ -197,15 +210,23 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
             format!(" Its autoscaler reached its maximum of {}.", count(most, "instance"))
         }
         Some((had, most)) if has_settled => {
-            format!(" Its autoscaler keeps only {had} of its {most} instances at that load. Check its `target`.")
+            format!(
+                " Its autoscaler keeps only {had} of its {most} instances at that load. Check its `target` and `min`."
+            )
         }
         Some((had, most)) => format!(" Its autoscaler came to {had} of its {most} instances."),
+        None if service.total.mostly_waits() && busy < 90 => {
+            return Some(format!(
+                "{} saturates first: it runs out of workers, which mostly wait for calls.",
+                service.name
+            ));
+        }
         None => return Some(format!("{} saturates first.", service.name)),
     };
     let start = " The run begins with `instances`, so the time until more have started counts against the objective.";
     let start = if has_settled { "" } else { start };
     let is_short = service.slices.last().is_some_and(|last| last.down > 0);
-    let lost = if is_short { " Lost instances count among those, and are not replaced." } else { "" };
+    let lost = if is_short { " Lost instances count among those as idle, and are not replaced." } else { "" };
     Some(format!("{} saturates first.{autoscaler}{lost}{start}", service.name))
 }
 

@@ -149,8 +149,11 @@ pub(super) fn effect(row: &Row, tried: &Tried) -> String {
 
 fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     let lasting = if after.is_lasting() { ", with no recovery" } else { "" };
-    let part = after.leading_part().map(|part| format!(" of {}", whose(part))).unwrap_or_default();
-    let [before, after] = [before, after].map(|loss| percent(loss.share()));
+    let is_longer = after.is_longer_outage_than(before);
+    let part =
+        after.leading_part().filter(|_| !is_longer).map(|part| format!(" of {}", whose(part))).unwrap_or_default();
+    let [before, after] =
+        [before, after].map(|loss| if is_longer { count(loss.lost, "request") } else { percent(loss.share()) });
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();

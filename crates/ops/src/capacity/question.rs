@@ -174,7 +174,7 @@ pub(super) fn expected_properties(run: &RunReport) -> impl Iterator<Item = &Prop
 
 /// Whether `[expect]` holds with this value of the setting.
 pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: u64, has_graph: bool) -> Attempt {
-    let changes = setting.settled(subject, value).ok_or(None)?;
+    let changes = setting.settled(subject, value).ok_or_else(|| "a share is at most 100%".to_owned())?;
     let scenario = subject.read(&changes).map_err(|error| match error {
         Error::Changed { problem, .. } => Some(problem.message),
         _ => None,

@@ -119,8 +119,8 @@ impl Situation {
             return;
         }
         self.notes.push(format!(
-            "The load has grown slowly: each run begins with the instances that the autoscaler of {} keeps for it. To ask how fast it \
-             may grow, write a `curve`.",
+            "The load has grown slowly: each run begins with the instances that the autoscaler of {} keeps for it. A lower load has \
+             fewer, and may fail too. To ask how fast it may grow, write a `curve`.",
             settling.join(", ")
         ));
         for name in settling {

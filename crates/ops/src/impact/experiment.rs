@@ -269,14 +269,12 @@ impl Experiment {
         let run = self.subject.run(&self.changes(target, fault, length), None)?;
         let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
         let compared = healthy.map(|healthy| self.standards.compare(outcomes(&run), healthy, self.lasts, ended));
-        let has_backlog = outcomes(&run).oldest.iter().any(|age| *age > Span::from_secs(1));
         Ok(Loss {
             p99: run.stats.latency.quantile(990),
             is_complete: compared.is_some(),
             guessed: guesses::of(self, target, fault),
             retries: run.stats.note("retries"),
             duration: length,
-            has_backlog,
             ..compared.unwrap_or_default()
         })
     }
@@ -288,7 +286,9 @@ impl Experiment {
             run.graph().into_iter().flat_map(|graph| &graph.causes).filter(|cause| cause.effect != Effect::None);
         // In a zone or on a machine several services fail, and the worst need not be the one that has changed.
         let shown = if target.scope.is_place() { 3 } else { 1 };
-        Ok(causes.take(shown).map(|cause| cause.text.clone()).reduce(|all, text| format!("{all} {text}")))
+        let dead = dead_letters(&run).filter(|(_, count)| count.bad > 0);
+        let dead = dead.map(|(queue, count)| format!("{queue} gave up {} of its messages as dead letters.", count.bad));
+        Ok(causes.take(shown).map(|cause| cause.text.clone()).chain(dead).reduce(|all, text| format!("{all} {text}")))
     }
 
     /// The index of the first length that is at least this one.

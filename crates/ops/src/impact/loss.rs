@@ -42,7 +42,7 @@ pub struct Loss {
     pub(super) sample: u64,
     /// Whether requests were open at the end that could still have been answered in time.
     pub(super) is_open: bool,
-    /// Whether a queue had a backlog at the end.
+    /// Whether a queue had not recovered at the end.
     pub(super) has_backlog: bool,
     pub(super) retries: u64,
     /// How long the run was.
@@ -123,6 +123,14 @@ impl Loss {
     pub(super) fn is_notably_worse_than(&self, other: &Self) -> bool {
         let sampled = |loss: &Self| (loss.share(), loss.leading_part().map_or(loss.sample, |part| part.sample));
         self.is_lasting() && !other.is_lasting() || is_notably_more(sampled(self), sampled(other), 4)
+    }
+
+    /// Whether it lasts three seconds longer than the other, and loses a fifth more requests. Their shares may both be 100 %.
+    pub fn is_longer_outage_than(&self, other: &Self) -> bool {
+        // The two may have different loads.
+        let other_lost = other.lost * self.sample / other.sample.max(1);
+        let is_longer = self.recovery.zip(other.recovery).is_some_and(|(own, other)| own > other + Span::from_secs(3));
+        is_longer && self.lost > other_lost + (other_lost / 5).max(10)
     }
 
     /// Whether it ends an outage that lasts in the other, or loses at least a fifth less.
@@ -233,7 +241,9 @@ impl Standards {
                 failed.spare_waiting(series, run.oldest[queue]);
             }
             let slow = pair(&|series| standard.decided(series, standard.slow_after));
-            recoveries.push(slow.recovery(width, ended));
+            let recovery = slow.recovery(width, ended);
+            loss.has_backlog |= is_queue && recovery.is_none();
+            recoveries.push(recovery);
             loss.is_open |= standard.undecided(series) > standard.undecided(usual);
             let Worst { lost: count, of: sample } = worst(&lost, &failed);
             if count > 0 {

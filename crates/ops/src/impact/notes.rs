@@ -1,11 +1,12 @@
 //! Where a ranking says less than it seems to.
 
 use super::{Loss, Ranking, Row, Scope, cures};
-use faultlab_core::engine::Share;
+use crate::changes::{get, parsed};
+use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::{Call, CallNumbers, Cause, Health, Kind, Phase};
 use faultlab_report::words::short;
 use faultlab_scenario::RunReport;
-use toml::Value;
+use toml::{Table, Value};
 
 /// With fewer requests during a fault, the shares of an endpoint are mostly chance.
 const FEWEST: u64 = 25;
@@ -59,6 +60,10 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "No recovery means none within {} after the fault. A longer --for watches longer.";
     note(Vec::from_iter(has_lasting.then(|| short(ranking.watched))), text);
 
+    let patient = subject.services().filter(|(_, it)| time_to_fail_probes(it).is_some_and(|time| time > ranking.lasts));
+    let text = "The probes of {} take longer to act than a fault lasts. A longer --for shows what they mend or break.";
+    note(patient.map(|(name, _)| name.to_owned()).collect(), text);
+
     let ageing = subject.services().filter(|(_, settings)| settings.contains_key("breaks"));
     let text =
         "The instances of {} break after some time, and these runs may end before that. `faultlab run` shows it.";
@@ -75,6 +80,11 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         note(empty.collect(), "No instance runs in {}, so nothing can fail there.");
     }
     notes
+}
+
+fn time_to_fail_probes(service: &Table) -> Option<Span> {
+    let failures = get(service, &["probe", "failures"]).and_then(Value::as_integer).unwrap_or(3);
+    Some(parsed::<Span>(service, &["probe", "every"])?.times(failures.unsigned_abs()))
 }
 
 /// What is at its limit for most of a healthy run, in words. Timeouts and bounded queues can hide that from the objective.

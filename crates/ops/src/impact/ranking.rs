@@ -1,6 +1,7 @@
 //! The result: a row for each target, and the scenarios that repeat its runs.
 
 use super::experiment::{Experiment, duration};
+use super::loss::share;
 use super::{Cure, Fault, Loss, Scope, Target, notes};
 use crate::{Result, changes};
 use faultlab_check::Verdict;
@@ -102,7 +103,10 @@ pub struct Harm {
 
 impl Harm {
     pub(super) fn size(&self) -> (bool, u32) {
-        (self.after.is_lasting(), self.after.share().as_ppm().saturating_sub(self.before.share().as_ppm()))
+        let Self { before, after, .. } = self;
+        let longer = if after.is_longer_outage_than(before) { after.lost.saturating_sub(before.lost) } else { 0 };
+        let deeper = after.share().as_ppm().saturating_sub(before.share().as_ppm());
+        (after.is_lasting(), deeper.max(share(longer, after.sample).as_ppm()))
     }
 
     /// Whether it is at least what the cure gains elsewhere.

@@ -145,7 +145,9 @@ impl<'r, 'c> Runner<'r, 'c> {
         let trials: Vec<Trial> = neighbours.iter().map(|(target, fault, _)| (system, target, *fault)).collect();
         let losses = self.run(&trials)?;
         let harm = |((target, fault, before), after): ((Target, Fault, &Loss), Result<Loss>)| {
-            let after = after.ok().filter(|after| after.is_notably_worse_than(before))?;
+            let after = after
+                .ok()
+                .filter(|after| after.is_notably_worse_than(before) || after.is_longer_outage_than(before))?;
             Some(Harm { target, fault, before: before.clone(), after })
         };
         Ok(neighbours.into_iter().zip(losses).filter_map(harm).max_by_key(Harm::size))

@@ -176,7 +176,7 @@ impl Subject {
 
 /// All settings of a scenario. Those of services that have a short form are tables.
 fn complete(scenario: &dyn AnyScenario) -> Table {
-    const SHORT: [(&str, &str); 3] = [("cache", "ttl"), ("scale", "max"), ("shutdown", "pre_stop")];
+    const SHORT: [(&str, &str); 4] = [("cache", "ttl"), ("probe", "every"), ("scale", "max"), ("shutdown", "pre_stop")];
     let mut file = scenario.document().0;
     let services = file.get_mut("config").and_then(|config| config.get_mut("services")?.as_table_mut());
     for (_, service) in services.into_iter().flatten() {

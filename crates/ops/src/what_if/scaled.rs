@@ -55,7 +55,9 @@ impl Subject {
 fn kept(settings: &Table, service: &Service, most: u64) -> u64 {
     let rule = |name| get(settings, &["scale", name]);
     let says = |name, word| rule(name).and_then(Value::as_str) == Some(word);
-    let counts_requests = says("on", "workers") || says("profile", "knative") || rule("backlog").is_some();
+    // These see what waits. Otherwise Kubernetes takes lost pods for idle, and adds none in their place.
+    let makes_up_for_losses = says("profile", "knative") || rule("backlog").is_some();
+    let counts_requests = says("on", "workers") || makes_up_for_losses;
     let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
     let used = if has_cores && !counts_requests { service.total.computing } else { service.total.occupied };
     let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
@@ -64,8 +66,12 @@ fn kept(settings: &Table, service: &Service, most: u64) -> u64 {
     let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
     let first = count(settings, &["instances"]).unwrap_or(1);
     let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * ppm("tolerance", 100_000);
-    // A zone that is lost takes the same share of fewer instances.
-    if is_tolerated && serving == most { first } else { (needed.div_ceil(1_000_000) * most).div_ceil(serving) }
+    match makes_up_for_losses && serving < most {
+        // A zone that is lost takes the same share of fewer instances.
+        true => (needed.div_ceil(1_000_000) * most).div_ceil(serving),
+        false if is_tolerated => first,
+        false => needed.div_ceil(1_000_000),
+    }
 }
 
 fn count(settings: &Table, keys: &[&str]) -> Option<u64> {

@@ -19,6 +19,14 @@ pub(super) fn is_held_up(graph: &CallGraph, service: usize, slices: &Range<usize
         && awaited(graph, service).into_iter().any(|other| holds_up(graph, other, slices))
 }
 
+/// Whether a service is in trouble again and again, while one that waits for it is full for most of the run. That caller lets so few
+/// requests through that no single trouble lasts.
+pub(super) fn is_chronic(graph: &CallGraph, service: usize) -> bool {
+    let troubled = graph.nodes[service].health.iter().filter(|health| health.delays()).count();
+    let waits = |caller| is_blocked(graph, caller, &(0..graph.slices())) && awaited(graph, caller).contains(&service);
+    troubled * 3 >= graph.slices() && (0..graph.nodes.len()).any(waits)
+}
+
 fn holds_up(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
     let node = &graph.nodes[service];
     slices.clone().filter(|slice| node.health[*slice].holds_up(&node.slices[*slice])).count() * 2 > slices.len()

@@ -78,8 +78,9 @@ pub(super) fn find(graph: &mut CallGraph) {
     let mut causes = Vec::new();
     for service in USERS + 1..graph.nodes.len() {
         let mut episodes = Vec::new();
+        let is_chronic = blocking::is_chronic(graph, service);
         for (health, slices) in stretches(&graph.nodes[service].health) {
-            match weigh(graph, service, health, slices.clone()) {
+            match weigh(graph, service, health, slices.clone(), is_chronic) {
                 Some(episode) => episodes.push(episode),
                 None if health.delays() => relabel(graph, service, slices, health, Health::Healthy),
                 None => {}
@@ -143,7 +144,7 @@ fn length(all: &[Health], health: Health, slices: &Range<usize>) -> usize {
 }
 
 /// What came of a stretch of trouble; `None` if it does not matter.
-fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>) -> Option<Episode> {
+fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>, is_chronic: bool) -> Option<Episode> {
     let node = &graph.nodes[service];
     // Users learn of a trouble up to one latency later.
     let lag = graph.users().slices.iter().filter_map(|slice| slice.p99).max().unwrap_or(Span::ZERO);
@@ -152,7 +153,9 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let own = Numbers::over(&node.slices[window.clone()]);
     let troubled = length(&node.health, health, &slices);
     let is_fault = health.is_absence();
-    let lasts = is_fault || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
+    let lasts = is_fault
+        || is_chronic && health.delays()
+        || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
     if users.errors.sum() == 0 && !lasts {
         return None;
     }

@@ -10,7 +10,7 @@ use faultlab_core::engine::{Share, Span};
 /// From this occupied share on, an instance at which requests wait is full.
 pub(super) const FULL: Share = Share::from_ppm(900_000);
 /// From this busy share on, a service is the reason why its caller is full. The caller's workers limit its load, so it has no queue.
-const PRESSED: Share = Share::from_ppm(800_000);
+pub(super) const PRESSED: Share = Share::from_ppm(800_000);
 /// From this age of its oldest message on, a queue has a backlog.
 const BACKLOG: Span = Span::from_secs(1);
 
@@ -131,7 +131,7 @@ pub(super) fn is_full(numbers: &Numbers) -> bool {
 }
 
 /// Whether an instance is full of its own work.
-fn is_saturated(numbers: &Numbers) -> bool {
+pub(super) fn is_saturated(numbers: &Numbers) -> bool {
     is_full(numbers) && !numbers.mostly_waits()
 }
 

@@ -4,6 +4,7 @@
 //! `health` says how each service was in each slice, and `causes` follows each trouble up the calls to the users.
 
 mod blocking;
+mod bottleneck;
 mod causes;
 mod health;
 mod numbers;
@@ -137,68 +138,10 @@ impl CallGraph {
         (Time::ZERO + self.slice.times(slice as u64)).min(self.end)
     }
 
-    /// The service whose saturation did most harm. A caller whose workers only wait for a service in trouble is not saturated.
-    pub fn saturated(&self) -> Option<&Service> {
-        self.all_saturated().find(|service| !self.is_given_up(*service)).map(|service| &self.nodes[service])
-    }
-
-    /// The places of the causes that saturated, the worst first.
-    fn all_saturated(&self) -> impl Iterator<Item = usize> {
-        let is_saturated = |cause: &&Cause| {
-            cause.phases.iter().any(|phase| match phase.health {
-                Health::Down => health::is_rest_saturated(&self.nodes[cause.service].slices[phase.slices.clone()]),
-                other => other == Health::Saturated,
-            })
-        };
-        self.causes.iter().filter(is_saturated).map(|cause| cause.service)
-    }
-
-    /// The worst cause in which a limit was reached: of a rate, of connections, of a pool or of memory.
-    pub fn limited(&self) -> Option<&Cause> {
-        let is_limit = |phase: &Phase| {
-            matches!(phase.health, Health::Rejecting | Health::HeldBack | Health::PoolExhausted | Health::OutOfMemory)
-        };
-        // While an instance is down, that is the only trouble which its service shows.
-        let has_limit = |cause: &&Cause| {
-            let total = &self.nodes[cause.service].total;
-            cause.phases.iter().any(is_limit) || health::lacks_connections(total) || health::mostly_rejects(total)
-        };
-        self.causes.iter().filter(has_limit).find(|cause| !self.is_given_up(cause.service))
-    }
-
-    /// The service that [saturated](Self::saturated), or else the one that was [limited](Self::limited). Without either it is the deepest
-    /// that [is full](Service::is_full), the one that turned most requests down, or the busiest by its own work.
-    pub fn bottleneck(&self) -> Option<&Service> {
-        let strain = |place: &usize| {
-            let service = &self.nodes[*place];
-            let depth = service.is_full().then_some(*place);
-            (!self.is_given_up(*place), depth, service.total.errors.overloaded, service.total.busy)
-        };
-        let limited = self.limited().map(|cause| cause.service);
-        self.saturated()
-            .or_else(|| Some(&self.nodes[limited.or_else(|| (USERS + 1..self.nodes.len()).max_by_key(strain))?]))
-    }
-
-    /// The service that limits a queue: its consumer, or a service at its limit for which that waits.
-    pub fn bottleneck_of_queue(&self, queue: &str) -> Option<&Service> {
-        let consumer = self.calls.iter().find(|call| self.nodes[call.from].name == queue)?.to;
-        let awaited = health::awaited(self, consumer);
-        let full = awaited.iter().copied().filter(|service| self.nodes[*service].is_full()).max();
-        let mut strained = self.all_saturated().chain(self.limited().map(|cause| cause.service)).chain(full);
-        Some(&self.nodes[strained.find(|service| awaited.contains(service)).unwrap_or(consumer)])
-    }
-
     /// The services for which one waits, directly or through others.
     pub fn awaited_by(&self, service: &str) -> Vec<&Service> {
         let place = self.nodes.iter().rposition(|node| node.name == service);
         place.into_iter().flat_map(|place| health::awaited(self, place)).map(|place| &self.nodes[place]).collect()
-    }
-
-    /// Whether many requests to a service fail, and its callers do without them. Then it limits nobody, however busy it is.
-    fn is_given_up(&self, service: usize) -> bool {
-        let calls = self.calls.iter().filter(|call| call.to == service).map(|call| CallNumbers::over(&call.slices));
-        let calls = CallNumbers::over(&calls.collect::<Vec<_>>());
-        calls.failed_calls == 0 && calls.failed_requests > calls.retries + calls.requests / 2
     }
 
     /// The places of the services, those that matter first: the causes, then by failed requests, then by busy share.

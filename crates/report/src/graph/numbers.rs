@@ -153,7 +153,7 @@ impl Numbers {
     }
 
     /// Whether its workers spent more time on waiting for calls than on their own work.
-    pub(super) fn mostly_waits(&self) -> bool {
+    pub fn mostly_waits(&self) -> bool {
         self.blocked > Share::from_ppm(500_000)
     }
 

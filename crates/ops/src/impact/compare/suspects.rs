@@ -142,14 +142,10 @@ fn difference(
     changed(new, before).map(|worse| (true, worse)).or_else(|| Some((false, changed(before, new)?)))
 }
 
-/// Whether an outage lasts three seconds longer than the other and loses a fifth more requests. A backlog loses none, and must take twice
-/// as long and ten seconds more.
+/// A backlog loses no requests, so it must take twice as long as the other and ten seconds more.
 fn lasts_much_longer(own: &Loss, other: &Loss) -> bool {
-    let Some((time, other_time)) = own.recovery.zip(other.recovery) else { return false };
-    // The versions may have different loads.
-    let other_lost = other.lost * own.sample / other.sample.max(1);
-    let loses_more = own.lost > other_lost + (other_lost / 5).max(10);
-    time > if loses_more { other_time + Span::from_secs(3) } else { other_time.times(2) + Span::from_secs(10) }
+    own.is_longer_outage_than(other)
+        || own.recovery.zip(other.recovery).is_some_and(|(own, other)| own > other.times(2) + Span::from_secs(10))
 }
 
 /// The share that an endpoint, a queue or all requests lost, and of how many that is.
