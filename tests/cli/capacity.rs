@@ -246,3 +246,12 @@ fn autoscalers_have_settled_before_a_limit_is_measured_and_named() {
     let answer = &capacity(&text.replace("1ms", "60ms").replace("200ms", "1s"), &["--seeds", "1"])["without_faults"];
     assert!((48.0..52.0).contains(&per_second(answer)) && answer["saturates"] == "db", "{answer}");
 }
+
+#[test]
+fn the_burst_of_a_rate_limit_is_no_capacity() {
+    let limit = "limit = { rate = '20/s', burst = 600 }";
+    for services in [format!("api = {{ {limit} }}"), format!("api.calls = [{{ to = 'pay', {limit} }}]\npay = {{}}")] {
+        let result = capacity(&with_services(&services), &["--seeds", "1"]);
+        assert!((19.5..21.5).contains(&per_second(&result["without_faults"])), "{result}");
+    }
+}

@@ -550,3 +550,26 @@ fn a_cure_that_prolongs_a_total_outage_has_a_price() {
     let out = place.run(&["impact", "s.toml", "--no-files"]).out;
     assert!(out.contains("✗ another instance, and a retry on it") && out.contains(" requests to "), "{out}");
 }
+
+#[test]
+fn an_autoscaler_that_can_no_longer_follow_the_load_is_worse() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '40/s'\n\
+        config.services.app = { instances = 3, cores = 1, time = '50ms', scale = 10 }";
+    for new in [old.replace("= 10", "= 3"), old.replace(", scale = 10", "")] {
+        let place = Place::with(&[("old.toml", old), ("new.toml", &new)]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+        assert!(out.contains("the load grows slowly"), "{out}");
+    }
+}
+
+#[test]
+fn a_gateway_is_not_blamed_for_a_database_two_calls_away() {
+    let place = system(
+        "workload.pace.rate = '200/s'\n[config.services]\ngw = { blocking = false, calls = ['api'] }\n\
+         api = { workers = 45, queue = 300, calls = ['db', 'pay'] }\npay = { workers = 200, wait = '200ms' }\n\
+         db = { cores = 2, workers = 100, time = '3ms' }\n\
+         job = { workers = 45, calls = ['db'], load = { rate = '900/s', from = '5s' } }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=15s", "--set", "workload.ask.gw=1"]).out;
+    assert!(out.contains("Cause       db was saturated") && out.contains("failed along"), "{out}");
+}

@@ -90,6 +90,19 @@ pub(crate) fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &
     table.and_then(Value::as_table).into_iter().flatten()
 }
 
+/// All settings of this name at any depth, each with its whole key.
+pub(crate) fn all_named<'t>(table: &'t Table, name: &str) -> Vec<(String, &'t Value)> {
+    let mut open: Vec<_> = table.iter().map(|(key, value)| (Document::key(key).to_string(), value)).collect();
+    let mut found = Vec::new();
+    while let Some((path, value)) = open.pop() {
+        found.extend(value.get(name).map(|setting| (format!("{path}.{name}"), setting)));
+        open.extend(entries(Some(value)).map(|(key, inner)| (format!("{path}.{}", Document::key(key)), inner)));
+        let items = value.as_array().into_iter().flatten().enumerate();
+        open.extend(items.map(|(index, item)| (format!("{path}.{index}"), item)));
+    }
+    found
+}
+
 /// The same as [`get`], to change it.
 fn find<'v>(value: &'v mut Value, keys: &[String]) -> Option<&'v mut Value> {
     keys.iter().try_fold(value, |value, key| match value {

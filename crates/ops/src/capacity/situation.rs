@@ -2,10 +2,10 @@
 
 use super::Options;
 use super::setting::Setting;
-use crate::changes::{get, parsed};
+use crate::changes::{all_named, get, parsed};
 use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of};
 use crate::{Error, Result};
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_report::graph::Service;
 use faultlab_scenario::RunReport;
@@ -39,7 +39,10 @@ impl Situation {
     /// The file with the rate and the loss that the options ask for.
     pub(super) fn of(file: Subject, pattern: &str, options: &Options) -> Result<Self> {
         let mut changes = options.rate.map_or(Vec::new(), |rate| file.at_rate(rate));
-        let mut notes = Vec::from_iter(file.note_on_caches());
+        let mut notes = file.notes();
+        if pattern == SERVICES && (options.rate.is_some() || file.curve().is_empty()) {
+            changes.extend(spent_bursts(&file, &mut notes));
+        }
         changes.extend(earlier_jobs(&file, &mut notes));
         let mut places = Vec::new();
         if let Some(lost) = &options.lose {
@@ -234,6 +237,19 @@ fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
             notes
                 .push(format!("The load of {name} begins at once, because a run of {duration} would miss much of it."));
         }
+    }
+    changes
+}
+
+/// The changes that leave each rate limit the burst of one second. A short run could live on a larger one, and a steady load cannot.
+fn spent_bursts(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
+    let spent = |(key, limit): (String, &Value)| {
+        let left = (parsed::<Rate>(limit.as_table()?, &["rate"])?.as_millihertz() / 1_000).max(10);
+        (limit.get("burst")?.as_integer()?.unsigned_abs() > left).then(|| format!("{key}.burst={left}"))
+    };
+    let changes: Vec<String> = all_named(&file.written, "limit").into_iter().filter_map(spent).collect();
+    if !changes.is_empty() {
+        notes.push(format!("A steady load uses up the bursts of rate limits, so runs have {}.", changes.join(", ")));
     }
     changes
 }

@@ -2,6 +2,7 @@
 //!
 //! Few files say enough for these. What is missing is assumed, and each target says what.
 
+use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
 use crate::changes::{get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
@@ -18,12 +19,24 @@ const SLOWEST_FAILOVER: u64 = 30;
 const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
 
 /// The events that the rows of a ranking do not cover, each with its faults.
-pub(super) fn of(subject: &Subject, lasts: Span) -> Vec<(Target, &'static [Fault])> {
+pub(super) fn of(experiment: &Experiment, has_growth: bool) -> Vec<(Target, &'static [Fault])> {
+    let subject = &experiment.subject;
     let mut events: Vec<_> = rollouts(subject).into_iter().map(|target| (target, &[Fault::Rollout][..])).collect();
     events.push((Target::new("the load", Scope::Load, Vec::new(), Vec::new()), &[Fault::Peak]));
-    events.extend(slow_failovers(subject, lasts).map(|primary| (primary, &[Fault::Failover][..])));
+    for primary in slow_failovers(subject, experiment.lasts) {
+        events.extend([(primary.clone(), &[Fault::Failover][..]), (primary, &[Fault::SilentFailover])]);
+    }
+    events.extend(has_growth.then(|| (grown_load(experiment), &[Fault::Growth][..])));
     events.extend(assumed_places(subject).into_iter().map(|target| (target, LOSSES)));
     events
+}
+
+/// A peak is over before new instances have started. This one finds them there, and so shows what autoscalers can do.
+fn grown_load(Experiment { subject, options, lasts, .. }: &Experiment) -> Target {
+    let grown = subject.with(&[format!("fault=[{{ at = \"0s\", surge = {} }}]", options.peak)]);
+    let scaled = grown.into_iter().flat_map(|grown| grown.scaled(Some(lasts.times(2))));
+    let setup = scaled.flat_map(|service| service.changes).collect();
+    Target { setup, ..Target::new("the load", Scope::Load, Vec::new(), Vec::new()) }
 }
 
 /// The primaries that are back from a fault of this length before a replica takes over.

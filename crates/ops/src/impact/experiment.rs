@@ -205,6 +205,7 @@ impl Experiment {
         let who = Value::from(target.nodes.clone());
         let entry = |lasts: Span, what: String| format!("{{ at = \"{}\", for = \"{lasts}\", {what} }}", self.begins());
         let timed = |what: String| format!("fault=[{}]", entry(self.lasts, what));
+        let outlasting = |what: String| format!("fault=[{}]", entry(self.failover(target) + self.lasts, what));
         // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
         let crash = |(startup, nodes): (Span, Vec<String>)| {
             let lasts = Span::from_nanos(self.lasts.as_nanos().saturating_sub(startup.as_nanos()));
@@ -218,10 +219,9 @@ impl Experiment {
             }
             // "rest" would leave clients connected.
             Fault::CutOff => timed(format!("partition = [{who}, \"*\"]")),
-            Fault::Failover => {
-                format!("fault=[{}]", entry(self.failover(target) + self.lasts, format!("partition = [{who}, \"*\"]")))
-            }
-            Fault::Peak => timed(format!("surge = {}", self.options.peak)),
+            Fault::Failover => outlasting(format!("crash = {who}")),
+            Fault::SilentFailover => outlasting(format!("partition = [{who}, \"*\"]")),
+            Fault::Peak | Fault::Growth => timed(format!("surge = {}", self.options.peak)),
             Fault::Rollout => format!("{}=\"{}\"", key_of(&target.name, "release.at"), self.begins()),
         };
         [&target.setup[..], &[duration(length), failure]].concat()
@@ -236,12 +236,12 @@ impl Experiment {
         let away = match fault {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
-            Fault::Failover => self.failover(target) + self.lasts,
+            _ if fault.is_failover() => self.failover(target) + self.lasts,
             _ => self.lasts,
         };
         let until_recovery = match fault {
             Fault::Rollout => away,
-            Fault::Failover => self.failover(target),
+            _ if fault.is_failover() => self.failover(target),
             _ => self.lasts,
         };
         let ended = self.begins() + until_recovery;

@@ -73,7 +73,8 @@ pub fn impact(loaded: &Loaded, options: &Options, control: &mut Control) -> Resu
         control.step(0, None)?;
         let experiment = experiment_of(loaded, options)?;
         experiment.check_health()?;
-        rank(loaded.scenario().title(), experiment, control)
+        let has_growth = experiment.subject.has_autoscaler();
+        rank(loaded.scenario().title(), experiment, has_growth, control)
     })
 }
 
@@ -89,10 +90,10 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
     Experiment::new(&Subject::of(loaded)?, options)
 }
 
-/// Runs every fault of every target, and the events.
-fn rank(title: &str, experiment: Experiment, control: &mut Control) -> Result<Ranking> {
+/// Runs every fault of every target, and the events. Without an autoscaler, slow growth is the same as a peak.
+fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Control) -> Result<Ranking> {
     let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
-    let mut happenings = events::of(&experiment.subject, experiment.lasts);
+    let mut happenings = events::of(&experiment, has_growth);
     let prefix = |target: &Target| match target.scope {
         Scope::Service { .. } => "rollout-",
         Scope::Instance { .. } => "failover-",

@@ -1,6 +1,6 @@
 //! Where a ranking says less than it seems to.
 
-use super::{Loss, Ranking, Row, Scope, cures};
+use super::{Loss, Ranking, Row, Scope};
 use crate::changes::{get, parsed};
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::{Call, CallNumbers, Cause, Health, Kind, Phase};
@@ -47,12 +47,6 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(stores.map(|store| store.name.clone()).collect(), text);
 
     let subject = &experiment.subject;
-    let queues = experiment.standards.0.iter().filter(|(_, standard)| standard.is_queue).map(|(name, _)| name);
-    let is_optional = |(_, call): &(&str, &Value)| call.get("optional").and_then(Value::as_bool) == Some(true);
-    let optional = queues.filter(|queue| cures::calls_of(&subject.written, queue).iter().any(is_optional));
-    let text = "Calls to {} are optional. A message that cannot be sent is dropped, and no row counts it.";
-    note(optional.cloned().collect(), text);
-
     let text = "Optional calls fail even without a fault, and no row counts that: {}.";
     note(failing_optional_calls(&experiment.healthy), text);
 

@@ -49,7 +49,7 @@ pub struct Ranking {
     pub requests: u64,
     /// The worst comes first.
     pub rows: Vec<Row>,
-    /// Rollouts, a peak, slow failovers, and a lost machine and zone if the file has none: each with one fault. No verdict depends on them.
+    /// Rollouts, a peak, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,
@@ -168,11 +168,17 @@ impl Ranking {
     /// Whether the system meets its objective, and survives the failure of each instance, machine and zone with at most this loss. That
     /// is unknown if so small a loss is below the [`resolution`](Self::resolution), or an endpoint is [untested](Self::untested).
     pub fn verdict(&self, tolerated: Share) -> Verdict {
-        match self.missed.is_some() || self.rows.iter().any(|row| row.exceeds(tolerated)) {
+        match self.missed.is_some() || self.exceeding(tolerated).next().is_some() {
             true => Verdict::Fail,
             false if self.is_complete() && tolerated >= self.resolution && self.untested().is_empty() => Verdict::Pass,
             false => Verdict::Unknown,
         }
+    }
+
+    /// The rows and failovers that [exceed](Row::exceeds) a loss.
+    pub fn exceeding(&self, tolerated: Share) -> impl Iterator<Item = &Row> {
+        let failovers = self.events.iter().filter(|row| row.worst().0.is_failover());
+        self.rows.iter().chain(failovers).filter(move |row| row.exceeds(tolerated))
     }
 
     /// The scenario with the worst fault of a row.

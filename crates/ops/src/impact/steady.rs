@@ -27,7 +27,7 @@ impl Steady {
     pub(super) fn of(file: &Subject, lasts: Span) -> Result<Self> {
         let peak = file.curve().into_iter().map(|(_, rate)| rate).max();
         let mut changes = [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file)].concat();
-        let mut notes = Vec::from_iter(file.note_on_caches().into_iter().chain(file.note_on_brokers()));
+        let mut notes = Vec::from_iter(file.notes().into_iter().chain(file.note_on_brokers()));
         for (name, settings) in file.services() {
             if let Some(load) = settings.get("load").filter(|_| is_scheduled(settings)) {
                 changes.push(format!("{}={{ rate = {} }}", key_of(name, "load"), load["rate"]));

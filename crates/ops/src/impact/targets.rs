@@ -31,8 +31,12 @@ pub enum Fault {
     Rollout,
     /// Clients ask several times as often.
     Peak,
-    /// The primary of a database is cut off until a replica has taken over, and for the length of a fault more.
+    /// The same, after autoscalers have added their instances for it.
+    Growth,
+    /// The primary of a database is down until a replica has taken over, and for the length of a fault more.
     Failover,
+    /// The same with a primary that is cut off.
+    SilentFailover,
 }
 
 impl Fault {
@@ -49,7 +53,13 @@ impl Fault {
             Self::Rollout => "rollout",
             Self::Peak => "peak",
             Self::Failover => "failover",
+            Self::SilentFailover => "silent failover",
+            Self::Growth => "growth",
         }
+    }
+
+    pub(super) fn is_failover(self) -> bool {
+        matches!(self, Self::Failover | Self::SilentFailover)
     }
 
     /// What happens to a target, to follow its name.
@@ -61,7 +71,9 @@ impl Fault {
             Self::CutOff => "is cut off",
             Self::Rollout => "is rolled out",
             Self::Peak => "has a peak",
-            Self::Failover => "fails over",
+            Self::Failover => "crashes and fails over",
+            Self::SilentFailover => "is cut off and fails over",
+            Self::Growth => "grows slowly",
         }
     }
 }

@@ -3,6 +3,7 @@
 //! A change is written as for `--set`. So the user can repeat every run, and paste every change into the file.
 
 mod normal;
+mod notes;
 mod places;
 mod scaled;
 
@@ -119,32 +120,6 @@ impl Subject {
         let settings = get(&self.complete, &["config", "services", service])?.as_table()?;
         let failover: Span = changes::parsed(settings, &["database", "failover"])?;
         Some(failover + changes::parsed(settings, &["known_after"]).unwrap_or_default())
-    }
-
-    /// What a reader must know if any service has a cache.
-    pub(super) fn note_on_caches(&self) -> Option<String> {
-        let names: Vec<&str> =
-            self.services().filter(|(_, it)| it.contains_key("cache")).map(|(name, _)| name).collect();
-        (!names.is_empty()).then(|| {
-            format!(
-                "The caches of {} begin empty, as after a restart. If they have many keys, what lies behind them gets far more load \
-                 here than when they are warm. For that case, write the share of misses as the `share` of the call.",
-                names.join(", ")
-            )
-        })
-    }
-
-    /// What a reader must know if a queue does not say whether it is replicated.
-    pub(super) fn note_on_brokers(&self) -> Option<String> {
-        let queues = changes::entries(get(&self.written, &["config", "queues"]));
-        let names: Vec<&str> =
-            queues.filter(|(_, it)| it.get("replicated").is_none()).map(|(name, _)| &**name).collect();
-        (!names.is_empty()).then(|| {
-            format!(
-                "There is one broker for {}. A managed or clustered queue needs `replicated = true`.",
-                names.join(", ")
-            )
-        })
     }
 
     /// A count in `[config]`, such as `zones`.

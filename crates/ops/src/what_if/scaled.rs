@@ -20,6 +20,10 @@ pub(crate) struct Scaled {
 }
 
 impl Subject {
+    pub(crate) fn has_autoscaler(&self) -> bool {
+        self.services().any(|(_, settings)| settings.contains_key("scale"))
+    }
+
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
     pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
         let scaled = || self.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));

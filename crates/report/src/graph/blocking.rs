@@ -4,6 +4,7 @@
 //! play a small part. What counts is its share of the time for which the caller's workers are blocked.
 
 use super::health::{awaited, is_full, lacks_connections, mostly};
+use super::numbers::lower_quartile;
 use super::{Call, CallGraph, CallNumbers, Numbers};
 use std::ops::Range;
 
@@ -36,14 +37,20 @@ fn is_blocked(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool 
     mostly(&graph.nodes[service].slices[slices.clone()], |numbers| is_full(numbers) && numbers.mostly_waits())
 }
 
-/// Whether a caller waits for the connections to this service, or spends at least a third of its waiting on it.
+/// Whether a caller waits for the connections to this service, spends a third of its waiting on it, or waits longer than usual mainly
+/// for it.
 fn is_main_wait(graph: &CallGraph, caller: usize, service: usize, slices: &Range<usize>) -> bool {
     let numbers = |node: usize| Numbers::over(&graph.nodes[node].slices[slices.clone()]);
-    let waited = |call: &Call| {
-        let requests = CallNumbers::over(&call.slices[slices.clone()]).requests;
-        u128::from(requests) * u128::from(numbers(call.to).mean_latency().unwrap_or(0))
+    let latency = |node: usize| numbers(node).mean_latency().unwrap_or(0);
+    let usual = |node: usize| lower_quartile(graph.nodes[node].slices.iter().filter_map(Numbers::mean_latency));
+    // The sum of a time over the requests to the service, and over all of the caller.
+    let sums = |time: &dyn Fn(usize) -> u64| -> (u128, u128) {
+        let requests = |call: &Call| CallNumbers::over(&call.slices[slices.clone()]).requests;
+        let sum = |call: &Call| u128::from(requests(call)) * u128::from(time(call.to));
+        let calls = || graph.calls.iter().filter(|call| call.from == caller);
+        (calls().filter(|call| call.to == service).map(sum).sum(), calls().map(sum).sum())
     };
-    let calls = || graph.calls.iter().filter(|call| call.from == caller);
-    let own: u128 = calls().filter(|call| call.to == service).map(waited).sum();
-    lacks_connections(&numbers(service)) || own * 3 > calls().map(waited).sum()
+    let (own, all) = sums(&latency);
+    let (own_excess, excess) = sums(&|node| latency(node).saturating_sub(usual(node).unwrap_or(0)));
+    lacks_connections(&numbers(service)) || own * 3 > all || own_excess * 2 > excess && own_excess * 10 > all
 }

@@ -203,6 +203,11 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
     all
 }
 
+/// Whether a service makes its callers wait: by its own trouble, or because that of another has filled it.
+fn passes_on_delay(health: Health, numbers: &Numbers) -> bool {
+    health.holds_up(numbers) || health == Health::Affected && is_full(numbers)
+}
+
 /// The health of a service with its symptoms, each as its own or as that of a victim.
 fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
     let service = &graph.nodes[node];
@@ -210,7 +215,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
     let has_calls = !below.is_empty();
     below.retain(|other| {
         let other = &graph.nodes[*other];
-        other.health.iter().zip(&other.slices).any(|(health, numbers)| health.holds_up(numbers))
+        other.health.iter().zip(&other.slices).any(|(health, numbers)| passes_on_delay(*health, numbers))
     });
     let network =
         |numbers: &Numbers| numbers.in_network.as_nanos().checked_div(numbers.ended() - numbers.errors.timeout);
@@ -248,7 +253,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
                 let numbers = &other.slices[slice];
                 let is_slow_enough =
                     numbers.p99.is_none_or(|p99| p99.times(4) >= latency) || lacks_connections(numbers);
-                other.health[slice].hides_the_wait() || other.health[slice].holds_up(numbers) && is_slow_enough
+                other.health[slice].hides_the_wait() || passes_on_delay(other.health[slice], numbers) && is_slow_enough
             })
         };
         let can_be_passed_on = symptom.is_some_and(|symptom| symptom != Health::Network);

@@ -96,6 +96,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     control.step(0, None)?;
     let renamed = renamed(&Subject::of(new)?, &Subject::of(old)?);
     let [after, before] = experiments(new, old, &renamed, options)?;
+    let has_growth = after.subject.has_autoscaler() || before.subject.has_autoscaler();
     let mut comparison = Comparison {
         notes: notes(&after, &before.subject, &renamed),
         title: new.scenario().title().to_owned(),
@@ -114,15 +115,16 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
             return Ok(comparison);
         }
         (Ok(()), Err(error)) => {
-            let ranking = rank(&comparison.title, after, control)?;
+            let ranking = rank(&comparison.title, after, has_growth, control)?;
             let is_complete = ranking.is_complete();
             return Ok(Comparison { mended: Some(error.message()), ranking: Some(ranking), is_complete, ..comparison });
         }
         (Ok(()), Ok(())) => {}
     }
-    let before = rank(old.scenario().title(), before, control)?;
-    let after = rank(&comparison.title, after, control)?;
+    let before = rank(old.scenario().title(), before, has_growth, control)?;
+    let after = rank(&comparison.title, after, has_growth, control)?;
     comparison.is_complete = before.is_complete() && after.is_complete();
+    comparison.notes.extend(more_single_points(&after, &before));
     let pairs = pairs::of(&after, &before, &comparison.renamed);
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
@@ -217,6 +219,17 @@ fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<S
         }
     }
     notes
+}
+
+/// The worst zone or machine hides a second one that has become as bad.
+fn more_single_points(new: &Ranking, old: &Ranking) -> Option<String> {
+    let [now, before] = [new, old].map(|ranking| {
+        let places = ranking.rows.iter().filter(|row| row.target.scope.is_place() && row.is_single_point());
+        places.map(|row| row.target.name.as_str()).collect::<Vec<_>>()
+    });
+    (now.len() > before.len() && !before.is_empty()).then(|| {
+        format!("More places are single points of failure: {}, and before only {}.", now.join(", "), before.join(", "))
+    })
 }
 
 /// A further instance can make the loss of a zone worse, which few expect.

@@ -1,7 +1,7 @@
 //! Which failure of the old version is the measure for one of the new.
 
 use super::renames::old_name;
-use crate::impact::{Fault, Ranking, Row, Scope, Target};
+use crate::impact::{Ranking, Row, Scope, Target};
 
 /// The rows of both versions that are compared. Of several, the worst counts.
 pub(super) struct Pair<'r> {
@@ -16,7 +16,7 @@ pub(super) struct Pair<'r> {
 
 pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String, String)]) -> Vec<Pair<'r>> {
     let single = |row: &'r Row, old_rows: &'r [Row]| {
-        let old = Vec::from_iter(counterpart(&row.target, old_rows, renamed));
+        let old = Vec::from_iter(counterpart(row, old_rows, renamed));
         Pair { new: vec![row], old, is_summary: false, is_shifted: false }
     };
     let mut pairs = Vec::new();
@@ -24,7 +24,7 @@ pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String
         pairs.extend(rows.iter().filter(|row| !row.target.scope.is_place()).map(|row| single(row, old_rows)));
     }
     // A slow failover is no new danger if there was none before, and the row of the primary shows if there was a quick one.
-    pairs.retain(|pair| !pair.old.is_empty() || pair.new[0].worst().0 != Fault::Failover);
+    pairs.retain(|pair| !pair.old.is_empty() || !pair.new[0].worst().0.is_failover());
     let has_moved = !after.experiment.subject.is_placed_like(&before.experiment.subject);
     for scope in [Scope::Zone, Scope::Machine] {
         let [new, old] = [after, before].map(|ranking| {
@@ -45,11 +45,12 @@ pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String
     pairs
 }
 
-fn counterpart<'r>(target: &Target, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {
-    let mut target = target.clone();
+fn counterpart<'r>(row: &Row, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {
+    let mut target = row.target.clone();
     target.name = old_name(&target.name, renamed);
     target.services.iter_mut().for_each(|service| service.name = old_name(&service.name, renamed));
-    let find = |fits: &dyn Fn(&Target) -> bool| old.iter().find(|old| fits(&old.target));
+    let find =
+        |fits: &dyn Fn(&Target) -> bool| old.iter().find(|old| old.losses[0].0 == row.losses[0].0 && fits(&old.target));
     let is_of_service = |old: &Target| {
         [old, &target].iter().all(|it| it.scope.instances().is_some())
             && old.services[0].name == target.services[0].name

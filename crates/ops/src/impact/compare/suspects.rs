@@ -6,7 +6,7 @@ use super::renames::new_name;
 use crate::impact::experiment::Experiment;
 use crate::impact::loss::is_notably_more;
 use crate::impact::runner::{Runner, Trial};
-use crate::impact::{Fault, Loss, Row, Target};
+use crate::impact::{Fault, Loss, Part, Row, Target};
 use crate::{Control, Result};
 use faultlab_core::engine::{Share, Span};
 use std::cmp::Reverse;
@@ -127,11 +127,16 @@ fn difference(
         recovery: None,
         cause: None,
     };
-    let parts = || new.parts.iter().chain(&before.parts).filter(|part| part.stands_out).map(|part| Some(&*part.name));
+    // One standard deviation is enough, because the other seeds must show the same. Endpoints that lose no more than all requests are
+    // many, and need more.
+    let measure = |part: &Part| if part.stands_out { 1 } else { 4 };
+    let parts = || new.parts.iter().chain(&before.parts).map(|part| (Some(&*part.name), measure(part)));
     let greatest = |more: &Loss, less: &Loss| {
-        // One standard deviation is enough, because the other seeds must show the same.
-        let is_notable = |part: &Option<&str>| is_notably_more(of(more, *part), of(less, *part), 1);
-        let changed = parts().chain([None]).filter(is_notable).map(difference).max_by_key(Difference::size);
+        let notable = parts()
+            .chain([(None, 1)])
+            .filter(|(part, deviations)| is_notably_more(of(more, *part), of(less, *part), *deviations));
+        let changed = notable.max_by_key(|(part, deviations)| (Reverse(*deviations), difference(*part).size()));
+        let changed = changed.map(|(part, _)| difference(part));
         changed.or_else(|| (more.is_lasting() && !less.is_lasting()).then(|| difference(None)))
     };
     let by_time = |more: &Loss, less: &Loss| {
