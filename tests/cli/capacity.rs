@@ -150,6 +150,11 @@ fn what_sets_the_limit_is_named() {
             "api.calls = ['jobs']\nwork = { workers = 250, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'\n[config.queues]\njobs.consumer = 'work'",
             "piles_up",
         ),
+        (
+            "api = { workers = 99, calls = [{ to = 'ads', optional = true, timeout = '9ms' }, 'db'] }\nads.calls = ['model']\n\
+             model = { workers = 1, time = '200ms', queue = 2 }\ndb = { workers = 1, time = '50ms' }",
+            "latency_p99",
+        ),
         ("api = { workers = 99, calls = [{ to = 'db', pool = 1 }] }\ndb.time = '49ms'", "latency_p99"),
         (
             "api = { workers = 99, calls = [{ to = 'ads', optional = true, timeout = '9ms' }, 'db'] }\n\
@@ -254,4 +259,14 @@ fn the_burst_of_a_rate_limit_is_no_capacity() {
         let result = capacity(&with_services(&services), &["--seeds", "1"]);
         assert!((19.5..21.5).contains(&per_second(&result["without_faults"])), "{result}");
     }
+}
+
+#[test]
+fn a_busy_consumer_is_not_blamed_for_the_latency_of_users() {
+    let text = with_services(
+        "api.calls = ['db', 'jobs']\ndb = { workers = 1, time = { mean = '25ms' } }\nwork = { workers = 1, time = '32ms' }\n\
+         [config.queues]\njobs.consumer = 'work'",
+    );
+    let answer = &capacity(&text, &["--seeds", "1"])["without_faults"];
+    assert!(answer["fails_first"][0] == "latency_p99" && answer["saturates"] == "db", "{answer}");
 }

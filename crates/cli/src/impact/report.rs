@@ -7,7 +7,6 @@ use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use crate::text;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Share;
-use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_ops::impact::{Comparison, Difference, Fault, Ranking, Row, Scope};
 use std::fmt::Write as _;
 use std::path::Path;
@@ -153,9 +152,7 @@ pub(super) fn summary(comparison: &Comparison) -> String {
 
 /// The verdict and its reason if the user has said what loss to tolerate.
 pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String) {
-    let mut seen = OrderedSet::new();
-    let worse: Vec<&str> =
-        ranking.exceeding(tolerated).map(|row| &*row.target.name).filter(|name| seen.insert(*name)).collect();
+    let worse: Vec<&str> = ranking.exceeding(tolerated).map(|row| &*row.target.name).collect();
     let verdict = ranking.verdict(tolerated);
     let reason = match verdict {
         Verdict::Pass => {

@@ -93,7 +93,7 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
         let name = &row.target.name;
         if details.is_empty() { name.clone() } else { format!("{name} ({})", details.join(", ")) }
     };
-    let points: Vec<String> = ranking.rows.iter().filter(|row| row.is_single_point()).map(point).collect();
+    let points: Vec<String> = ranking.fatal_rows().map(point).collect();
     match points.is_empty() {
         true if ranking.is_complete() => "none".to_owned(),
         true => "unknown".to_owned(),
@@ -142,6 +142,14 @@ pub(super) fn effect(row: &Row, tried: &Tried) -> String {
     let mut text = outcome(&tried.loss);
     if row.worst().1.is_lasting() && tried.loss.is_harmful() {
         text += ", and the system recovers";
+    }
+    let uncured = row.worst().1;
+    if uncured.is_longer_outage_than(&tried.loss) && tried.loss.lost > 0 {
+        text += &format!(
+            ", for a shorter time ({} in place of {})",
+            count(tried.loss.lost, "request"),
+            thousands(uncured.lost)
+        );
     }
     text.extend(tried.remains.iter().map(|(fault, loss)| format!("; but if it {}, {}", fault.verb(), outcome(loss))));
     text.extend(tried.harm.iter().map(|it| format!(". It has a price: {}", harm(it))));

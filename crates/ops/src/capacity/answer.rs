@@ -1,6 +1,7 @@
 //! What the searches for one limit found.
 
 use super::question::{given_up, unmet};
+use super::situation::FAILURES;
 use super::{Edge, Side};
 use crate::what_if::{PILES_UP, backlog, outcomes};
 use faultlab_core::engine::Share;
@@ -42,7 +43,11 @@ impl Trial {
     pub fn bottleneck(&self) -> Option<&Service> {
         let graph = self.report.graph()?;
         // Another service may be busier, and do the objective no harm.
-        self.limiting_queue().map_or_else(|| graph.bottleneck(), |queue| graph.bottleneck_of_queue(queue))
+        match self.limiting_queue() {
+            Some(queue) => graph.bottleneck_of_queue(queue),
+            None if self.unmet().any(is_felt_by_users) => graph.bottleneck_for_users(),
+            None => graph.bottleneck(),
+        }
     }
 
     /// The queue in which messages pile up, if the run lacks nothing but bounds on backlogs.
@@ -50,6 +55,10 @@ impl Trial {
         let is_all = self.unmet().all(|name| name == PILES_UP || name.starts_with("backlog"));
         outcomes(&self.report).piling_queue.as_deref().filter(|_| is_all)
     }
+}
+
+fn is_felt_by_users(bound: &str) -> bool {
+    bound.starts_with("latency") || FAILURES.contains(&bound)
 }
 
 /// The search of one seed.

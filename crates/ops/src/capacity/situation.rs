@@ -15,7 +15,7 @@ use toml::Value;
 pub(super) const FAULTS: &[&str] = &["fault", "nemesis"];
 
 /// The bounds with which a file says how many requests may fail.
-const FAILURES: [&str; 4] = ["success_rate", "endpoint_success_rate", "operations_failed", "availability"];
+pub(super) const FAILURES: [&str; 4] = ["success_rate", "endpoint_success_rate", "operations_failed", "availability"];
 
 /// The settings of a service that say how long a loss stays unknown.
 const DELAYS: [&str; 2] = ["known_after", "database.failover"];

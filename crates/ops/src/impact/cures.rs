@@ -126,6 +126,12 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cu
         cures.push(elsewhere.clone());
         cures.extend(patient);
     }
+    if let [Affected { name, running, is_database: true, .. }] = &target.services[..]
+        && target.index > 0
+    {
+        let changes = vec![format!("{} = {}", key_of(name, "instances"), running + 1)];
+        cures.push(Cure { name: "another replica", changes, ..Cure::default() });
+    }
     let has_replica_only = target.services.iter().all(|service| service.is_stateful);
     let both = (!more.changes.is_empty() && !has_replica_only).then(|| Cure {
         name: "another instance, and a retry on it",

@@ -133,11 +133,19 @@ impl Loss {
         is_longer && self.lost > other_lost + (other_lost / 5).max(10)
     }
 
-    /// Whether it ends an outage that lasts in the other, or loses at least a fifth less.
+    /// Whether it lasts, and by how much its outage is deeper or longer than the other, in parts per million.
+    pub(super) fn excess_over(&self, other: &Self) -> (bool, u32) {
+        let longer = if self.is_longer_outage_than(other) { self.lost.saturating_sub(other.lost) } else { 0 };
+        let deeper = self.share().as_ppm().saturating_sub(other.share().as_ppm());
+        (self.is_lasting(), deeper.max(share(longer, self.sample).as_ppm()))
+    }
+
+    /// Whether it ends an outage that lasts in the other, shortens it clearly, or loses at least a fifth less.
     pub fn is_better_than(&self, other: &Self) -> bool {
         let [own, others] = [self, other].map(|loss| loss.share().as_ppm());
         let saves = self.is_lasting() == other.is_lasting() && own * 5 <= others * 4 && others > 0;
-        self.is_complete && (saves || other.is_lasting() && !self.is_lasting())
+        let shortens = other.is_longer_outage_than(self) && !self.is_notably_worse_than(other);
+        self.is_complete && (saves || shortens || other.is_lasting() && !self.is_lasting())
     }
 }
 
@@ -408,6 +416,13 @@ mod tests {
         assert!(loss(90, true).is_better_than(&loss(10, false)));
         assert!(!loss(1, false).is_better_than(&loss(100, true)));
         assert!(!loss(0, true).is_better_than(&loss(0, true)));
+        let outage = |seconds| Loss {
+            lost: seconds * 100,
+            sample: 1_000,
+            recovery: Some(Span::from_secs(seconds - 10)),
+            ..loss(100, true)
+        };
+        assert!(outage(10).is_better_than(&outage(38)) && !outage(36).is_better_than(&outage(38)));
         // A run that was stopped early has lost little, and shows nothing.
         assert!(!Loss { is_complete: false, ..loss(0, true) }.is_better_than(&loss(100, true)));
     }

@@ -1,7 +1,6 @@
 //! The result: a row for each target, and the scenarios that repeat its runs.
 
 use super::experiment::{Experiment, duration};
-use super::loss::share;
 use super::{Cure, Fault, Loss, Scope, Target, notes};
 use crate::{Result, changes};
 use faultlab_check::Verdict;
@@ -103,15 +102,12 @@ pub struct Harm {
 
 impl Harm {
     pub(super) fn size(&self) -> (bool, u32) {
-        let Self { before, after, .. } = self;
-        let longer = if after.is_longer_outage_than(before) { after.lost.saturating_sub(before.lost) } else { 0 };
-        let deeper = after.share().as_ppm().saturating_sub(before.share().as_ppm());
-        (after.is_lasting(), deeper.max(share(longer, after.sample).as_ppm()))
+        self.after.excess_over(&self.before)
     }
 
     /// Whether it is at least what the cure gains elsewhere.
     pub(super) fn outweighs(&self, uncured: &Loss, cured: &Loss) -> bool {
-        self.size() >= (uncured.is_lasting(), uncured.share().as_ppm().saturating_sub(cured.share().as_ppm()))
+        self.size() >= uncured.excess_over(cured)
     }
 }
 
@@ -152,7 +148,19 @@ impl Ranking {
 
     /// The names of the [single points of failure](Row::is_single_point).
     pub fn single_points(&self) -> Vec<&str> {
-        self.rows.iter().filter(|row| row.is_single_point()).map(|row| row.target.name.as_str()).collect()
+        self.fatal_rows().map(|row| row.target.name.as_str()).collect()
+    }
+
+    /// The row or the failover that makes each of them one.
+    pub fn fatal_rows(&self) -> impl Iterator<Item = &Row> {
+        self.judged(Row::is_single_point)
+    }
+
+    /// The rows and failovers for which something holds, and only the first of each target.
+    fn judged(&self, holds: impl Fn(&Row) -> bool) -> impl Iterator<Item = &Row> {
+        let failovers = self.events.iter().filter(|row| row.worst().0.is_failover());
+        let mut seen = OrderedSet::new();
+        self.rows.iter().chain(failovers).filter(move |row| holds(row) && seen.insert(&row.target.name))
     }
 
     /// Whether all runs came to their end, and none reached its limit of events.
@@ -177,8 +185,7 @@ impl Ranking {
 
     /// The rows and failovers that [exceed](Row::exceeds) a loss.
     pub fn exceeding(&self, tolerated: Share) -> impl Iterator<Item = &Row> {
-        let failovers = self.events.iter().filter(|row| row.worst().0.is_failover());
-        self.rows.iter().chain(failovers).filter(move |row| row.exceeds(tolerated))
+        self.judged(move |row| row.exceeds(tolerated))
     }
 
     /// The scenario with the worst fault of a row.

@@ -156,13 +156,18 @@ impl<'r, 'c> Runner<'r, 'c> {
 
 /// What has become of a target in the system with a cure.
 fn moved(system: &Experiment, target: &Target, fault: Fault) -> Option<Target> {
-    let subject =
-        if target.setup.is_empty() { system.subject.clone() } else { system.subject.with(&target.setup).ok()? };
-    let all = match fault {
-        Fault::Peak => return Some(target.clone()),
-        Fault::Rollout => events::rollouts(&subject),
-        _ => targets::of(&subject, true),
-    };
-    let Target { nodes, rollout, .. } = all.into_iter().find(|other| other.is_same(target))?;
-    Some(Target { nodes, rollout, ..target.clone() })
+    let is_same = |other: &Target| other.is_same(target);
+    match fault {
+        Fault::Peak | Fault::Growth => Some(target.clone()),
+        // What was assumed about it must not undo a cure that says how instances stop.
+        Fault::Rollout => {
+            let rollout = events::rollouts(&system.subject).into_iter().find(is_same)?;
+            Some(Target { file: target.file.clone(), ..rollout })
+        }
+        _ => {
+            let assumed = if target.setup.is_empty() { None } else { Some(system.subject.with(&target.setup).ok()?) };
+            let nodes = targets::of(assumed.as_ref().unwrap_or(&system.subject), true).into_iter().find(is_same)?.nodes;
+            Some(Target { nodes, ..target.clone() })
+        }
+    }
 }

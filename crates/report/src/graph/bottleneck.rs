@@ -1,6 +1,6 @@
 //! Which service limits how much load a system takes.
 
-use super::{CallGraph, CallNumbers, Cause, Health, Numbers, Phase, Service, USERS, health};
+use super::{CallGraph, CallNumbers, Cause, Health, Kind, Numbers, Phase, Service, USERS, health};
 
 impl CallGraph {
     /// The service whose saturation did most harm. A caller whose workers only wait for a service in trouble is not saturated.
@@ -35,7 +35,19 @@ impl CallGraph {
     /// The service that [saturated](Self::saturated) or was [limited](Self::limited), or one that was nearly always busy. Without any of
     /// these it is the deepest that [is full](Service::is_full), the one that turned most requests down, or the busiest by its own work.
     pub fn bottleneck(&self) -> Option<&Service> {
-        let saturated = self.all_saturated().find(|service| !self.is_given_up(*service));
+        self.bottleneck_among(&Vec::from_iter(USERS + 1..self.nodes.len()))
+    }
+
+    /// The same among the services for which users wait. Consumers and batch jobs delay nobody, unless a full queue turns users down.
+    pub fn bottleneck_for_users(&self) -> Option<&Service> {
+        let awaited = health::awaited(self, USERS);
+        let is_failing_queue =
+            |place: &usize| self.nodes[*place].kind == Kind::Queue && self.calls_to(*place).failed_calls > 0;
+        if awaited.iter().any(is_failing_queue) { self.bottleneck() } else { self.bottleneck_among(&awaited) }
+    }
+
+    fn bottleneck_among(&self, places: &[usize]) -> Option<&Service> {
+        let saturated = self.all_saturated().find(|place| places.contains(place) && !self.is_given_up(*place));
         // Near the limit of a system, a burst saturates any of its busy services for a while.
         let is_no_burst = |place: &usize| {
             let slices = &self.nodes[*place].slices;
@@ -43,7 +55,7 @@ impl CallGraph {
             is_slowed || health::mostly(slices, health::is_saturated) || slices.iter().any(|it| it.down + it.paused > 0)
         };
         let rank = |place| self.causes.iter().position(|cause| cause.service == place);
-        let limited = self.limited().map(|cause| cause.service);
+        let limited = self.limited().map(|cause| cause.service).filter(|place| places.contains(place));
         let limited = limited.filter(|place| saturated.is_none_or(|other| rank(*place) <= rank(other)));
         let strain = |place: &usize| {
             let service = &self.nodes[*place];
@@ -51,14 +63,15 @@ impl CallGraph {
             (!self.is_given_up(*place), depth, service.total.errors.overloaded, service.total.busy)
         };
         let place = saturated.filter(is_no_burst).or(limited).or_else(|| self.always_busy()).or(saturated);
-        Some(&self.nodes[place.or_else(|| (USERS + 1..self.nodes.len()).max_by_key(strain))?])
+        Some(&self.nodes[place.or_else(|| places.iter().copied().max_by_key(strain))?])
     }
 
     /// The busiest service for which users wait, if it was nearly always busy. Callers that do without some answers bound their wait.
     fn always_busy(&self) -> Option<usize> {
         let is_needed = |place: &usize| {
             let calls = self.calls_to(*place);
-            calls.failed_calls > 0 || calls.failed_requests <= calls.retries + calls.requests / 100
+            !self.is_given_up(*place)
+                && (calls.failed_calls > 0 || calls.failed_requests <= calls.retries + calls.requests / 100)
         };
         let busy = |place: &usize| self.nodes[*place].total.busy;
         health::awaited(self, USERS)
@@ -77,10 +90,14 @@ impl CallGraph {
         Some(&self.nodes[strained.find(|service| awaited.contains(service)).unwrap_or(consumer)])
     }
 
-    /// Whether many requests to a service fail, and its callers do without them. Then it limits nobody, however busy it is.
+    /// Whether many requests to a service fail, and its callers do without them. Then it limits nobody, however busy it is, and
+    /// neither does what only it calls.
     fn is_given_up(&self, service: usize) -> bool {
         let calls = self.calls_to(service);
-        calls.failed_calls == 0 && calls.failed_requests > calls.retries + calls.calls / 2
+        let mut callers = self.calls.iter().filter(|call| call.to == service).map(|call| call.from);
+        // Callers come first, except in a cycle.
+        let is_behind = calls.calls > 0 && callers.all(|caller| caller < service && self.is_given_up(caller));
+        is_behind || calls.failed_calls == 0 && calls.failed_requests > calls.retries + calls.calls / 2
     }
 
     fn calls_to(&self, service: usize) -> CallNumbers {

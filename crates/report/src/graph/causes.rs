@@ -164,22 +164,10 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let is_awaited = |call: &Call| graph.nodes[call.from].kind != Kind::Queue;
 
     // A failure travels up through calls that fail.
-    let (failed, failing) =
-        widest_path(graph, service, |call| u64::from(is_awaited(call)) * numbers(call).failed_calls);
-    let failed = failed.min(match health {
-        Health::Failing => own.own_errors,
-        Health::Slow => own.errors.timeout + own.pool_waits,
-        Health::Saturated => own.errors.timeout + own.errors.overloaded + own.held_back + own.pool_waits,
-        // The instances that are left may only pass on the errors of what they call.
-        _ if is_fault || matches!(health, Health::NotReady | Health::Rejecting | Health::ClosedIdle) => {
-            let mut passed_on = own.errors.error.saturating_sub(own.own_errors);
-            if health == Health::Down && blocking::is_held_up(graph, service, &slices) {
-                passed_on += own.errors.timeout + own.errors.overloaded;
-            }
-            failed - failed * passed_on / (own.errors.sum() + own.held_back).max(1)
-        }
-        _ => u64::MAX,
-    });
+    let failing_path = |node| widest_path(graph, node, |call| u64::from(is_awaited(call)) * numbers(call).failed_calls);
+    let (failed, failing) = failing_path(service);
+    let is_held_up = health == Health::Down && blocking::is_held_up(graph, service, &slices);
+    let failed = own_failures(failed, health, &own, is_held_up);
     // A delay travels up through calls that may all succeed, until a user gives up.
     let mean = |slices: &[Numbers]| Numbers::over(slices).mean_latency().unwrap_or(0);
     let is_large_in = |within: &Range<usize>| {
@@ -206,7 +194,9 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         let numbers = Numbers::over(&graph.nodes[*node].slices[window.clone()]);
         let is_victim = blocked.contains(node) || graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
         let errors = numbers.errors;
-        u64::from(is_victim) * (errors.timeout + errors.overloaded + errors.reset + numbers.held_back)
+        // What fails behind an optional call does not reach users.
+        u64::from(is_victim && failing_path(*node).0 > 0)
+            * (errors.timeout + errors.overloaded + errors.reset + numbers.held_back)
     };
     let on_the_way = waiting.iter().filter(|node| ![USERS, service].contains(node)).map(given_up).max().unwrap_or(0);
     let given_up = users.errors.timeout.max(on_the_way.min(users.errors.sum()));
@@ -236,6 +226,24 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Backlog, 0, path);
     }
     episode(Effect::None, 0, Vec::new())
+}
+
+/// How many of the `failed` calls to a service its own trouble explains.
+fn own_failures(failed: u64, health: Health, own: &Numbers, is_held_up: bool) -> u64 {
+    failed.min(match health {
+        Health::Failing => own.own_errors,
+        Health::Slow => own.errors.timeout + own.pool_waits,
+        Health::Saturated => own.errors.timeout + own.errors.overloaded + own.held_back + own.pool_waits,
+        // The instances that are left may only pass on the errors of what they call.
+        _ if health.is_absence() || matches!(health, Health::NotReady | Health::Rejecting | Health::ClosedIdle) => {
+            let mut passed_on = own.errors.error.saturating_sub(own.own_errors);
+            if is_held_up {
+                passed_on += own.errors.timeout + own.errors.overloaded;
+            }
+            failed - failed * passed_on / (own.errors.sum() + own.held_back).max(1)
+        }
+        _ => u64::MAX,
+    })
 }
 
 /// Whether users waited half as long again within some slices as they usually did outside of them.

@@ -88,6 +88,9 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     if health == Health::Slow && lacks_connections(numbers) {
         notes.push("its callers' pools were exhausted".to_owned());
     }
+    if health == Health::Backlog && numbers.errors.overloaded > 0 {
+        notes.push(format!("it was full, and refused {}", count(numbers.errors.overloaded, "message")));
+    }
     if health == Health::OutOfMemory {
         notes.push(count(numbers.oom_kills, "kill"));
     }

@@ -1,5 +1,8 @@
 //! `faultlab impact`.
 
+mod blame;
+mod compare;
+
 use super::support::{GOOD, Place, Ran, code};
 use serde_json::Value;
 
@@ -120,19 +123,6 @@ fn an_endpoint_is_judged_apart_and_a_late_answer_is_lost() {
 }
 
 #[test]
-fn a_shorter_timeout_is_named_with_the_failure_that_now_spreads() {
-    let old = "title = 'A | @b'\npattern = 'services'\nduration = '10s'\n[workload]\npace = { rate = '30/s' }\n[config.services]\n\
-        web = { startup = '1s', calls = [{ to = 'stock', timeout = '500ms' }] }\nstock = { startup = '1s', time = '5ms' }";
-    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("500ms", "50ms"))]);
-    let against = |new, old| place.run(&["impact", new, "--against", old, "--for", "3s", "--no-files", "--markdown"]);
-    let out = against("new.toml", "old.toml").exits(code::VIOLATED).out;
-    assert!(out.contains("| stock is slow | 0 | ") && out.contains("users → web → stock"), "{out}");
-    assert!(out.starts_with("### A \\| @\u{2060}b: "), "{out}");
-    assert!(against("old.toml", "new.toml").exits(code::PASSED).out.contains("Less is lost if"));
-    assert!(!against("old.toml", "old.toml").exits(code::PASSED).out.contains("| before |"));
-}
-
-#[test]
 fn an_import_keeps_its_corrections_and_gets_cures_for_its_own_files() {
     let deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {template: {spec: {containers: [{name: web}]}}}";
     let corrections = "[config.services.web]\nstartup = '1s'\n[workload]\npace = { rate = '20/s' }";
@@ -176,17 +166,6 @@ fn a_cure_that_makes_another_failure_worse_says_so() {
     let harm = cures.iter().map(|cure| &cure["harm"]).find(|harm| harm.is_object());
     let harm = harm.unwrap_or_else(|| panic!("{cures:?}"));
     assert!(harm["result"]["share_ppm"].as_u64() > harm["before"]["share_ppm"].as_u64(), "{harm}");
-}
-
-#[test]
-fn another_name_another_seed_and_a_repair_are_not_worse() {
-    let renamed = SHOP.replace("db2", "ads").replace("\"db\"", "\"store\"").replace("db  =", "store =");
-    let broken = SHOP.replace("stateful = false", "errors = '90%'");
-    let place =
-        Place::with(&[("old.toml", SHOP), ("new.toml", &format!("seed = 7\n{renamed}")), ("broken.toml", &broken)]);
-    let against = |old| place.run(&["impact", "new.toml", "--against", old, "--no-files"]).exits(code::PASSED).out;
-    assert!(against("old.toml").contains("store is what was called db."));
-    assert!(against("broken.toml").contains("it works again"));
 }
 
 #[test]
@@ -275,30 +254,6 @@ fn a_fault_meets_the_batch_job_old_answers_and_the_instances_of_the_peak() {
 }
 
 #[test]
-fn a_longer_outage_is_worse_and_a_machine_is_as_bad_as_its_worst_instance() {
-    let place =
-        Place::with(&[("s.toml", SHOP), ("new.toml", &SHOP.replace("{ startup = \"1s\"", "{ startup = \"15s\""))]);
-    let out = place
-        .run(&["impact", "new.toml", "--against", "s.toml", "--for", "3s", "--no-files"])
-        .exits(code::VIOLATED)
-        .out;
-    assert!(out.lines().any(|line| line.starts_with("db crashes") && line.contains("recovers in 1")), "{out}");
-    let result = impact(&place, &["--no-files", "--cures", "0"]);
-    let machine = result["events"].as_array().unwrap().iter().find(|event| event["kind"] == "machine").unwrap();
-    assert!(
-        machine["faults"][machine["worst"].as_str().unwrap()]["share_ppm"].as_u64().unwrap() > 700_000,
-        "{machine}"
-    );
-}
-
-#[test]
-fn a_failover_that_is_gone_is_worse_although_it_outlasts_the_usual_fault() {
-    let old = SHOP.replace("stateful = false", "instances = 2, database.failover = '12s'");
-    let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("12s", "none"))]);
-    place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
-}
-
-#[test]
 fn a_queue_that_crashes_loses_what_it_holds() {
     let queue = "title = 's'\npattern = 'services'\nduration = '10s'\n[config]\nqueues.jobs.consumer = 'work'\n\
         services = { web.calls = ['jobs', 'log'], log = {}, work = { workers = 99, time = '200ms' } }";
@@ -306,23 +261,6 @@ fn a_queue_that_crashes_loses_what_it_holds() {
     assert!(!row(&result, "jobs")["cures"].to_string().contains("optional"), "that would drop messages: {result}");
     let parts = &row(&result, "jobs")["faults"]["crash"]["parts"];
     assert!((40_000..100_000).contains(&parts[0]["share_ppm"].as_u64().unwrap()), "200 ms of 3 s: {parts}");
-}
-
-#[test]
-fn each_bound_on_latency_counts_and_so_does_a_single_zone() {
-    let old = SHOP
-        .replace("[config.services]", "config.zones = 2\n[config.services]")
-        .replace("{ startup", "{ instances = 2, startup")
-        + "[expect]\nlatency_p95 = '<= 50ms'\nlatency_p99 = '<= 1500ms'";
-    let worse = |new: String| {
-        let place = Place::with(&[("old.toml", &old), ("new.toml", &new)]);
-        place
-            .run(&["impact", "new.toml", "--against", "old.toml", "--for", "3s", "--no-files"])
-            .exits(code::VIOLATED)
-            .out
-    };
-    assert!(worse(old.replace("stateful", "wait = '60ms', stateful")).contains("latency_p95"));
-    assert!(worse(old.replace("zones = 2", "zones = 1")).contains("the worst zone crashes"));
 }
 
 /// One server is cut off together with the primary, and keeps its connections to it.
@@ -399,43 +337,6 @@ fn a_quick_start_of_one_service_does_not_prolong_the_crash_of_its_zone() {
 }
 
 #[test]
-fn more_zones_are_not_worse_because_the_primary_is_on_another_machine() {
-    for machines in ["", "machines = 3"] {
-        let with = |zones| SPREAD.replace("[config]", &format!("[config]\nzones = {zones}\n{machines}"));
-        let place = Place::with(&[("one.toml", &with(1)), ("three.toml", &with(3))]);
-        let compare = |new, old| place.run(&["impact", new, "--against", old, "--no-files"]);
-        compare("three.toml", "one.toml").exits(code::PASSED);
-        let out = compare("one.toml", "three.toml").exits(code::VIOLATED).out;
-        assert!(out.contains("the worst zone crashes") && !out.contains("machine"), "{out}");
-    }
-}
-
-#[test]
-fn a_consumer_that_is_cut_off_is_the_cause_of_its_backlog() {
-    let file = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '20/s'\n\
-        fault = [{ at = '4s', for = '10s', partition = [['work'], '*'] }]\n[config]\nqueues.jobs.consumer = 'work'\n\
-        services = { web.calls = ['jobs'], mail = {}, work = { workers = 9, time = '300ms', calls = ['mail'] } }";
-    let out = Place::with(&[("s.toml", file)]).run(&["run", "s.toml", "--no-files"]).out;
-    assert!(out.contains("Cause       work was cut off"), "{out}");
-}
-
-const MAIL: &str = "title = 's'\npattern = 'services'\nduration = '10s'\n\
-    workload = { pace.rate = '40/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config]\n\
-    queues.jobs = { consumer = 'work', deliveries = 1 }\n\
-    services = { web.endpoints = { buy.calls = ['jobs'], look = {} }, work = { time = '5ms' } }";
-
-#[test]
-fn more_dead_letters_are_worse_and_new_names_of_queues_and_endpoints_are_not() {
-    let compare = |new: &str| {
-        let place = Place::with(&[("old.toml", MAIL), ("new.toml", new)]);
-        place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"])
-    };
-    let out = compare(&MAIL.replace("time = '5ms'", "time = '5ms', errors = '30%'")).exits(code::VIOLATED).out;
-    assert!(out.contains("jobs gives up"), "{out}");
-    compare(&MAIL.replace("jobs", "outbox").replace("buy", "purchase")).exits(code::PASSED);
-}
-
-#[test]
 fn the_old_roles_do_not_overtake_the_news_of_a_failover() {
     // The primary is missed at 5 s and replaced at 10 s, when its controller also repeats the roles. Few seeds reorder the two.
     let file = "title = 's'\npattern = 'services'\nduration = '16s'\nconfig.calls.timeout = '1s'\n\
@@ -478,17 +379,6 @@ fn a_backlog_that_drains_slowly_loses_no_message() {
 }
 
 #[test]
-fn the_cause_in_a_lost_zone_is_not_the_service_that_passes_errors_on() {
-    let place = system(
-        "fault = [{ at = '2s', crash.zone = 2 }]\nconfig.zones = 3\n[config.services]\n\
-         api = { instances = 6, platform = 'kubernetes', calls = ['auth'] }\n\
-         auth = { instances = 3, platform = 'kubernetes', limit = { rate = '40/s', burst = 20 } }",
-    );
-    let out = place.run(&["run", "s.toml", "--no-files"]).out;
-    assert!(out.contains("Cause       auth was down") && out.contains("the rest rejected"), "{out}");
-}
-
-#[test]
 #[ignore = "long"]
 fn a_retry_that_keeps_the_services_behind_it_down_is_no_cure() {
     let place = system(
@@ -499,36 +389,6 @@ fn a_retry_that_keeps_the_services_behind_it_down_is_no_cure() {
     let out = place.run(&["impact", "s.toml", "--no-files"]).out;
     let cures = out.split("\n\n").find(|part| part.starts_with("If web-1")).unwrap();
     assert!(cures.contains("✗ a retry on another instance (") && cures.contains("no recovery"), "{out}");
-}
-
-#[test]
-fn a_rare_endpoint_and_an_optional_call_do_not_break_unnoticed() {
-    let old = "title = 's'\npattern = 'services'\nduration = '10s'\n\
-        workload = { pace.rate = '40/s', ask = { 'web/look' = 50, 'web/pay' = 1 } }\n[config.services]\nads = {}\nbank = {}\n\
-        web = { errors = '5%', endpoints = { look.calls = [{ to = 'ads', optional = true }], pay.calls = ['bank'] } }";
-    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("{}", "{ errors = '100%' }"))]);
-    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
-    assert!(out.contains("100% of the requests to web/pay fail") && out.contains("Optional calls fail"), "{out}");
-}
-
-#[test]
-fn a_saturated_database_is_the_cause_although_requests_wait_longer_in_its_caller() {
-    for fault in ["", "fault = [{ at = '1s', crash = 'api-1' }]"] {
-        let place = system(&format!(
-            "{fault}\nworkload.pace.rate = '600/s'\n[config.services]\ndb = {{ cores = 4, workers = 100, time = '10ms' }}\n\
-             api = {{ instances = 3, platform = 'kubernetes', workers = 5, calls = ['db'] }}"
-        ));
-        let out = place.run(&["run", "s.toml", "--no-files"]).out;
-        assert!(out.contains("Cause       db was saturated") && !out.contains("not clear"), "{out}");
-    }
-}
-
-#[test]
-fn an_outage_that_is_half_as_long_again_is_worse() {
-    let old = SPREAD.replace("instances = 2, database.failover = \"2s\"", "startup = '20s'");
-    let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("20s", "30s"))]);
-    let compare = ["impact", "new.toml", "--against", "old.toml", "--for", "5s", "--no-files"];
-    assert!(place.run(&compare).exits(code::VIOLATED).out.contains("db crashes"));
 }
 
 #[test]
@@ -552,24 +412,21 @@ fn a_cure_that_prolongs_a_total_outage_has_a_price() {
 }
 
 #[test]
-fn an_autoscaler_that_can_no_longer_follow_the_load_is_worse() {
-    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '40/s'\n\
-        config.services.app = { instances = 3, cores = 1, time = '50ms', scale = 10 }";
-    for new in [old.replace("= 10", "= 3"), old.replace(", scale = 10", "")] {
-        let place = Place::with(&[("old.toml", old), ("new.toml", &new)]);
-        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
-        assert!(out.contains("the load grows slowly"), "{out}");
-    }
+fn a_failover_that_makes_messages_late_is_a_single_point() {
+    let place = system(
+        "workload.pace.rate = '20/s'\nexpect.backlog_age = '<= 10s'\n[config]\n\
+         queues.jobs = { consumer = 'work', replicated = true }\n\
+         services = { web.calls = ['jobs'], work = { startup = '1s', calls = ['db'] }, db = { instances = 2, database.failover = '20s' } }",
+    );
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    assert_eq!(result["single_points_of_failure"], serde_json::json!(["web", "db-1"]));
 }
 
 #[test]
-fn a_gateway_is_not_blamed_for_a_database_two_calls_away() {
-    let place = system(
-        "workload.pace.rate = '200/s'\n[config.services]\ngw = { blocking = false, calls = ['api'] }\n\
-         api = { workers = 45, queue = 300, calls = ['db', 'pay'] }\npay = { workers = 200, wait = '200ms' }\n\
-         db = { cores = 2, workers = 100, time = '3ms' }\n\
-         job = { workers = 45, calls = ['db'], load = { rate = '900/s', from = '5s' } }",
-    );
-    let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=15s", "--set", "workload.ask.gw=1"]).out;
-    assert!(out.contains("Cause       db was saturated") && out.contains("failed along"), "{out}");
+fn a_sleep_cures_a_rollout_whose_way_of_stopping_was_assumed() {
+    for service in ["instances = 3", "instances = 3, scale = 6"] {
+        let out =
+            system(&format!("config.services.app = {{ {service} }}")).run(&["impact", "s.toml", "--no-files"]).out;
+        assert!(out.contains("✓ a sleep before an instance stops: nothing lost"), "{out}");
+    }
 }

@@ -1,0 +1,47 @@
+//! Which service is named as the cause when several show symptoms.
+
+use super::*;
+
+#[test]
+fn a_consumer_that_is_cut_off_is_the_cause_of_its_backlog() {
+    let file = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '20/s'\n\
+        fault = [{ at = '4s', for = '10s', partition = [['work'], '*'] }]\n[config]\nqueues.jobs.consumer = 'work'\n\
+        services = { web.calls = ['jobs'], mail = {}, work = { workers = 9, time = '300ms', calls = ['mail'] } }";
+    let out = Place::with(&[("s.toml", file)]).run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       work was cut off"), "{out}");
+}
+
+#[test]
+fn the_cause_in_a_lost_zone_is_not_the_service_that_passes_errors_on() {
+    let place = system(
+        "fault = [{ at = '2s', crash.zone = 2 }]\nconfig.zones = 3\n[config.services]\n\
+         api = { instances = 6, platform = 'kubernetes', calls = ['auth'] }\n\
+         auth = { instances = 3, platform = 'kubernetes', limit = { rate = '40/s', burst = 20 } }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       auth was down") && out.contains("the rest rejected"), "{out}");
+}
+
+#[test]
+fn a_saturated_database_is_the_cause_although_requests_wait_longer_in_its_caller() {
+    for fault in ["", "fault = [{ at = '1s', crash = 'api-1' }]"] {
+        let place = system(&format!(
+            "{fault}\nworkload.pace.rate = '600/s'\n[config.services]\ndb = {{ cores = 4, workers = 100, time = '10ms' }}\n\
+             api = {{ instances = 3, platform = 'kubernetes', workers = 5, calls = ['db'] }}"
+        ));
+        let out = place.run(&["run", "s.toml", "--no-files"]).out;
+        assert!(out.contains("Cause       db was saturated") && !out.contains("not clear"), "{out}");
+    }
+}
+
+#[test]
+fn a_gateway_is_not_blamed_for_a_database_two_calls_away() {
+    let place = system(
+        "workload.pace.rate = '200/s'\n[config.services]\ngw = { blocking = false, calls = ['api'] }\n\
+         api = { workers = 45, queue = 300, calls = ['db', 'pay'] }\npay = { workers = 200, wait = '200ms' }\n\
+         db = { cores = 2, workers = 100, time = '3ms' }\n\
+         job = { workers = 45, calls = ['db'], load = { rate = '900/s', from = '5s' } }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=15s", "--set", "workload.ask.gw=1"]).out;
+    assert!(out.contains("Cause       db was saturated") && out.contains("failed along"), "{out}");
+}

@@ -1,0 +1,125 @@
+//! `faultlab impact --against`.
+
+use super::*;
+
+const MAIL: &str = "title = 's'\npattern = 'services'\nduration = '10s'\n\
+    workload = { pace.rate = '40/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config]\n\
+    queues.jobs = { consumer = 'work', deliveries = 1 }\n\
+    services = { web.endpoints = { buy.calls = ['jobs'], look = {} }, work = { time = '5ms' } }";
+
+#[test]
+fn a_shorter_timeout_is_named_with_the_failure_that_now_spreads() {
+    let old = "title = 'A | @b'\npattern = 'services'\nduration = '10s'\n[workload]\npace = { rate = '30/s' }\n[config.services]\n\
+        web = { startup = '1s', calls = [{ to = 'stock', timeout = '500ms' }] }\nstock = { startup = '1s', time = '5ms' }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("500ms", "50ms"))]);
+    let against = |new, old| place.run(&["impact", new, "--against", old, "--for", "3s", "--no-files", "--markdown"]);
+    let out = against("new.toml", "old.toml").exits(code::VIOLATED).out;
+    assert!(out.contains("| stock is slow | 0 | ") && out.contains("users → web → stock"), "{out}");
+    assert!(out.starts_with("### A \\| @\u{2060}b: "), "{out}");
+    assert!(against("old.toml", "new.toml").exits(code::PASSED).out.contains("Less is lost if"));
+    assert!(!against("old.toml", "old.toml").exits(code::PASSED).out.contains("| before |"));
+}
+
+#[test]
+fn another_name_another_seed_and_a_repair_are_not_worse() {
+    let renamed = SHOP.replace("db2", "ads").replace("\"db\"", "\"store\"").replace("db  =", "store =");
+    let broken = SHOP.replace("stateful = false", "errors = '90%'");
+    let place =
+        Place::with(&[("old.toml", SHOP), ("new.toml", &format!("seed = 7\n{renamed}")), ("broken.toml", &broken)]);
+    let against = |old| place.run(&["impact", "new.toml", "--against", old, "--no-files"]).exits(code::PASSED).out;
+    assert!(against("old.toml").contains("store is what was called db."));
+    assert!(against("broken.toml").contains("it works again"));
+}
+
+#[test]
+fn a_longer_outage_is_worse_and_a_machine_is_as_bad_as_its_worst_instance() {
+    let place =
+        Place::with(&[("s.toml", SHOP), ("new.toml", &SHOP.replace("{ startup = \"1s\"", "{ startup = \"15s\""))]);
+    let out = place
+        .run(&["impact", "new.toml", "--against", "s.toml", "--for", "3s", "--no-files"])
+        .exits(code::VIOLATED)
+        .out;
+    assert!(out.lines().any(|line| line.starts_with("db crashes") && line.contains("recovers in 1")), "{out}");
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    let machine = result["events"].as_array().unwrap().iter().find(|event| event["kind"] == "machine").unwrap();
+    assert!(
+        machine["faults"][machine["worst"].as_str().unwrap()]["share_ppm"].as_u64().unwrap() > 700_000,
+        "{machine}"
+    );
+}
+
+#[test]
+fn a_failover_that_is_gone_is_worse_although_it_outlasts_the_usual_fault() {
+    let old = SHOP.replace("stateful = false", "instances = 2, database.failover = '12s'");
+    let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("12s", "none"))]);
+    place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
+}
+
+#[test]
+fn each_bound_on_latency_counts_and_so_does_a_single_zone() {
+    let old = SHOP
+        .replace("[config.services]", "config.zones = 2\n[config.services]")
+        .replace("{ startup", "{ instances = 2, startup")
+        + "[expect]\nlatency_p95 = '<= 50ms'\nlatency_p99 = '<= 1500ms'";
+    let worse = |new: String| {
+        let place = Place::with(&[("old.toml", &old), ("new.toml", &new)]);
+        place
+            .run(&["impact", "new.toml", "--against", "old.toml", "--for", "3s", "--no-files"])
+            .exits(code::VIOLATED)
+            .out
+    };
+    assert!(worse(old.replace("stateful", "wait = '60ms', stateful")).contains("latency_p95"));
+    assert!(worse(old.replace("zones = 2", "zones = 1")).contains("the worst zone crashes"));
+}
+
+#[test]
+fn more_zones_are_not_worse_because_the_primary_is_on_another_machine() {
+    for machines in ["", "machines = 3"] {
+        let with = |zones| SPREAD.replace("[config]", &format!("[config]\nzones = {zones}\n{machines}"));
+        let place = Place::with(&[("one.toml", &with(1)), ("three.toml", &with(3))]);
+        let compare = |new, old| place.run(&["impact", new, "--against", old, "--no-files"]);
+        compare("three.toml", "one.toml").exits(code::PASSED);
+        let out = compare("one.toml", "three.toml").exits(code::VIOLATED).out;
+        assert!(out.contains("the worst zone crashes") && !out.contains("machine"), "{out}");
+    }
+}
+
+#[test]
+fn more_dead_letters_are_worse_and_new_names_of_queues_and_endpoints_are_not() {
+    let compare = |new: &str| {
+        let place = Place::with(&[("old.toml", MAIL), ("new.toml", new)]);
+        place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"])
+    };
+    let out = compare(&MAIL.replace("time = '5ms'", "time = '5ms', errors = '30%'")).exits(code::VIOLATED).out;
+    assert!(out.contains("jobs gives up"), "{out}");
+    compare(&MAIL.replace("jobs", "outbox").replace("buy", "purchase")).exits(code::PASSED);
+}
+
+#[test]
+fn a_rare_endpoint_and_an_optional_call_do_not_break_unnoticed() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\n\
+        workload = { pace.rate = '40/s', ask = { 'web/look' = 50, 'web/pay' = 1 } }\n[config.services]\nads = {}\nbank = {}\n\
+        web = { errors = '5%', endpoints = { look.calls = [{ to = 'ads', optional = true }], pay.calls = ['bank'] } }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("{}", "{ errors = '100%' }"))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("100% of the requests to web/pay fail") && out.contains("Optional calls fail"), "{out}");
+}
+
+#[test]
+fn an_outage_that_is_half_as_long_again_is_worse() {
+    let old = SPREAD.replace("instances = 2, database.failover = \"2s\"", "startup = '20s'");
+    let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("20s", "30s"))]);
+    let compare = ["impact", "new.toml", "--against", "old.toml", "--for", "5s", "--no-files"];
+    assert!(place.run(&compare).exits(code::VIOLATED).out.contains("db crashes"));
+}
+
+#[test]
+fn an_autoscaler_that_can_no_longer_follow_the_load_is_worse() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '40/s'\n\
+        config.services.app = { instances = 3, cores = 1, time = '50ms', scale = 10 }";
+    for new in [old.replace("= 10", "= 3"), old.replace(", scale = 10", "")] {
+        let place = Place::with(&[("old.toml", old), ("new.toml", &new)]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+        assert!(out.contains("the load grows slowly"), "{out}");
+    }
+}
