@@ -270,3 +270,22 @@ fn a_busy_consumer_is_not_blamed_for_the_latency_of_users() {
     let answer = &capacity(&text, &["--seeds", "1"])["without_faults"];
     assert!(answer["fails_first"][0] == "latency_p99" && answer["saturates"] == "db", "{answer}");
 }
+
+#[test]
+fn a_busy_service_is_not_blamed_for_workers_that_wait_for_another() {
+    let text = with_services(
+        "api = { workers = 10, calls = ['db', 'pay'] }\ndb = { workers = 1, time = '10ms' }\npay = { workers = 99, time = '100ms' }",
+    );
+    let answer = &capacity(&text, &["--seeds", "1"])["without_faults"];
+    assert!((80.0..90.0).contains(&per_second(answer)) && answer["saturates"] == "api", "{answer}");
+}
+
+#[test]
+fn a_backlog_that_shrinks_after_a_late_fault_does_not_pile_up() {
+    let text = with_services(
+        "api.calls = ['jobs']\nwork = { workers = 1, time = '50ms' }\n[config.queues]\njobs.consumer = 'work'\n\
+         [[fault]]\nat = '10s'\nfor = '7s'\npause = 'work'",
+    );
+    let result = capacity(&text, &["--seeds", "1", "--rate", "30/s", "--vary", "work.instances"]);
+    assert_eq!(result["with_faults"]["limit"], 2, "{result}");
+}

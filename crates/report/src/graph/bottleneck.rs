@@ -62,8 +62,18 @@ impl CallGraph {
             let depth = service.is_full().then_some(*place);
             (!self.is_given_up(*place), depth, service.total.errors.overloaded, service.total.busy)
         };
-        let place = saturated.filter(is_no_burst).or(limited).or_else(|| self.always_busy()).or(saturated);
+        let busy = self.always_busy().filter(|busy| saturated.is_none_or(|full| !self.is_full_without(full, *busy)));
+        let place = saturated.filter(is_no_burst).or(limited).or(busy).or(saturated);
         Some(&self.nodes[place.or_else(|| places.iter().copied().max_by_key(strain))?])
+    }
+
+    /// Whether a service lacks workers for a quarter of the run, and these mostly wait for others than the busy one.
+    fn is_full_without(&self, service: usize, busy: usize) -> bool {
+        let Service { total, health, .. } = &self.nodes[service];
+        let is_long = health.iter().filter(|health| **health == Health::Saturated).count() * 4 > self.slices();
+        let waited = |place: usize| u128::from(self.nodes[place].total.waited.as_nanos());
+        let all: u128 = self.calls.iter().filter(|call| call.from == service).map(|call| waited(call.to)).sum();
+        is_long && total.mostly_waits() && waited(busy) * 2 < all
     }
 
     /// The busiest service for which users wait, if it was nearly always busy. Callers that do without some answers bound their wait.

@@ -166,8 +166,7 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
         let health = |slice: &Numbers| if slice.errors.sum() > 0 { Health::Affected } else { Health::Healthy };
         return service.slices.iter().map(health).collect();
     }
-    let callers: Vec<_> =
-        graph.calls.iter().filter(|call| call.to == node).map(|call| &graph.nodes[call.from]).collect();
+    let callers: Vec<usize> = graph.calls.iter().filter(|call| call.to == node).map(|call| call.from).collect();
     let usual_work = service.total.usual_work.as_nanos().checked_div(service.total.worked).map(Span::from_nanos);
     let mut all: Vec<Health> = Vec::new();
     for (slice, numbers) in service.slices.iter().enumerate() {
@@ -177,8 +176,14 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
         // The last refusals of a crashed instance arrive after it has started.
         let is_starting = all.last() == Some(&Health::Down) && is_unready;
         let was_killed = all.last() == Some(&Health::OutOfMemory) && is_unready;
-        let mut above = callers.iter().map(|caller| &caller.slices[slice]);
-        let is_pressed = numbers.busy >= PRESSED && above.any(|caller| is_full(caller) || has_backlog(caller));
+        let fills = |caller: &usize| {
+            let above = &graph.nodes[*caller].slices[slice];
+            let called = graph.calls.iter().filter(|call| call.from == *caller);
+            // The caller's workers may mostly wait for another service.
+            let longest = called.map(|call| graph.nodes[call.to].slices[slice].waited).max();
+            (is_full(above) || has_backlog(above)) && Some(numbers.waited.times(4)) >= longest
+        };
+        let is_pressed = numbers.busy >= PRESSED && callers.iter().any(fills);
         // At first no slow request is done, and the work only piles up.
         let requests = numbers.requests.max(numbers.worked) + 2;
         let piles_up =

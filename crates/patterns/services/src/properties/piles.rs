@@ -77,6 +77,7 @@ impl Piles {
     pub(super) fn highest(&mut self, world: &World<Msg>, disturbed: Option<Time>) -> Option<Pile> {
         self.catch_up(world);
         let [half, three_quarters, nine_tenths] = &self.at_marks[..] else { return None };
+        let is_disturbed_late = disturbed.is_some_and(|time| time.as_nanos() > world.until().as_nanos() / 20);
         let is_pile = |node: &NodeId| {
             let Level { waiting, came, was_empty } = self.now[node.index()];
             // By chance a queue grows to about the square root of what comes to it. A bounded one stays as long as it was.
@@ -87,7 +88,10 @@ impl Piles {
             let scatter = if redelivery(world, *node).is_some() { 4 * earlier.isqrt() } else { 0 };
             // A large pile, as a slow start leaves it, must not hide that it still grows.
             let has_grown = waiting > earlier + scatter.max((earlier / 10).min(came_lately.isqrt()));
-            world.is_up(*node) && was_empty < mark(world, 1) && is_long && has_grown
+            // What a late fault has left may be on its way down.
+            let lately = nine_tenths[node.index()];
+            let drains = is_disturbed_late && waiting + (came - lately.came).isqrt() < lately.waiting;
+            world.is_up(*node) && was_empty < mark(world, 1) && is_long && has_grown && !drains
         };
         let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
         let Level { waiting, was_empty, .. } = self.now[node.index()];
