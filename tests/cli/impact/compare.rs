@@ -123,3 +123,12 @@ fn an_autoscaler_that_can_no_longer_follow_the_load_is_worse() {
         assert!(out.contains("the load grows slowly"), "{out}");
     }
 }
+
+#[test]
+fn consumers_that_only_just_fall_behind_are_worse() {
+    // Ten messages come in a second, and three workers finish 9.8.
+    let with = |workers| MAIL.replace("time = '5ms'", &format!("time = '305ms', workers = {workers}"));
+    let place = Place::with(&[("old.toml", &with(6)), ("new.toml", &with(3))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("Worse even without a fault"), "{out}");
+}

@@ -430,3 +430,13 @@ fn a_sleep_cures_a_rollout_whose_way_of_stopping_was_assumed() {
         assert!(out.contains("✓ a sleep before an instance stops: nothing lost"), "{out}");
     }
 }
+
+#[test]
+fn a_maximum_that_would_exhaust_a_database_does_not_distort_the_demand() {
+    let place = system(
+        "workload.pace.rate = '20/s'\nconfig.queues.jobs.consumer = 'work'\n[config.services]\nweb.calls = ['jobs']\n\
+         work = { instances = 3, workers = 4, time = '300ms', calls = ['db'], scale = { max = 40, backlog = 100 } }\n\
+         db.connections = { most = 60, each = 10 }",
+    );
+    assert_eq!(row(&impact(&place, &["--no-files", "--cures", "0"]), "work")["instances"], 3);
+}

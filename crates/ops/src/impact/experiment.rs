@@ -3,7 +3,7 @@
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
 use super::loss::{Loss, Standards, chance, is_clearly_more, share};
-use super::steady::Steady;
+use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
 use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outcomes};
@@ -44,6 +44,8 @@ pub(super) struct Experiment {
     pub(super) options: Options,
     pub(super) healthy: RunReport,
     pub(super) standards: Standards,
+    /// The queues whose consumers have no time to spare even without a fault.
+    pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
     objective: Table,
     /// The outcomes of a healthy run of each length, once one was needed.
@@ -90,7 +92,20 @@ impl Experiment {
             ));
         }
         let (options, objective) = (options.clone(), file.written.clone());
-        Ok(Self { subject, peak, notes, lasts, options, healthy, standards, objective, baselines: Default::default() })
+        let has_queues = !outcomes(&healthy).queues.is_empty();
+        let strained = if has_queues { strained_queues(&subject, lasts.times(8))? } else { Vec::new() };
+        Ok(Self {
+            subject,
+            peak,
+            notes,
+            strained,
+            lasts,
+            options,
+            healthy,
+            standards,
+            objective,
+            baselines: Default::default(),
+        })
     }
 
     /// The same for the system with a cure, or under another seed. An answer is late no later than here.
@@ -105,6 +120,7 @@ impl Experiment {
             subject,
             peak,
             notes: Vec::new(),
+            strained: Vec::new(),
             lasts,
             options,
             healthy,

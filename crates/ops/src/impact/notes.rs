@@ -26,6 +26,9 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         notes.extend((!names.is_empty()).then(|| text.replace("{}", &listed)));
     };
 
+    let text = "Even without a fault, the consumers of {} hardly keep up. A backlog may never drain, whatever recovery a row shows.";
+    note(experiment.strained.clone(), text);
+
     let later = experiment.standards.0.iter().filter(|(_, it)| !it.is_queue && it.late_after != ranking.late_after);
     let later = later.map(|(name, standard)| format!("{name} after {}", short(standard.late_after)));
     note(

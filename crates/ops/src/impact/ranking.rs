@@ -48,7 +48,7 @@ pub struct Ranking {
     pub requests: u64,
     /// The worst comes first.
     pub rows: Vec<Row>,
-    /// Rollouts, a peak, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
+    /// Rollouts, a peak, growth, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,

@@ -3,11 +3,13 @@
 //! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, caches whose answers are
 //! all fresh, and no batch job.
 
+use super::experiment::duration;
 use crate::Result;
 use crate::changes::{get, merged, parsed};
 use crate::what_if::{Subject, key_of};
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Span};
+use faultlab_report::graph::{Call, Kind};
 use toml::{Table, Value};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
@@ -56,6 +58,21 @@ impl Steady {
         let changes: Vec<String> = scaled.into_iter().flat_map(|service| service.changes).collect();
         Ok(Self { subject: subject.with(&changes)?, peak, notes })
     }
+}
+
+/// The queues in which messages wait for a consumer during three quarters of a run. Just above the limit of its consumers, a backlog
+/// grows too slowly to be told from chance, but it hardly ever empties.
+pub(super) fn strained_queues(subject: &Subject, length: Span) -> Result<Vec<String>> {
+    let run = subject.run_with_graph(&[duration(length)])?;
+    let Some(graph) = run.graph() else { return Ok(Vec::new()) };
+    let is_strained = |delivery: &&Call| {
+        let [queue, consumer] = [delivery.from, delivery.to].map(|node| &graph.nodes[node]);
+        let waiting = queue.slices.iter().filter(|slice| slice.mean_queue > 0).count();
+        // Messages also wait after a failed delivery.
+        let is_for_consumer = consumer.is_full() || consumer.total.errors.sum() == 0;
+        queue.kind == Kind::Queue && is_for_consumer && waiting * 4 > graph.slices() * 3
+    };
+    Ok(graph.calls.iter().filter(is_strained).map(|delivery| graph.nodes[delivery.from].name.clone()).collect())
 }
 
 fn is_scheduled(service: &Table) -> bool {

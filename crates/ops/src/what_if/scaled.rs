@@ -6,6 +6,7 @@ use super::{Subject, key_of};
 use crate::changes::{get, merged, parsed};
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::Service;
+use faultlab_scenario::RunReport;
 use toml::{Table, Value};
 
 /// An autoscaler that remembers a greater need for so long removes no instance during a short experiment.
@@ -27,17 +28,28 @@ impl Subject {
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
     pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
         let scaled = || self.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));
-        let mut changes: Vec<String> = scaled().flat_map(|(name, it, most)| self.sized(name, it, most, most)).collect();
-        if changes.is_empty() {
-            return Vec::new();
-        }
-        changes.extend(length.map(|length| format!("duration={length}")));
-        // Other settings, such as a list of machines, may allow no other number of instances.
-        let Ok(run) = self.run_with_graph(&changes) else { return Vec::new() };
+        let sample = |halvings: u32| {
+            let sized = |(name, settings, most)| {
+                let size = sampled(settings, most, halvings);
+                self.sized(name, settings, size, size)
+            };
+            let length = length.map(|length| format!("duration={length}"));
+            // Other settings, such as a list of machines, may allow no other number of instances.
+            Some((halvings, self.run_with_graph(&scaled().flat_map(sized).chain(length).collect::<Vec<_>>()).ok()?))
+        };
+        let Some(largest) = self.has_autoscaler().then(|| sample(0)).flatten() else { return Vec::new() };
+        let any = |(_, run): &(u32, RunReport), holds: &dyn Fn(&Service) -> bool| {
+            run.graph().is_some_and(|graph| graph.services().iter().any(holds))
+        };
+        let rejects = |service: &Service| service.total.errors.overloaded > 0;
+        // So many instances may exhaust the connections of a database, and then work on retries. Fewer show the true demand.
+        let is_distorted = any(&largest, &|it| rejects(it) && !it.is_full());
+        let mut smaller = (1..=5).chain([32]).filter(|_| is_distorted).filter_map(sample);
+        let (halvings, run) = smaller.find(|sample| !any(sample, &|it| rejects(it) || it.is_full())).unwrap_or(largest);
         let settle = |(name, settings, most): (&str, &Table, u64)| {
             let service = run.graph()?.services().iter().find(|service| service.name == name)?;
             let least = count(settings, &["scale", "min"]).or(count(settings, &["instances"])).unwrap_or(1);
-            let kept = kept(settings, service, most).max(least).min(most);
+            let kept = kept(settings, service, sampled(settings, most, halvings)).max(least).min(most);
             // At the start of a run its memory is empty, and the first quiet moment would take instances away.
             let remembers = parsed(settings, &["scale", "window"]).is_none_or(|window: Span| window >= LONG_MEMORY);
             let changes = self.sized(name, settings, kept, if remembers && least > 0 { kept } else { least });
@@ -55,8 +67,14 @@ impl Subject {
     }
 }
 
-/// How many instances meet the autoscaler's target, if the service fared so with the `most`.
-fn kept(settings: &Table, service: &Service, most: u64) -> u64 {
+/// The most instances, or a number that is nearer to that of the file by so many halvings.
+fn sampled(settings: &Table, most: u64, halvings: u32) -> u64 {
+    let first = count(settings, &["instances"]).unwrap_or(1).max(1).min(most);
+    first + ((most - first) >> halvings)
+}
+
+/// How many instances meet the autoscaler's target, if the service fared so with this `size`.
+fn kept(settings: &Table, service: &Service, size: u64) -> u64 {
     let rule = |name| get(settings, &["scale", name]);
     let says = |name, word| rule(name).and_then(Value::as_str) == Some(word);
     // These see what waits. Otherwise Kubernetes takes lost pods for idle, and adds none in their place.
@@ -65,14 +83,14 @@ fn kept(settings: &Table, service: &Service, most: u64) -> u64 {
     let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
     let used = if has_cores && !counts_requests { service.total.computing } else { service.total.occupied };
     let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
-    let serving = service.slices.last().map_or(most, |last| last.instances.into()).clamp(1, most.max(1));
+    let serving = service.slices.last().map_or(size, |last| last.instances.into()).clamp(1, size.max(1));
     // In millionths of an instance.
     let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
     let first = count(settings, &["instances"]).unwrap_or(1);
     let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * ppm("tolerance", 100_000);
-    match makes_up_for_losses && serving < most {
+    match makes_up_for_losses && serving < size {
         // A zone that is lost takes the same share of fewer instances.
-        true => (needed.div_ceil(1_000_000) * most).div_ceil(serving),
+        true => (needed.div_ceil(1_000_000) * size).div_ceil(serving),
         false if is_tolerated => first,
         false => needed.div_ceil(1_000_000),
     }

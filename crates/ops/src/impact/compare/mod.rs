@@ -5,7 +5,7 @@ mod renames;
 mod suspects;
 
 use super::experiment::Experiment;
-use super::loss::is_clearly_more;
+use super::loss::{is_clearly_more, share};
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::changes::get;
 use crate::what_if::Subject;
@@ -181,9 +181,25 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
             true => format!("{name} gives up {} of its messages", percent(now)),
             false => format!("{} of the requests to {name} fail or are late", percent(now)),
         };
-        is_clearly_more(now, before).then(|| format!("{what}, and before it was {}", percent(before)))
+        // Among many rare endpoints, some lose nothing by chance.
+        let usual = if is_queue { before.0 } else { before.0.max(share(2, before.1)) };
+        is_clearly_more(now, (usual, before.1)).then(|| format!("{what}, and before it was {}", percent(before)))
     });
-    Some(format!("{}.{}", more.or(more_of_one).or_else(|| new.newly_missed(old))?, cause.unwrap_or_default()))
+    // Consumers that were nearly at their limit before may seem to reach it by chance.
+    let is_slower = |queue: &str, former: &str| {
+        let before = old.standards.0.get(former).map_or(Span::ZERO, |standard| standard.slow_after);
+        new.standards.0.get(queue).is_some_and(|standard| standard.slow_after > before + before / 10)
+    };
+    let strained = new.strained.iter().find_map(|queue| {
+        let former = old_name(queue, renamed);
+        let is_news = !old.strained.contains(&former) && is_slower(queue, &former);
+        is_news.then(|| format!("messages nearly always wait in {queue}, because its consumers hardly keep up"))
+    });
+    Some(format!(
+        "{}.{}",
+        more.or(more_of_one).or(strained).or_else(|| new.newly_missed(old))?,
+        cause.unwrap_or_default()
+    ))
 }
 
 fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {
