@@ -416,7 +416,7 @@ mod tests {
         assert!(loss(90, true).is_better_than(&loss(10, false)));
         assert!(!loss(1, false).is_better_than(&loss(100, true)));
         assert!(!loss(0, true).is_better_than(&loss(0, true)));
-        let outage = |seconds| Loss {
+        let outage = |seconds: u64| Loss {
             lost: seconds * 100,
             sample: 1_000,
             recovery: Some(Span::from_secs(seconds - 10)),
