@@ -289,3 +289,33 @@ fn a_backlog_that_shrinks_after_a_late_fault_does_not_pile_up() {
     let result = capacity(&text, &["--seeds", "1", "--rate", "30/s", "--vary", "work.instances"]);
     assert_eq!(result["with_faults"]["limit"], 2, "{result}");
 }
+
+#[test]
+fn the_relief_doubles_what_arithmetic_says_is_short_and_nothing_else() {
+    // Each allows about 20 requests a second, and all else at least 40.
+    let cases: [(&str, &[&str]); 6] = [
+        ("api = { calls = ['db'] }\ndb = { cores = 1, time = '50ms' }", &["db.cores=2"]),
+        ("api = { workers = 1, calls = ['db'] }\ndb = { cores = 2, time = '50ms' }", &["api.workers=2"]),
+        ("api = { calls = [{ to = 'db', pool = 1 }] }\ndb = { time = '50ms' }", &["api.calls.db.pool=2"]),
+        ("api = { calls = ['db'] }\ndb = { limit = '20/s' }", &["db.limit=40/s"]),
+        ("api = { cpu_limit = '200m', time = '10ms' }", &["api.cpu_limit=400m"]),
+        (
+            "api = { cores = 1, time = '48ms', calls = ['db'] }\ndb = { workers = 1, time = '50ms' }",
+            &["api.cores=2", "db.workers=2"],
+        ),
+    ];
+    for (services, expected) in cases {
+        let text = EVEN.replace(r#"api = { workers = 1, time = "50ms" }"#, services);
+        let relief = &capacity(&text, &["--seeds", "1"])["without_faults"]["relief"];
+        let changes: Vec<&str> = relief["changes"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+        let is_there = |change: &&str| changes.contains(&&*format!("config.services.{change}"));
+        assert!(changes.len() == expected.len() && expected.iter().all(is_there), "{services}: {relief}");
+
+        let rate = format!("workload.pace.rate={}/s", relief["at"].as_f64().unwrap() / 1e3);
+        let mut run = vec!["run", "s.toml", "--no-files", "--set", &rate];
+        let place = Place::with(&[("s.toml", &text)]);
+        place.run(&run).exits(code::VIOLATED);
+        run.extend(changes.iter().flat_map(|change| ["--set", change]));
+        place.run(&run).exits(code::PASSED);
+    }
+}

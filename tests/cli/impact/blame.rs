@@ -43,5 +43,7 @@ fn a_gateway_is_not_blamed_for_a_database_two_calls_away() {
          job = { workers = 45, calls = ['db'], load = { rate = '900/s', from = '5s' } }",
     );
     let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=15s", "--set", "workload.ask.gw=1"]).out;
-    assert!(out.contains("Cause       db was saturated") && out.contains("failed along"), "{out}");
+    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(out.contains("Cause db was saturated"), "{out}");
+    assert!(out.contains("job added its own load), so requests failed along"), "{out}");
 }

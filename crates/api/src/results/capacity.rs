@@ -31,6 +31,8 @@ pub fn json(findings: &Capacity) -> Value {
     let objective = |found: &Answer| {
         let mut value = answer(found);
         value["fails_first"] = json!(found.failing().map(|trial| trial.unmet().collect::<Vec<_>>()));
+        let relief = found.best_failure().or(found.failing()).and_then(|trial| trial.relief.as_ref());
+        value["relief"] = json!(relief.map(|relief| json!({ "at": relief.value, "changes": relief.changes })));
         value["saturates"] = json!(found.failing().and_then(Trial::bottleneck).map(|service| &service.name));
         value
     };

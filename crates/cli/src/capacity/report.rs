@@ -17,7 +17,8 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     let settles = findings.expected_properties().map(str::to_owned);
     let objective = bounds.chain(settles).collect::<Vec<_>>().join(", ");
     let name = setting.key.as_deref().unwrap_or("the rate");
-    let start = format!("In the file, {name} is {}.", setting.unit.show(setting.start));
+    let about = if setting.is_measured { "about " } else { "" };
+    let start = format!("In the file, {name} is {about}{}.", setting.unit.show(setting.start));
     let head = match findings.rate {
         Some(rate) if setting.key.is_some() => format!("Objective: {objective} at {rate}. {start}"),
         Some(rate) => format!("Objective: {objective}. The search begins at {rate}."),
@@ -26,7 +27,10 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     let _ = writeln!(out, "{}", styled(DIM, &wrapped(&head, "")));
     let mut paragraph = |title: String, lines: Vec<String>| {
         let _ = writeln!(out, "\n{}", styled(BOLD, &title));
-        lines.iter().for_each(|line| _ = writeln!(out, "  {}", wrapped(line, "  ")));
+        for line in lines {
+            // An indented line is for pasting, and stays whole.
+            let _ = writeln!(out, "  {}", if line.starts_with(' ') { line } else { wrapped(&line, "  ") });
+        }
     };
     for (name, answer) in answers(findings) {
         paragraph(format!("{name}: {}", limit(answer, setting.unit)), details(findings, answer));
@@ -119,9 +123,11 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     if let Some(best) = answer.best_failure() {
         lines.push(format!("It comes nearest at {}, where {}.", unit.show(best.value), missed(best)));
         lines.extend(reason(findings, best));
+        lines.extend(relief(best, unit));
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
         lines.extend(bottleneck(findings, trial));
+        lines.extend(relief(trial, unit));
         lines.extend(few_requests(trial));
         lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }
@@ -130,6 +136,19 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
+}
+
+/// What further runs have shown about the bottleneck.
+fn relief(trial: &Trial, unit: Unit) -> Vec<String> {
+    let Some(relief) = &trial.relief else { return Vec::new() };
+    let value = unit.show(relief.value);
+    if relief.changes.is_empty() {
+        return vec![format!(
+            "That cause is not confirmed: doubling what was busy did not meet the objective at {value}."
+        )];
+    }
+    let options = relief.changes.iter().map(|change| format!("  --set {}", text::quoted(change)));
+    [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).collect()
 }
 
 /// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
@@ -197,9 +216,10 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
             let name = &service.name;
             return Some(match trial.limiting_queue() {
                 Some(queue) => {
-                    format!("{name} has idle workers, and yet does not keep up. Check the `prefetch` of {queue}.")
+                    let occupied = service.total.occupied.as_ppm() / 10_000;
+                    format!("{name} does not keep up with {queue}, with {occupied}% of its workers in use.")
                 }
-                None => format!("No service saturates yet. The busiest is {name}, with up to {busy}%."),
+                None => format!("No service saturates yet. {name} is up to {busy}% busy."),
             });
         }
         None => {}

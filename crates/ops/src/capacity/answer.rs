@@ -2,7 +2,7 @@
 
 use super::question::{given_up, unmet};
 use super::situation::FAILURES;
-use super::{Edge, Side};
+use super::{Edge, Relief, Side};
 use crate::what_if::{PILES_UP, backlog, outcomes};
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
@@ -18,6 +18,8 @@ pub struct Trial {
     pub value: u64,
     /// What came of it.
     pub report: RunReport,
+    /// What lets the system go beyond its limit, if this is the run that an [`Answer`] explains.
+    pub relief: Option<Relief>,
     pub(super) holds: bool,
 }
 
@@ -41,6 +43,16 @@ impl Trial {
     /// The service that limits the run, if the scenario is one of services. Only the runs that an [`Answer`] names as
     /// [`failing`](Answer::failing) or as its [`best_failure`](Answer::best_failure) know it.
     pub fn bottleneck(&self) -> Option<&Service> {
+        let suspect = self.suspect()?;
+        let relieved = self.relief.as_ref().map_or(&[][..], |relief| &relief.services);
+        match relieved.first().filter(|_| !relieved.contains(&suspect.name)) {
+            Some(name) => self.report.graph()?.services().iter().find(|service| service.name == *name),
+            None => Some(suspect),
+        }
+    }
+
+    /// The bottleneck by the numbers of this run alone.
+    pub(super) fn suspect(&self) -> Option<&Service> {
         let graph = self.report.graph()?;
         // Another service may be busier, and do the objective no harm.
         match self.limiting_queue() {

@@ -1,10 +1,12 @@
 //! The highest rate at which a scenario meets its objective.
 //!
 //! A `search` changes one `setting` until `[expect]` stops holding. Each `question` is such a search under several seeds: without faults,
-//! with the faults of the file, and after an overload. Each has an `answer`. The `situation` is the file with what the question adds.
+//! with the faults of the file, and after an overload. Each has an `answer`, and a `relief` that confirms its bottleneck.
+//! The `situation` is the file with what the question adds.
 
 mod answer;
 mod question;
+mod relief;
 mod search;
 mod setting;
 mod situation;
@@ -12,6 +14,7 @@ mod situation;
 pub use crate::what_if::PILES_UP;
 pub use answer::{Answer, Search, Trial};
 pub use question::{GIVES_UP, Overload};
+pub use relief::Relief;
 pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
@@ -145,7 +148,11 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         };
         let side = setting.key.is_none().then_some(Side::Below);
         let without_faults = Question { start: setting.first(), guess, side, attempt: &attempt };
-        let (first, faulty) = limits(without_faults, &setting, &mut situation, &mut searcher)?;
+        let (mut first, faulty) = limits(without_faults, &setting, &mut situation, &mut searcher)?;
+        if !is_of_faults {
+            relief::add(&mut first, healthy, &setting);
+        }
+        searcher.control.step(searcher.runs, None)?;
         let is_load = setting.key.is_none() && written.pattern == SERVICES;
         let recovery = if is_load { recovery(healthy, &first, &mut searcher)? } else { None };
         let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
@@ -172,6 +179,7 @@ fn limits(
         return Ok((first, None));
     };
     searcher.explain(&mut worst, &questions[1 + place])?;
+    relief::add(&mut worst, &subjects[place], setting);
     if subjects.len() > 1 {
         situation.lose(place)?;
     }

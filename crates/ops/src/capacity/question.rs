@@ -121,7 +121,7 @@ impl Search {
             self.cut_short_at.get_or_insert(value);
             return Err(Stop::Undecided);
         }
-        self.trials.push(Trial { value, report, holds });
+        self.trials.push(Trial { value, report, relief: None, holds });
         Ok(holds)
     }
 

@@ -111,6 +111,8 @@ pub struct Setting {
     pub unit: Unit,
     /// Its value in the file.
     pub start: u64,
+    /// Whether the file has no value, so that this one is measured in a run.
+    pub is_measured: bool,
     /// Whether the faults of its runs are a loss that happened long ago.
     pub(super) is_after_loss: bool,
 }
@@ -122,7 +124,7 @@ impl Setting {
         let written = get(&subject.written, &["workload", "pace", "rate"]).and_then(read).map(|(_, rate)| rate);
         let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
-        Self { key: None, unit: Unit::Millihertz, start, is_after_loss: false }
+        Self { key: None, unit: Unit::Millihertz, start, is_measured: peak.or(written).is_none(), is_after_loss: false }
     }
 
     pub(super) fn named(subject: &Subject, key: &str) -> Result<Self> {
@@ -142,13 +144,12 @@ impl Setting {
             );
             return Err(Error::input(format!("--vary {key}: the file does not have this setting"), help));
         };
-        // "500m" is half a core there, and no length of time.
-        let is_of_cores = matches!(keys[..], ["config", "services", _, "cores" | "cpu_limit"]);
-        let Some((unit, start)) = (if is_of_cores { millicores(value) } else { read(value) }) else {
+        let of_service = if let ["config", "services", _, setting] = keys[..] { setting } else { "" };
+        let Some((unit, start)) = number(of_service, value) else {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
             return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
-        Ok(Self { key: Some(key.to_owned()), unit, start, is_after_loss: false })
+        Ok(Self { key: Some(key.to_owned()), unit, start, is_measured: false, is_after_loss: false })
     }
 
     /// Where a search begins. From nothing, doubling would take too long to come to a share or a time that matters.
@@ -200,6 +201,11 @@ impl Setting {
 pub(super) fn curve(points: &[(Span, Rate)]) -> String {
     let points: Vec<String> = points.iter().map(|(time, rate)| format!("\"{time}\" = \"{rate}\"")).collect();
     format!("workload.curve={{ {} }}", points.join(", "))
+}
+
+/// The value of a service's setting. In some, "500m" is half a core, and no length of time.
+pub(super) fn number(setting: &str, value: &Value) -> Option<(Unit, u64)> {
+    if ["cores", "cpu_limit"].contains(&setting) { millicores(value) } else { read(value) }
 }
 
 fn millicores(value: &Value) -> Option<(Unit, u64)> {

@@ -3,11 +3,9 @@
 use super::experiment::Experiment;
 use super::loss::Loss;
 use super::targets::{Affected, Fault, Scope, Target};
-use crate::changes::{self, get, lists_of_calls, merged, parsed};
+use crate::changes::{self, belongs, get, keyed_calls, lists_of_calls, merged, parsed};
 use crate::what_if::key_of;
 use faultlab_core::engine::Span;
-use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// How long a failover is assumed to take. Few databases are quicker.
@@ -147,20 +145,15 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cu
 
 /// The changes with which pools close a connection to one of the target's stores after an error.
 fn closing_pools(file: &Table, target: &Target) -> Vec<String> {
-    let is_store = |name: &&str| target.services.iter().any(|it| it.is_stateful && belongs(name, &it.name));
-    let mut lines = OrderedSet::new();
-    for (_, key, list) in lists_of_calls(file) {
-        for call in changes::calls(list) {
-            let Some(pool) = call.get("pool").or(get(file, &["config", "calls", "pool"])) else { continue };
-            let mut pool =
-                pool.as_table().cloned().unwrap_or_else(|| Table::from_iter([("size".to_owned(), pool.clone())]));
-            let closed_before = pool.insert("close_on_error".to_owned(), true.into()) == Some(true.into());
-            if let Some(name) = changes::targets(call).into_iter().find(is_store).filter(|_| !closed_before) {
-                lines.insert(format!("{key}.{} = {{ pool = {} }}", Document::key(name), Value::from(pool)));
-            }
-        }
-    }
-    lines.into_iter().collect()
+    let closing = |(key, call): (String, &Value)| {
+        let pool = call.get("pool").or(get(file, &["config", "calls", "pool"]))?;
+        let mut pool =
+            pool.as_table().cloned().unwrap_or_else(|| Table::from_iter([("size".to_owned(), pool.clone())]));
+        let closed_before = pool.insert("close_on_error".to_owned(), true.into()) == Some(true.into());
+        (!closed_before).then(|| format!("{key} = {{ pool = {} }}", Value::from(pool)))
+    };
+    let stores = target.services.iter().filter(|service| service.is_stateful);
+    stores.flat_map(|store| keyed_calls(file, &store.name)).filter_map(closing).collect()
 }
 
 fn retry_elsewhere(file: &Table, target: &Target, attempt: Span) -> Vec<Setting> {
@@ -326,14 +319,8 @@ fn calls(file: &Table, target: &Target, settings: &[Setting]) -> Vec<String> {
 /// The same for the calls that services and their endpoints make. Each line names its call, so that several cures can be pasted.
 fn in_services(file: &Table, service: &str, settings: &[Setting]) -> Vec<String> {
     let settings: Table = settings.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
-    let mut lines = Vec::new();
-    for (_, key, list) in lists_of_calls(file) {
-        let names = changes::calls(list).into_iter().flat_map(changes::targets).filter(|name| belongs(name, service));
-        for name in names.collect::<OrderedSet<_>>() {
-            lines.push(format!("{key}.{} = {}", Document::key(name), Value::from(settings.clone())));
-        }
-    }
-    lines
+    let settings = Value::from(settings);
+    keyed_calls(file, service).into_iter().map(|(key, _)| format!("{key} = {settings}")).collect()
 }
 
 /// The calls to a target, each with the name of its caller; none if it is a zone or a machine.
@@ -358,11 +345,6 @@ pub(super) fn in_force<'f>(file: &'f Table, target: &Target, setting: &str) -> O
 
 fn reaches(call: &Value, service: &str) -> bool {
     changes::targets(call).iter().any(|name| belongs(name, service))
-}
-
-/// Whether a name such as `orders/pay` is the service or one of its endpoints.
-fn belongs(name: &str, service: &str) -> bool {
-    name.split('/').next() == Some(service)
 }
 
 #[cfg(test)]

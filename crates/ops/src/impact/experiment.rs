@@ -91,43 +91,34 @@ impl Experiment {
                 "lower the rate or --for, or raise the limit: --set limits.events=100000000",
             ));
         }
-        let (options, objective) = (options.clone(), file.written.clone());
         let has_queues = !outcomes(&healthy).queues.is_empty();
         let strained = if has_queues { strained_queues(&subject, lasts.times(8))? } else { Vec::new() };
-        Ok(Self {
-            subject,
-            peak,
-            notes,
-            strained,
-            lasts,
-            options,
-            healthy,
-            standards,
-            objective,
-            baselines: Default::default(),
-        })
+        Ok(Self { peak, notes, strained, ..Self::of_run(subject, healthy, &file.written, options) })
     }
 
     /// The same for the system with a cure, or under another seed. An answer is late no later than here.
     pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
         let subject = self.subject.with(changes)?;
         let healthy = subject.run(&[duration(self.healthy.duration)], None)?;
-        let mut standards = Standards::of(&self.objective, outcomes(&healthy));
-        standards.tighten(&self.standards, &str::to_owned);
-        let Self { peak, lasts, .. } = *self;
-        let (options, objective) = (self.options.clone(), self.objective.clone());
-        Ok(Self {
+        let mut changed = Self { peak: self.peak, ..Self::of_run(subject, healthy, &self.objective, &self.options) };
+        changed.standards.tighten(&self.standards, &str::to_owned);
+        Ok(changed)
+    }
+
+    /// For faults that are half as long as this healthy run.
+    fn of_run(subject: Subject, healthy: RunReport, objective: &Table, options: &Options) -> Self {
+        Self {
             subject,
-            peak,
+            peak: None,
             notes: Vec::new(),
             strained: Vec::new(),
-            lasts,
-            options,
+            lasts: healthy.duration / 2,
+            options: options.clone(),
+            standards: Standards::of(objective, outcomes(&healthy)),
             healthy,
-            standards,
-            objective,
+            objective: objective.clone(),
             baselines: Default::default(),
-        })
+        }
     }
 
     /// How the healthy run misses the file's objective, if it does.

@@ -188,6 +188,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     // Callers that soon give up and do without the answer lose little time.
     let is_skipped = failing.is_empty() && own.errors.timeout > 0 && health.is_silent() && !is_large_part;
     let delays = health.hides_the_wait() || holds_up && (is_fault || is_large_part || own.errors.timeout > 0);
+    let delays = delays || health == Health::Failing && lasts && is_retried_at_length(graph, &waiting, &slices);
     let delayed = if delays && !is_skipped { calls } else { 0 };
     // Or until a caller on the way gives up, is stopped, or is so full of waiting requests that it turns others down.
     let given_up = |node: &usize| {
@@ -226,6 +227,14 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Backlog, 0, path);
     }
     episode(Effect::None, 0, Vec::new())
+}
+
+/// Whether errors on a path are retried, and users spend much of their wait on that. So even those of an optional call do harm.
+fn is_retried_at_length(graph: &CallGraph, path: &[usize], slices: &Range<usize>) -> bool {
+    let numbers = |node: &usize| Numbers::over(&graph.nodes[*node].slices[slices.clone()]);
+    let of_users = numbers(&USERS).waited;
+    let is_retried = |own: &Numbers| own.retries.min(own.errors.error) * 4 > own.requests;
+    path.iter().skip(1).map(numbers).any(|own| is_retried(&own) && own.waited.times(3) >= of_users)
 }
 
 /// How many of the `failed` calls to a service its own trouble explains.

@@ -1,14 +1,14 @@
 //! A cause in words.
 
-use super::health::{is_rest_saturated, lacks_connections, mostly_rejects};
-use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service};
+use super::health::{awaited, is_rest_saturated, lacks_connections, mostly_rejects};
+use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 
 /// As in "db was saturated from 20 s to 35 s (queue up to 900), so requests failed along users → shop → db."
 pub(super) fn of(graph: &CallGraph, cause: &Cause) -> String {
     let service = &graph.nodes[cause.service];
-    let phases: Vec<String> = cause.phases.iter().map(|phase| trouble(graph, service, phase)).collect();
+    let phases: Vec<String> = cause.phases.iter().map(|phase| trouble(graph, cause.service, phase)).collect();
     let names: Vec<&str> = cause.path.iter().map(|node| graph.nodes[*node].name.as_str()).collect();
     let path = names.join(" → ");
     let began = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
@@ -35,8 +35,8 @@ fn backlog(graph: &CallGraph, cause: &Cause) -> String {
 }
 
 /// What the service did or was, when, and what else a reader should know.
-fn trouble(graph: &CallGraph, service: &Service, phase: &Phase) -> String {
-    let slices = &service.slices[phase.slices.clone()];
+fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
+    let slices = &graph.nodes[service].slices[phase.slices.clone()];
     let numbers = Numbers::over(slices);
     let share = |part: u64| percent(part, numbers.ended());
     let what = match phase.health {
@@ -56,9 +56,23 @@ fn trouble(graph: &CallGraph, service: &Service, phase: &Phase) -> String {
     let to =
         if phase.slices.end == graph.slices() { "the end".into() } else { seconds(graph.start_of(phase.slices.end)) };
     let often = if phase.is_intermittent { " at times" } else { "" };
-    let notes = notes(phase.health, slices, &numbers);
+    let mut notes = notes(phase.health, slices, &numbers);
+    if matches!(phase.health, Health::Saturated | Health::Rejecting) {
+        notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
+    }
     let notes = if notes.is_empty() { String::new() } else { format!(" ({})", notes.join(", ")) };
     format!("{what}{often} from {from} to {to}{notes}")
+}
+
+/// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
+fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterator<Item = &'g str> {
+    let is_job = |node: &usize| graph.calls.iter().all(|call| call.to != *node);
+    let has_sent = move |job: &usize| {
+        let calls = graph.calls.iter().filter(|call| call.from == *job);
+        let mut towards = calls.filter(|call| call.to == service || awaited(graph, call.to).contains(&service));
+        towards.any(|call| call.slices[phase.slices.clone()].iter().any(|slice| slice.requests > 0))
+    };
+    (USERS + 1..graph.nodes.len()).filter(is_job).filter(has_sent).map(|job| graph.nodes[job].name.as_str())
 }
 
 fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {

@@ -1,0 +1,199 @@
+//! Which settings must grow for a system to take more load.
+//!
+//! The numbers of a run only suggest a bottleneck: a service that waits for another looks as full as that one. So this doubles what is
+//! used most, until a run meets the objective. Then it takes back each change that the run can do without.
+
+use super::answer::{Answer, Trial};
+use super::question::objective;
+use super::search::rounded;
+use super::setting::{self, Setting, Unit};
+use crate::changes::{self, entries, get, merged};
+use crate::what_if::{Subject, key_of};
+use faultlab_core::engine::Share;
+use faultlab_core::sim::End;
+use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
+use faultlab_scenario::Document;
+use toml::{Table, Value};
+
+/// By how many percent a relief must raise the limit of the rate. Nearer to the limit, any change may pass by chance.
+const GAIN: u64 = 20;
+
+/// How many settings are doubled at most.
+const MOST_CHANGES: usize = 6;
+
+/// From this share on, a resource is so well used that it may be the limit.
+const SCARCE: Share = Share::from_ppm(700_000);
+
+/// Below this share, more of a resource is not worth a run.
+const AMPLE: Share = Share::from_ppm(250_000);
+
+/// Changes with which a run beyond the limit has met the objective.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Relief {
+    /// The value of the searched setting in that run.
+    pub value: u64,
+    /// The changes, as `--set` takes them. Each doubles a setting. Empty if no such changes were found.
+    pub changes: Vec<String>,
+    /// The services that they relieve.
+    pub(super) services: Vec<String>,
+}
+
+/// Something of which a service may have too little.
+#[derive(Clone, PartialEq)]
+struct Resource {
+    service: String,
+    /// The changes that double it.
+    changes: Vec<String>,
+}
+
+/// Adds the relief to the run that an answer explains. A limit of another setting than the rate needs none: that setting is its relief.
+pub(super) fn add(answer: &mut Answer, subject: &Subject, setting: &Setting) {
+    let (failed, value) = match (answer.median(), &setting.key) {
+        (Some((limit, _)), None) => (answer.failing(), Some(rounded(limit.saturating_mul(100 + GAIN) / 100))),
+        (None, _) => (answer.best_failure().filter(|trial| is_short_of_something(trial)), None),
+        _ => return,
+    };
+    let Some(failed) = failed.filter(|trial| trial.report.graph().is_some()) else { return };
+    let relief = find(subject, setting, failed, value.unwrap_or(failed.value));
+    let run = (failed.value, failed.report.seed);
+    let mut trials = answer.0.iter_mut().flat_map(|search| &mut search.trials);
+    if let Some(trial) = trials.find(|trial| (trial.value, trial.report.seed) == run) {
+        trial.relief = Some(relief);
+    }
+}
+
+/// More resources do not help against errors, or against work that takes too long.
+fn is_short_of_something(trial: &Trial) -> bool {
+    trial.report.graph().is_some_and(|graph| graph.saturated().is_some() || graph.limited().is_some())
+}
+
+/// Searches the changes with which the objective holds at this value.
+fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Relief {
+    let run = |changes: &[String]| {
+        let (holds, report) = objective(&subject.with(changes).ok()?, setting, value, failed.report.seed, true).ok()?;
+        (report.end == End::Finished).then_some(Trial { value, report, relief: None, holds })
+    };
+    let varied = setting.key.as_deref();
+    let changes = |resources: &[Resource]| resources.iter().flat_map(|it| it.changes.clone()).collect::<Vec<_>>();
+    let is_varied = |change: &String| varied.zip(change.split_once('=')).is_some_and(|(it, own)| it.starts_with(own.0));
+    let mut doubled: Vec<Resource> = Vec::new();
+    let mut latest: Option<Trial> = None;
+    while !latest.as_ref().is_some_and(|trial| trial.holds) {
+        let is_open = |resource: &Resource| !doubled.contains(resource) && !resource.changes.iter().any(is_varied);
+        match scarcest(subject, latest.as_ref().unwrap_or(failed), &is_open) {
+            Some(resource) if doubled.len() < MOST_CHANGES => doubled.push(resource),
+            _ => return Relief { value, changes: Vec::new(), services: Vec::new() },
+        }
+        latest = run(&changes(&doubled));
+    }
+    // Without the last one the run has failed already.
+    for index in (0..doubled.len() - 1).rev() {
+        let resource = doubled.remove(index);
+        if !run(&changes(&doubled)).is_some_and(|trial| trial.holds) {
+            doubled.insert(index, resource);
+        }
+    }
+    Relief { value, changes: changes(&doubled), services: doubled.into_iter().map(|it| it.service).collect() }
+}
+
+/// The resource that a run most likely lacks: a scarce one of the suspected service, or else of the deepest.
+fn scarcest(subject: &Subject, trial: &Trial, is_open: &dyn Fn(&Resource) -> bool) -> Option<Resource> {
+    let graph = trial.report.graph()?;
+    let suspect = trial.suspect().map(|service| &service.name);
+    // Of equals `max_by_key` takes the last, and callers come first.
+    let all = graph.services().iter().flat_map(|service| resources(subject, graph, service).into_iter().rev());
+    all.filter(|(used, resource)| *used >= AMPLE && !resource.changes.is_empty() && is_open(resource))
+        .max_by_key(|(used, resource)| (SCARCE.min(*used), Some(&resource.service) == suspect))
+        .map(|(_, resource)| resource)
+}
+
+/// The resources of a service, each with the share of it that a run used. A lack of the first ones also uses up the later ones.
+fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Share, Resource)> {
+    let Service { name, total, .. } = service;
+    let file = &subject.complete;
+    let own = |setting: &str| {
+        let value = get(file, &["config", "services", name, setting]).and_then(|value| twice(setting, value));
+        Vec::from_iter(value.map(|value| change(&key_of(name, setting), &value)))
+    };
+    let used_up_if = |is_so: bool| Share::from_ppm(u32::from(is_so) * 1_000_000);
+    let rejects = used_up_if(total.errors.overloaded + total.errors.refused > 0);
+    let holds_back = used_up_if(total.held_back > 0);
+    let mut callers = graph.calls.iter().filter(|call| graph.nodes[call.to].name == *name);
+    let has_backlog = callers.any(|call| graph.nodes[call.from].total.mean_queue > 0);
+    // A primary may be full while its replicas are idle, and a fault may fill a service only for a while.
+    let fullest = busy_stretch(service, |slice| slice.fullest);
+    let computing = busy_stretch(service, |slice| slice.computing).max(fullest.min(AMPLE));
+    let all = [
+        (computing, [own("cores"), own("cpu_limit")].concat()),
+        (fullest, if service.kind == Kind::Proxy { mesh_workers(subject) } else { own("workers") }),
+        (rejects, own("limit")),
+        (rejects, own("limit_per_caller")),
+        (rejects, own("connections")),
+        (rejects, bulkheads(file, name)),
+        (used_up_if(total.pool_waits * 20 > total.requests), of_calls(file, name, "pool")),
+        (holds_back, of_calls(file, name, "at_once")),
+        (holds_back, of_calls(file, name, "limit")),
+        (used_up_if(has_backlog), prefetches(file, name)),
+    ];
+    all.into_iter().map(|(used, changes)| (used, Resource { service: name.clone(), changes })).collect()
+}
+
+/// The highest mean of a share over a tenth of the run.
+fn busy_stretch(service: &Service, share: fn(&Numbers) -> Share) -> Share {
+    let length = service.slices.len().div_ceil(10).max(1);
+    let sums = service.slices.windows(length).map(|slices| slices.iter().map(|it| share(it).as_ppm()).sum::<u32>());
+    Share::from_ppm(sums.max().unwrap_or(0) / length as u32)
+}
+
+/// The changes that double a setting in all calls to a service.
+fn of_calls(file: &Table, service: &str, setting: &str) -> Vec<String> {
+    let double = |(key, call): (String, &Value)| {
+        let value = call.get(setting).or(get(file, &["config", "calls", setting]))?;
+        Some(change(&format!("{key}.{setting}"), &twice(setting, value)?))
+    };
+    changes::keyed_calls(file, service).into_iter().filter_map(double).collect()
+}
+
+fn bulkheads(file: &Table, service: &str) -> Vec<String> {
+    let double = |(name, endpoint): (&String, &Value)| {
+        let key = key_of(service, &format!("endpoints.{}.bulkhead", Document::key(name)));
+        Some(format!("{key}={}", twice("bulkhead", endpoint.get("bulkhead")?)?))
+    };
+    entries(get(file, &["config", "services", service, "endpoints"])).filter_map(double).collect()
+}
+
+fn prefetches(file: &Table, service: &str) -> Vec<String> {
+    let double = |(name, queue): (&String, &Value)| {
+        let prefetch = twice("prefetch", queue.get("prefetch")?)?;
+        let is_consumer = changes::belongs(queue.get("consumer")?.as_str()?, service);
+        is_consumer.then(|| format!("config.queues.{}.prefetch={prefetch}", Document::key(name)))
+    };
+    entries(get(file, &["config", "queues"])).filter_map(double).collect()
+}
+
+fn mesh_workers(subject: &Subject) -> Vec<String> {
+    let mesh = get(&subject.complete, &["config", "mesh"]).and_then(|mesh| twice("mesh", mesh));
+    Vec::from_iter(mesh.map(|mesh| format!("config.mesh={mesh}")))
+}
+
+/// A rate needs no quotes, which a shell would need quoted again.
+fn change(key: &str, value: &Value) -> String {
+    format!("{key}={}", value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+}
+
+/// Twice the value of a setting. Of a table, that is the field which says how much there is.
+fn twice(setting: &str, value: &Value) -> Option<Value> {
+    if value.is_table() {
+        let field = ["size", "rate", "most", "workers"].into_iter().find(|field| value.get(field).is_some())?;
+        let doubled = Table::from_iter([(field.to_owned(), twice(field, &value[field])?)]);
+        return Some(merged(Some(value), &doubled.into()));
+    }
+    let (unit, number) = setting::number(setting, value)?;
+    let number = number.checked_mul(2)?;
+    Some(match unit {
+        Unit::Count => i64::try_from(number).ok()?.into(),
+        Unit::Millicores if number % 1_000 == 0 => i64::try_from(number / 1_000).ok()?.into(),
+        _ => unit.write(number).into(),
+    })
+}
