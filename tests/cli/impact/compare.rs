@@ -132,3 +132,24 @@ fn consumers_that_only_just_fall_behind_are_worse() {
     let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
     assert!(out.contains("Worse even without a fault"), "{out}");
 }
+
+#[test]
+fn machines_that_only_the_new_version_declares_count_if_they_crowd_a_service() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '30/s'\n[config]\n\
+        calls = { timeout = '100ms', retries = 1, retry_elsewhere = true }\nservices.web.instances = 3\n";
+    for (added, code, text) in [
+        ("machines = 3\nservices.web.machines = [2, 2, 2]", code::VIOLATED, "the worst machine"),
+        ("machines = 1", code::VIOLATED, "the worst machine"),
+        ("zones = 2", code::PASSED, "a zone is not compared"),
+    ] {
+        let place = Place::with(&[("old.toml", old), ("new.toml", &format!("{old}{added}"))]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code).out;
+        assert!(out.contains(text), "{added}: {out}");
+    }
+}
+
+#[test]
+fn more_deliveries_cure_dead_letters() {
+    let out = Place::with(&[("s.toml", MAIL)]).run(&["impact", "s.toml", "--no-files"]).out;
+    assert!(out.contains("✓ more deliveries: nothing lost"), "{out}");
+}

@@ -1,11 +1,12 @@
 //! The usual cures for a failure, as changes of the user's file.
 
 use super::experiment::Experiment;
-use super::loss::Loss;
+use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
 use crate::changes::{self, belongs, get, keyed_calls, lists_of_calls, merged, parsed};
 use crate::what_if::key_of;
 use faultlab_core::engine::Span;
+use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// How long a failover is assumed to take. Few databases are quicker.
@@ -80,6 +81,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
                 cures.push(Cure { name: "a retry budget", changes, ..Cure::default() });
             }
             cures.push(with_calls("a breaker", &[("breaker", 5.into())]));
+            cures.push(more_deliveries(experiment, loss));
             cures.extend(redundancy(file, target, elsewhere, patient));
             cures.extend(optional(file, target, timeout));
             cures
@@ -87,6 +89,18 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
     };
     cures.retain(|cure| !cure.changes.is_empty());
     cures
+}
+
+/// Queues that give messages up go on delivering them for twice as long as the fault lasts.
+fn more_deliveries(experiment: &Experiment, loss: &Loss) -> Cure {
+    let change = |part: &Part| {
+        let queue = get(&experiment.subject.complete, &["config", "queues", &part.name])?.as_table()?;
+        let pause: Span = parsed(queue, &["redeliver_after"])?;
+        let more = experiment.lasts.times(2).as_nanos().checked_div(pause.as_nanos())?.max(1);
+        let deliveries = queue.get("deliveries")?.as_integer()?.unsigned_abs() + more;
+        Some(format!("config.queues.{}.deliveries = {deliveries}", Document::key(&part.name)))
+    };
+    Cure { name: "more deliveries", changes: loss.parts.iter().filter_map(change).collect(), ..Cure::default() }
 }
 
 /// The cures in which another instance does the work of the one that has failed.
@@ -226,7 +240,8 @@ fn timeout(experiment: &Experiment, target: &Target) -> Span {
     let services = experiment.healthy.graph().into_iter().flat_map(|graph| graph.services());
     let affected = services.filter(|service| target.services.iter().any(|own| own.name == service.name));
     let needed = affected.filter_map(|service| service.total.p99).max().unwrap_or(Span::ZERO).times(2);
-    let late_after = experiment.standards.0.values().map(|standard| standard.late_after).min();
+    let of_clients = parsed(&experiment.subject.written, &["workload", "call", "timeout"]);
+    let late_after = experiment.standards.0.values().map(|standard| standard.late_after).chain(of_clients).min();
     let needed = needed.max(late_after.unwrap_or_default() / 5);
     let mut round = (1..8).flat_map(|power| [1, 2, 5].map(|digit| Span::from_millis(digit * 10_u64.pow(power))));
     round.find(|round| *round >= needed).unwrap_or(needed)

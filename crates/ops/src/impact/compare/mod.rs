@@ -125,7 +125,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let after = rank(&comparison.title, after, has_growth, control)?;
     comparison.is_complete = before.is_complete() && after.is_complete();
     comparison.notes.extend(more_single_points(&after, &before));
-    let pairs = pairs::of(&after, &before, &comparison.renamed);
+    let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
     suspects.retain(|suspect| suspect.is_worse || comparison.without_faults.is_none());

@@ -14,7 +14,13 @@ pub(super) struct Pair<'r> {
     pub(super) is_shifted: bool,
 }
 
-pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String, String)]) -> Vec<Pair<'r>> {
+/// The pairs. Zones or machines that cannot be compared like with like get a note.
+pub(super) fn of<'r>(
+    after: &'r Ranking,
+    before: &'r Ranking,
+    renamed: &[(String, String)],
+    notes: &mut Vec<String>,
+) -> Vec<Pair<'r>> {
     let single = |row: &'r Row, old_rows: &'r [Row]| {
         let old = Vec::from_iter(counterpart(row, old_rows, renamed));
         Pair { new: vec![row], old, is_summary: false, is_shifted: false }
@@ -32,9 +38,20 @@ pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String
             rows.filter(|row| row.target.scope == scope).collect::<Vec<_>>()
         });
         let is_assumed = |rows: &[&Row]| rows.iter().any(|row| !row.target.setup.is_empty());
-        // A zone is no new danger because a file declares it.
-        if new.is_empty() || old.is_empty() || is_assumed(&old) && !is_assumed(&new) {
+        let place = scope.name();
+        let is_newly_declared = is_assumed(&old) && !is_assumed(&new);
+        // A zone is no new danger only because a file declares it.
+        if new.is_empty() || old.is_empty() || is_newly_declared && !is_crowded(after, &new, &old) {
+            if !(new.is_empty() && old.is_empty()) {
+                notes.push(format!(
+                    "The loss of a {place} is not compared, because only one version says where instances run. Check it \
+                     with `faultlab impact` alone."
+                ));
+            }
             continue;
+        }
+        if is_newly_declared {
+            notes.push(format!("The old version has no `{place}s`, so its instances are taken to be spread evenly."));
         }
         // Once instances have moved, the number of a machine says nothing about what it held before.
         match has_moved || new[0].target.assumed.is_some() {
@@ -43,6 +60,12 @@ pub(super) fn of<'r>(after: &'r Ranking, before: &'r Ranking, renamed: &[(String
         }
     }
     pairs
+}
+
+/// Whether a version puts instances on certain machines, or has a place that is a single point of failure where none was.
+fn is_crowded(version: &Ranking, new: &[&Row], old: &[&Row]) -> bool {
+    let [is_fatal, was_fatal] = [new, old].map(|rows| rows.iter().any(|row| row.is_single_point()));
+    is_fatal && !was_fatal || version.experiment.subject.services().any(|(_, it)| it.contains_key("machines"))
 }
 
 fn counterpart<'r>(row: &Row, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {
