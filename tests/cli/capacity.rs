@@ -319,3 +319,15 @@ fn the_relief_doubles_what_arithmetic_says_is_short_and_nothing_else() {
         place.run(&run).exits(code::PASSED);
     }
 }
+
+#[test]
+fn a_batch_job_that_sheds_its_load_does_not_fit() {
+    // Users take 0.3 of two cores, which leaves room for 34 requests a second.
+    let services =
+        "api = { cores = 2, time = '50ms' }\njob = { workers = 3, queue = 5, load.rate = '5/s', calls = ['api'] }";
+    let text = EVEN
+        .replace(r#"api = { workers = 1, time = "50ms" }"#, services)
+        .replace("[workload]", "[workload]\nask.api = 1");
+    let answer = &capacity(&text, &["--seeds", "1", "--vary", "job.load.rate"])["without_faults"];
+    assert!((20.0..35.0).contains(&per_second(answer)) && answer["fails_first"][0] == "jobs_fail", "{answer}");
+}

@@ -47,3 +47,24 @@ fn a_gateway_is_not_blamed_for_a_database_two_calls_away() {
     assert!(out.contains("Cause db was saturated"), "{out}");
     assert!(out.contains("job added its own load), so requests failed along"), "{out}");
 }
+
+#[test]
+fn a_needed_service_comes_before_an_optional_one_that_is_slow_at_the_same_time() {
+    let place = system(
+        "fault = [{ at = '2s', slow = { who = 'db', work = 3 } }, { at = '2s', slow = { who = 'ads', work = 20 } }]\n\
+         workload.pace.rate = '300/s'\n[config.services]\ndb = { cores = 4, workers = 100, time = '8ms' }\nads.time = '20ms'\n\
+         api = { workers = 90, calls = ['db', { to = 'ads', optional = true, timeout = '100ms' }] }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       db was saturated"), "{out}");
+}
+
+#[test]
+fn a_slow_service_is_named_if_its_caller_runs_out_of_memory() {
+    let place = system(
+        "fault = [{ at = '2s', slow = { who = 'pay', work = 15 } }]\n[config.services]\npay = { time = '50ms', workers = 500 }\n\
+         api = { blocking = false, memory = { limit = '56Mi' }, calls = ['pay'] }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("api ran out of memory") && out.contains("pay was slow"), "{out}");
+}

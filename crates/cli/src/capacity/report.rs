@@ -5,7 +5,7 @@ use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
 use crate::text;
 use faultlab_core::engine::Span;
-use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, Overload, PILES_UP, Side, Trial, Unit};
+use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
 use faultlab_report::graph::{Cause, Effect};
 use std::fmt::Write as _;
 use std::path::Path;
@@ -34,6 +34,10 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     };
     for (name, answer) in answers(findings) {
         paragraph(format!("{name}: {}", limit(answer, setting.unit)), details(findings, answer));
+    }
+    if findings.has_conflict() {
+        let reason = "What the second answer needs misses the objective when nothing fails.".to_owned();
+        paragraph("No value suits both".to_owned(), vec![reason]);
     }
     if let Some((overload, answer)) = &findings.recovery {
         let Overload { peak, lasts, watched, .. } = overload;
@@ -129,6 +133,7 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
         lines.extend(bottleneck(findings, trial));
         lines.extend(relief(trial, unit));
         lines.extend(few_requests(trial));
+        lines.extend(answer.unseen());
         lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }
     lines.extend(
@@ -174,6 +179,10 @@ fn missed(trial: &Trial) -> String {
         None if name == GIVES_UP => {
             let (queue, share) = trial.given_up().unwrap_or_default();
             format!("{queue} gives up {share} of its messages as dead letters")
+        }
+        None if name == JOBS_FAIL => {
+            let share = trial.failed_jobs().unwrap_or_default();
+            format!("{share} of the requests of batch jobs fail (a bound on `own_failures` would allow that)")
         }
         None => format!("{name} breaks"),
     };

@@ -1,9 +1,10 @@
 //! What the searches for one limit found.
 
-use super::question::{given_up, unmet};
+use super::question::{failed_jobs, given_up, unmet};
 use super::situation::FAILURES;
 use super::{Edge, Relief, Side};
-use crate::what_if::{PILES_UP, backlog, outcomes};
+use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes};
+use faultlab_check::Remark;
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_report::graph::Service;
@@ -24,8 +25,8 @@ pub struct Trial {
 }
 
 impl Trial {
-    /// The names of the bounds and properties in `[expect]` that it does not meet, then [`PILES_UP`] and
-    /// [`GIVES_UP`](super::GIVES_UP) if they apply.
+    /// The names of the bounds and properties in `[expect]` that it does not meet, then [`PILES_UP`],
+    /// [`GIVES_UP`](super::GIVES_UP) and [`JOBS_FAIL`](super::JOBS_FAIL) if they apply.
     pub fn unmet(&self) -> impl Iterator<Item = &str> {
         unmet(&self.report)
     }
@@ -38,6 +39,11 @@ impl Trial {
     /// The queue that gives up too many of its messages, and their share.
     pub fn given_up(&self) -> Option<(&str, Share)> {
         given_up(&self.report)
+    }
+
+    /// The share of the requests of batch jobs that failed, if that is too high.
+    pub fn failed_jobs(&self) -> Option<Share> {
+        failed_jobs(&self.report)
     }
 
     /// The service that limits the run, if the scenario is one of services. Only the runs that an [`Answer`] names as
@@ -178,6 +184,22 @@ impl Answer {
         let Edge::Between { holds, fails } = self.edge()? else { return None };
         let failed = self.0[0].trials.iter().filter(|trial| !trial.holds).map(|trial| trial.value);
         failed.filter(|value| (*value > holds) != (fails > holds)).min_by_key(|value| value.abs_diff(holds))
+    }
+
+    /// What fails at the limit although the objective does not see it, in sentences.
+    pub fn unseen(&self) -> Vec<String> {
+        let Some(held) = self.median().and_then(|(limit, search)| search.trial_at(limit)) else { return Vec::new() };
+        let stats = &held.report.stats;
+        let of_all = stats.success_rate().map_or(0, |share| u64::from(share.as_ppm()));
+        let is_starved =
+            |remark: &&Remark| remark.counts.get("lowest_success_ppm").is_some_and(|it| it * 20 < of_all * 19);
+        let endpoints = stats.remarks().iter().find(is_starved).map(|remark| {
+            format!("At the limit, endpoints fare unequally ({}). `endpoint_success_rate` bounds that.", remark.text)
+        });
+        let optional = self.failing().map_or(Vec::new(), |trial| failing_optional_calls(&trial.report));
+        let optional = (!optional.is_empty())
+            .then(|| format!("Just beyond the limit, optional calls fail, and do not count: {}.", optional.join(", ")));
+        endpoints.into_iter().chain(optional).collect()
     }
 
     /// The first run beyond the limit, or the file's own if no value meets the objective.

@@ -13,7 +13,7 @@ mod situation;
 
 pub use crate::what_if::PILES_UP;
 pub use answer::{Answer, Search, Trial};
-pub use question::{GIVES_UP, Overload};
+pub use question::{GIVES_UP, JOBS_FAIL, Overload};
 pub use relief::Relief;
 pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
@@ -80,6 +80,15 @@ impl Capacity {
             false if answers().any(Answer::is_unknown) => Verdict::Unknown,
             false => Verdict::Pass,
         }
+    }
+
+    /// Whether the limit with the faults is a value at which the system fails without them, although its limit there allows it.
+    pub fn has_conflict(&self) -> bool {
+        let Some(((needed, _), (limit, _))) = self.faulty.as_ref().and_then(Answer::median).zip(self.healthy.median())
+        else {
+            return false;
+        };
+        self.healthy.fails_again_at().is_some_and(|fails| (limit.min(needed)..=limit.max(needed)).contains(&fails))
     }
 
     /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file.
@@ -179,6 +188,10 @@ fn limits(
         return Ok((first, None));
     };
     searcher.explain(&mut worst, &questions[1 + place])?;
+    // The instances that a loss needs may be too many for a database on any other day.
+    if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
+        let _ = first.0[0].probe(limit, without_faults.attempt);
+    }
     relief::add(&mut worst, &subjects[place], setting);
     if subjects.len() > 1 {
         situation.lose(place)?;

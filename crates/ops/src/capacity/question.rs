@@ -3,7 +3,7 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, percentile_99};
+use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
@@ -19,6 +19,9 @@ const HALVINGS: usize = 4;
 
 /// Another part of every objective: that queues give up no more of their messages than requests may fail.
 pub const GIVES_UP: &str = "gives_up";
+
+/// And the same for the requests of batch jobs. A job that sheds its load would otherwise fit at any rate.
+pub const JOBS_FAIL: &str = "jobs_fail";
 
 /// Whether the condition held in a run. If there was none, the error has the reason why the scenario refuses the value, if it does.
 pub(super) type Attempt = std::result::Result<(bool, RunReport), Option<String>>;
@@ -107,7 +110,7 @@ fn search(seed: u64, &Question { start, guess, side, attempt }: &Question, step:
 
 impl Search {
     /// Whether the condition holds at a value.
-    fn probe(&mut self, value: u64, attempt: Try) -> std::result::Result<bool, Stop> {
+    pub(super) fn probe(&mut self, value: u64, attempt: Try) -> std::result::Result<bool, Stop> {
         if let Some(known) = self.trial_at(value) {
             return Ok(known.holds);
         }
@@ -148,23 +151,36 @@ impl Search {
 pub(super) fn unmet(run: &RunReport) -> impl Iterator<Item = &str> {
     let bounds = run.expectations.iter().filter(|bound| bound.status == Status::Unmet).map(|bound| &*bound.name);
     let properties = expected_properties(run).filter(|property| property.status == Status::Unmet);
-    let always = [(PILES_UP, backlog(run).is_some()), (GIVES_UP, given_up(run).is_some())];
+    let always = [
+        (PILES_UP, backlog(run).is_some()),
+        (GIVES_UP, given_up(run).is_some()),
+        (JOBS_FAIL, failed_jobs(run).is_some()),
+    ];
     let always = always.into_iter().filter(|(_, is_unmet)| *is_unmet).map(|(name, _)| name);
     bounds.chain(properties.map(|property| property.judged.claim.name)).chain(always)
 }
 
-/// A queue that gives up too many messages as dead letters, with their share. A file that bounds those itself has its own measure.
+/// A queue that gives up too many messages as dead letters, with their share.
 pub(super) fn given_up(run: &RunReport) -> Option<(&str, Share)> {
+    dead_letters(run).find_map(|(name, count)| Some((name, excess(run, "dead_letters", count)?)))
+}
+
+/// The share of the requests of batch jobs that failed, if that is too high. Jobs make few, so one or two failures say nothing.
+pub(super) fn failed_jobs(run: &RunReport) -> Option<Share> {
+    let count = own_requests(run);
+    excess(run, "own_failures", count).filter(|_| count.bad > 2)
+}
+
+/// The bad share of a count, if it is more than requests may fail. A file that bounds the counter itself has its own measure.
+fn excess(run: &RunReport, counter: &str, Count { all, bad }: Count) -> Option<Share> {
     let bound = |name: &str| run.expectations.iter().find(|bound| bound.name == name).map(|bound| bound.bound.limit);
     let allowed = match bound("success_rate") {
-        _ if bound("dead_letters").is_some() => return None,
+        _ if bound(counter).is_some() => return None,
         Some(Limit::Share(least)) => 1_000_000 - least.as_ppm(),
         _ => 10_000,
     };
-    dead_letters(run).find_map(|(name, Count { all, bad })| {
-        let share = (bad * 1_000_000).checked_div(all)? as u32;
-        (share > allowed).then_some((name, Share::from_ppm(share)))
-    })
+    let share = (bad.min(all) * 1_000_000).checked_div(all)? as u32;
+    (share > allowed).then_some(Share::from_ppm(share))
 }
 
 /// The properties that `[expect]` has asked for, by `settles_within` or `settle`.

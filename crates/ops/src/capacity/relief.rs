@@ -9,7 +9,7 @@ use super::search::rounded;
 use super::setting::{self, Setting, Unit};
 use crate::changes::{self, entries, get, merged};
 use crate::what_if::{Subject, key_of};
-use faultlab_core::engine::Share;
+use faultlab_core::engine::{Bytes, Share};
 use faultlab_core::sim::End;
 use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
 use faultlab_scenario::Document;
@@ -126,6 +126,7 @@ fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Sh
     let computing = busy_stretch(service, |slice| slice.computing).max(fullest.min(AMPLE));
     let all = [
         (computing, [own("cores"), own("cpu_limit")].concat()),
+        (used_up_if(total.oom_kills > 0), own("memory")),
         (fullest, if service.kind == Kind::Proxy { mesh_workers(subject) } else { own("workers") }),
         (rejects, own("limit")),
         (rejects, own("limit_per_caller")),
@@ -185,11 +186,15 @@ fn change(key: &str, value: &Value) -> String {
 /// Twice the value of a setting. Of a table, that is the field which says how much there is.
 fn twice(setting: &str, value: &Value) -> Option<Value> {
     if value.is_table() {
-        let field = ["size", "rate", "most", "workers"].into_iter().find(|field| value.get(field).is_some())?;
+        let field =
+            ["size", "rate", "most", "workers", "limit"].into_iter().find(|field| value.get(field).is_some())?;
         let doubled = Table::from_iter([(field.to_owned(), twice(field, &value[field])?)]);
         return Some(merged(Some(value), &doubled.into()));
     }
-    let (unit, number) = setting::number(setting, value)?;
+    let Some((unit, number)) = setting::number(setting, value) else {
+        let bytes: Bytes = value.as_str()?.parse().ok()?;
+        return Some(Bytes::new(bytes.count().checked_mul(2)?).to_string().into());
+    };
     let number = number.checked_mul(2)?;
     Some(match unit {
         Unit::Count => i64::try_from(number).ok()?.into(),

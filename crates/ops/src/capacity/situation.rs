@@ -44,6 +44,11 @@ impl Situation {
             changes.extend(spent_bursts(&file, &mut notes));
         }
         changes.extend(earlier_jobs(&file, &mut notes));
+        for (name, _) in file.services().filter(|(_, settings)| settings.contains_key("release")) {
+            notes.push(format!(
+                "The release of {name} is no fault, so all runs have it. It may be what sets the limit."
+            ));
+        }
         let mut places = Vec::new();
         if let Some(lost) = &options.lose {
             if pattern != SERVICES {

@@ -6,7 +6,7 @@ use super::loss::{Loss, Standards, chance, is_clearly_more, share};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
-use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outcomes};
+use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outcomes, own_requests};
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
@@ -139,6 +139,12 @@ impl Experiment {
     pub(super) fn usual_loss(&self) -> (Share, u64) {
         let total = self.standards.total(outcomes(&self.healthy));
         (share(total.bad, total.all), total.all)
+    }
+
+    /// The same for the requests of batch jobs.
+    pub(super) fn usual_job_loss(&self) -> (Share, u64) {
+        let Count { all, bad } = own_requests(&self.healthy);
+        (share(bad, all), all)
     }
 
     /// The same for each endpoint, and for the messages that each queue gives up.

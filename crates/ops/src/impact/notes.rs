@@ -2,8 +2,9 @@
 
 use super::{Loss, Ranking, Row, Scope};
 use crate::changes::{get, parsed};
+use crate::what_if::failing_optional_calls;
 use faultlab_core::engine::{Share, Span};
-use faultlab_report::graph::{Call, CallNumbers, Cause, Health, Kind, Phase};
+use faultlab_report::graph::{Cause, Health, Phase};
 use faultlab_report::words::short;
 use faultlab_scenario::RunReport;
 use toml::{Table, Value};
@@ -53,6 +54,14 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "Optional calls fail even without a fault, and no row counts that: {}.";
     note(failing_optional_calls(&experiment.healthy), text);
 
+    let jobs = subject.services().filter(|(_, settings)| settings.contains_key("load"));
+    let failed = match experiment.usual_job_loss().0.as_ppm() / 10_000 {
+        0 => String::new(),
+        percent => format!(" Even without a fault, {percent}% of them fail."),
+    };
+    let text = format!("No row counts the requests of the `load` of {{}}.{failed}");
+    note(jobs.map(|(name, _)| name.to_owned()).collect(), &text);
+
     let has_lasting = ranking.rows.iter().chain(&ranking.events).flat_map(Row::losses).any(Loss::is_lasting);
     let text = "No recovery means none within {} after the fault. A longer --for watches longer.";
     note(Vec::from_iter(has_lasting.then(|| short(ranking.watched))), text);
@@ -91,17 +100,4 @@ fn strain(healthy: &RunReport) -> Option<&str> {
     let is_full = |phase: &Phase| matches!(phase.health, Health::Saturated | Health::PoolExhausted);
     let is_strained = |cause: &&Cause| cause.phases.iter().any(|phase| is_full(phase) && is_long(phase));
     graph.causes.iter().find(is_strained).map(|cause| &*cause.text)
-}
-
-/// The optional calls of which more than a tenth get no answer, in words.
-fn failing_optional_calls(healthy: &RunReport) -> Vec<String> {
-    let Some(graph) = healthy.graph() else { return Vec::new() };
-    let words = |call: &Call| {
-        let [from, to] = [call.from, call.to].map(|node| &graph.nodes[node]);
-        let numbers = CallNumbers::over(&call.slices);
-        let answered = numbers.requests.saturating_sub(numbers.failed_requests);
-        let percent = numbers.calls.saturating_sub(answered + numbers.failed_calls) * 100 / numbers.calls.max(1);
-        (percent > 10 && from.kind != Kind::Queue).then(|| format!("{percent}% from {} to {}", from.name, to.name))
-    };
-    graph.calls.iter().filter_map(words).collect()
 }

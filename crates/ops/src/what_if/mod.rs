@@ -5,15 +5,16 @@
 mod normal;
 mod notes;
 mod places;
+mod results;
 mod scaled;
 
 pub(super) use normal::{Count, Normal, counts, percentile_99};
+pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests};
 
 use crate::changes::{self, get};
 use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{Rate, Span};
-use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
 use std::fmt;
 use toml::{Table, Value};
@@ -162,28 +163,6 @@ fn complete(scenario: &dyn AnyScenario) -> Table {
         }
     }
     file
-}
-
-/// What became of the requests and messages of a run.
-pub(super) fn outcomes(run: &RunReport) -> &Outcomes {
-    static NONE: Outcomes =
-        Outcomes { endpoints: Vec::new(), queues: Vec::new(), oldest: Vec::new(), piling_queue: None };
-    // A run that was stopped has none.
-    run.stats.attached().unwrap_or(&NONE)
-}
-
-/// The queues of a run, each with its messages that have ended. The dead letters are bad.
-pub(super) fn dead_letters(run: &RunReport) -> impl Iterator<Item = (&str, Count)> {
-    outcomes(run).queues.iter().map(|(name, series)| {
-        let bad: u64 = series.bins().iter().map(|bin| bin.failed).sum();
-        let consumed: u64 = series.bins().iter().map(|bin| bin.latency.count()).sum();
-        (name.as_str(), Count { all: bad + consumed, bad })
-    })
-}
-
-/// What piles up at the end of a run, in words.
-pub(super) fn backlog(run: &RunReport) -> Option<&str> {
-    run.stats.remarks().iter().find(|remark| remark.counts.contains_key(PILES_UP)).map(|remark| &*remark.text)
 }
 
 /// The key of a service's setting, as a change names it.

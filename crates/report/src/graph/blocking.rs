@@ -28,6 +28,23 @@ pub(super) fn is_chronic(graph: &CallGraph, service: usize) -> bool {
     troubled * 3 >= graph.slices() && (0..graph.nodes.len()).any(waits)
 }
 
+/// Whether a caller runs out of memory as soon as a service is slow. That ends its calls, so the trouble seems brief.
+pub(super) fn fills_memory(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+    let is_killed = |caller: &usize| {
+        let first = graph.nodes[*caller].slices.iter().position(|numbers| numbers.oom_kills > 0);
+        first.is_some_and(|slice| (slices.start..=slices.end).contains(&slice))
+    };
+    (0..graph.nodes.len()).filter(is_killed).any(|caller| awaited(graph, caller).contains(&service))
+}
+
+/// So many failures, but fewer in proportion if the last caller on a path waits longer for another service.
+pub(super) fn part_of(failures: u64, graph: &CallGraph, path: &[usize], slices: &Range<usize>) -> u64 {
+    let [.., caller, service] = *path else { return failures };
+    let waited = |node: usize| u128::from(Numbers::over(&graph.nodes[node].slices[slices.clone()]).waited.as_nanos());
+    let longest = graph.calls.iter().filter(|call| call.from == caller).map(|call| waited(call.to)).max().unwrap_or(0);
+    (u128::from(failures) * waited(service)).checked_div(longest).map_or(failures, |part| part.max(1) as u64)
+}
+
 fn holds_up(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
     let node = &graph.nodes[service];
     slices.clone().filter(|slice| node.health[*slice].holds_up(&node.slices[*slice])).count() * 2 > slices.len()

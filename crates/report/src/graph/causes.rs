@@ -154,6 +154,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let troubled = length(&node.health, health, &slices);
     let is_fault = health.is_absence();
     let lasts = is_fault
+        || health.delays() && blocking::fills_memory(graph, service, &slices)
         || is_chronic && health.delays()
         || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
     if users.errors.sum() == 0 && !lasts {
@@ -193,7 +194,9 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     // Or until a caller on the way gives up, is stopped, or is so full of waiting requests that it turns others down.
     let given_up = |node: &usize| {
         let numbers = Numbers::over(&graph.nodes[*node].slices[window.clone()]);
-        let is_victim = blocked.contains(node) || graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
+        let is_victim = blocked.contains(node)
+            || graph.nodes[*node].health[window.clone()].contains(&Health::Affected)
+            || numbers.oom_kills > 0;
         let errors = numbers.errors;
         // What fails behind an optional call does not reach users.
         u64::from(is_victim && failing_path(*node).0 > 0)
@@ -206,6 +209,9 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Failed, failed.max(timed_out), failing);
     }
     if timed_out > 0 {
+        // Callers that do without its answers bound their wait for it.
+        let is_optional = failing.is_empty() && own.errors.sum() > 0;
+        let timed_out = if is_optional { blocking::part_of(timed_out, graph, &waiting, &slices) } else { timed_out };
         // A short burst that fails none of its own requests often follows the trouble of another. It is named only if that is all.
         return episode(Effect::Failed, if lasts { timed_out } else { 1 }, waiting);
     }

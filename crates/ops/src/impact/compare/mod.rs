@@ -5,7 +5,7 @@ mod renames;
 mod suspects;
 
 use super::experiment::Experiment;
-use super::loss::{is_clearly_more, share};
+use super::loss::{is_clearly_more, is_notably_more, share};
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::changes::get;
 use crate::what_if::Subject;
@@ -185,6 +185,9 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
         let usual = if is_queue { before.0 } else { before.0.max(share(2, before.1)) };
         is_clearly_more(now, (usual, before.1)).then(|| format!("{what}, and before it was {}", percent(before)))
     });
+    let [now, before] = [new, old].map(Experiment::usual_job_loss);
+    let of_jobs = is_notably_more(now, before, 4)
+        .then(|| format!("{} of the requests of batch jobs fail, and before it was {}", percent(now), percent(before)));
     // Consumers that were nearly at their limit before may seem to reach it by chance.
     let is_slower = |queue: &str, former: &str| {
         let before = old.standards.0.get(former).map_or(Span::ZERO, |standard| standard.slow_after);
@@ -197,7 +200,7 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
     });
     Some(format!(
         "{}.{}",
-        more.or(more_of_one).or(strained).or_else(|| new.newly_missed(old))?,
+        more.or(more_of_one).or(of_jobs).or(strained).or_else(|| new.newly_missed(old))?,
         cause.unwrap_or_default()
     ))
 }
