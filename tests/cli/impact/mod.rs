@@ -440,3 +440,16 @@ fn a_maximum_that_would_exhaust_a_database_does_not_distort_the_demand() {
     );
     assert_eq!(row(&impact(&place, &["--no-files", "--cures", "0"]), "work")["instances"], 3);
 }
+
+#[test]
+fn a_cure_is_tried_against_the_failures_that_cost_nothing_before() {
+    let place = system(
+        "workload = { pace.rate = '40/s', call.timeout = '2s' }\nexpect.latency_p99 = '<= 800ms'\n\
+         config.calls = { timeout = '300ms', retries = 1, retry_elsewhere = true }\n[config.services]\n\
+         web = { instances = 3, workers = 60, calls = ['cat'] }\ncat = { instances = 2, workers = 50, calls = ['pg/read'] }\n\
+         pg = { instances = 3, database = { failover = '3s', reads = ['read'] }, endpoints.read = {} }",
+    );
+    // A client that waits 200 ms gives up before web has retried.
+    let out = place.run(&["impact", "s.toml", "--no-files", "--cures", "1"]).out;
+    assert!(out.contains("✗ a timeout (each attempt gets 200ms): it helps here, but if cat-1 is cut off"), "{out}");
+}

@@ -79,11 +79,12 @@ fn cures(out: &mut String, row: &Row) {
     let _ = writeln!(out, "\n{}", styled(BOLD, &words::failure(row)));
     for (number, tried) in row.helpful().enumerate() {
         let cure = &tried.cure;
+        let name = if number == 0 { cure.name.to_owned() } else { words::with_timeout(cure) };
         let _ = writeln!(
             out,
             "  {} {}",
             styled(GOOD, "✓"),
-            wrapped(&format!("{}: {}", cure.name, words::effect(row, tried)), "    ")
+            wrapped(&format!("{name}: {}", words::effect(row, tried)), "    ")
         );
         if number > 0 {
             continue;

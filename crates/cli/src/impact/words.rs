@@ -2,7 +2,7 @@
 
 use crate::numbers::{count, short, thousands};
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Target, Tried};
+use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Target, Tried};
 
 /// Stands before a number that rests on a guess.
 pub(super) const GUESSED: &str = "~";
@@ -175,9 +175,14 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
 pub(super) fn harmful(row: &Row) -> impl Iterator<Item = String> {
     let refused = row.cures.iter().filter(|tried| !tried.helps);
     refused.filter_map(|tried| {
-        let timeout = tried.cure.timeout().map(|time| format!(" (each attempt gets {time})")).unwrap_or_default();
-        Some(format!("{}{timeout}: it helps here, but {}", tried.cure.name, harm(tried.harm.as_ref()?)))
+        Some(format!("{}: it helps here, but {}", with_timeout(&tried.cure), harm(tried.harm.as_ref()?)))
     })
+}
+
+/// The name of a cure whose lines are not shown. Most also set a timeout, which their names do not tell.
+pub(super) fn with_timeout(cure: &Cure) -> String {
+    let timeout = cure.timeout().map(|time| format!(" (each attempt gets {time})")).unwrap_or_default();
+    format!("{}{timeout}", cure.name)
 }
 
 /// The cures that did not help, by name.

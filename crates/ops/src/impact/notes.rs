@@ -1,5 +1,6 @@
 //! Where a ranking says less than it seems to.
 
+use super::runner::NEIGHBOURS;
 use super::{Loss, Ranking, Row, Scope};
 use crate::changes::{get, parsed};
 use crate::what_if::failing_optional_calls;
@@ -78,6 +79,15 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
     let text = "The failover of {} takes longer than a fault lasts, so after a crash or a cut the primary is back before a replica takes over. A longer --for changes that.";
     note(late.map(|(name, _)| name.to_owned()).collect(), text);
+
+    let has_cures = ranking.rows.iter().flat_map(Row::helpful).any(|tried| !tried.cure.is_harmless());
+    let text = "Only the first cure of a row is tried against other failures, and against at most {}. After you paste one, --against your old file compares them all.";
+    note(Vec::from_iter(has_cures.then(|| NEIGHBOURS.to_string())), text);
+
+    let has_machines_only =
+        subject.count("machines").is_some() && get(&subject.written, &["config", "zones"]).is_none();
+    let text = "The file has `machines` and no {}, so the loss of a zone is not tried.";
+    note(Vec::from_iter(has_machines_only.then(|| "`zones`".to_owned())), text);
 
     for scope in [Scope::Zone, Scope::Machine] {
         let count = experiment.subject.count(&format!("{}s", scope.name())).filter(|count| *count > 1).unwrap_or(0);

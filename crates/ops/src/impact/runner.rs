@@ -4,10 +4,13 @@ use super::experiment::Experiment;
 use super::loss::{NOTABLE, is_clearly_more};
 use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, manifests, targets};
 use crate::{Control, Result};
+use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
 
 /// Against how many failures of other rows a cure is tried, at most.
-const NEIGHBOURS: usize = 40;
+pub(super) const NEIGHBOURS: usize = 40;
+
+const NEARLY_ALL: Share = Share::from_ppm(900_000);
 
 /// Makes runs, and counts them.
 pub(super) struct Runner<'r, 'c> {
@@ -137,8 +140,10 @@ impl<'r, 'c> Runner<'r, 'c> {
                 }
             }
         }
-        // Zones and machines are much alike, so they are the first to be left out.
-        neighbours.order_by_key(|(target, .., strains)| (!strains, target.scope.is_place()));
+        // Zones and machines are much alike, so they are the first to be left out. Then come the failures that can hardly cost more.
+        neighbours.order_by_key(|(target, fault, before, strains)| {
+            (!strains, target.scope.is_place(), before.of_all >= NEARLY_ALL, *fault == Fault::Errors)
+        });
         neighbours.truncate(NEIGHBOURS);
         let in_system = |(target, fault, before, _)| Some((moved(system, target, fault)?, fault, before));
         let neighbours: Vec<(Target, Fault, &Loss)> = neighbours.into_iter().filter_map(in_system).collect();

@@ -134,7 +134,7 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
 fn slowdown(slices: &[Numbers]) -> Option<u64> {
     let last = slices.iter().rposition(|slice| slice.slowdown().is_some())?;
     let first = slices.iter().position(|slice| slice.worked == 0 || slice.slowdown().is_some())?;
-    let slow = slices.get(first + 1..last)?;
+    let slow = slices.get(first + 1..last).filter(|slow| slow.len() > 1)?;
     Numbers::over(slow).slowdown()
 }
 
