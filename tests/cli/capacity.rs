@@ -331,3 +331,19 @@ fn a_batch_job_that_sheds_its_load_does_not_fit() {
     let answer = &capacity(&text, &["--seeds", "1", "--vary", "job.load.rate"])["without_faults"];
     assert!((20.0..35.0).contains(&per_second(answer)) && answer["fails_first"][0] == "jobs_fail", "{answer}");
 }
+
+#[test]
+fn a_curve_is_followed_to_its_peak_although_the_run_is_shorter() {
+    let text = EVEN.replace("[workload]", "[workload]\ncurve = { '0s' = '2/s', '100s' = '40/s', '120s' = '2/s' }");
+    let answer = &capacity(&text.replace(r#"rate = "6/s", "#, ""), &["--seeds", "1"])["without_faults"];
+    assert!((19.0..23.0).contains(&per_second(answer)), "{answer}");
+}
+
+#[test]
+fn consumers_must_keep_up_with_the_mean_of_a_curve_that_ends_quietly() {
+    // Nearly 3,000 messages come in a minute, and an instance does 600.
+    let text = "title = 's'\npattern = 'services'\nduration = '60s'\nexpect.success_rate = '>= 99%'\n\
+        workload.curve = { '0s' = '100/s', '20s' = '100/s', '35s' = '2/s' }\n[config]\nqueues.jobs.consumer = 'work'\n\
+        services = { web.calls = ['jobs'], work = { instances = 9, workers = 1, time = '100ms' } }";
+    assert_eq!(capacity(text, &["--seeds", "1", "--vary", "work.instances"])["without_faults"]["limit"], 5);
+}

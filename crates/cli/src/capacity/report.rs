@@ -4,9 +4,9 @@ use crate::layout::{FACT, fact, one_line, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
 use crate::text;
-use faultlab_core::engine::Span;
+use faultlab_core::engine::{Share, Span};
 use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
-use faultlab_report::graph::{Cause, Effect};
+use faultlab_report::graph::{Cause, Effect, Numbers};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -43,7 +43,12 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
         let Overload { peak, lasts, watched, .. } = overload;
         let method =
             format!("Without faults, the load was {peak} for {lasts}, and the system had {watched} to recover.");
-        let lines = [spread(answer, Unit::Millihertz), cut_short(answer, Unit::Millihertz), Some(method)];
+        let lines = [
+            spread(answer, Unit::Millihertz),
+            cut_short(answer, Unit::Millihertz),
+            Some(method),
+            lost_messages(answer),
+        ];
         let lines = lines.into_iter().flatten().collect();
         paragraph(format!("After an overload: {}", recovery(answer)), lines);
     }
@@ -81,10 +86,17 @@ fn recovery(answer: &Answer) -> String {
             format!("it recovers as soon as the load is back at {}", Unit::Millihertz.show(rate))
         }
         (None, Some(Edge::Never(rate))) if !answer.is_unknown() => {
-            format!("it does not recover, not even at {}", Unit::Millihertz.show(rate))
+            format!("it does not recover in time, not even at {}", Unit::Millihertz.show(rate))
         }
         _ => "unknown, because the run was stopped before its end".to_owned(),
     }
+}
+
+/// A queue that runs out of memory is rid of its backlog, which looks like a quick recovery.
+fn lost_messages(answer: &Answer) -> Option<String> {
+    let remarks = answer.searches()[0].trials.first()?.report.stats.remarks();
+    let lost = remarks.iter().find_map(|remark| remark.counts.get("lost")).filter(|lost| **lost > 0)?;
+    Some(format!("The overload made queues lose {}.", count(*lost, "message")))
 }
 
 /// How far the seeds agree.
@@ -127,10 +139,12 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     if let Some(best) = answer.best_failure() {
         lines.push(format!("It comes nearest at {}, where {}.", unit.show(best.value), missed(best)));
         lines.extend(reason(findings, best));
+        lines.extend(imbalance(best));
         lines.extend(relief(best, unit));
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
         lines.extend(bottleneck(findings, trial));
+        lines.extend(imbalance(trial));
         lines.extend(relief(trial, unit));
         lines.extend(few_requests(trial));
         lines.extend(answer.unseen());
@@ -141,6 +155,19 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
+}
+
+/// More instances do not help a service whose load goes to few of them.
+fn imbalance(trial: &Trial) -> Option<String> {
+    let service = trial.bottleneck()?;
+    let sum = |share: fn(&Numbers) -> Share| service.slices.iter().map(|it| u64::from(share(it).as_ppm())).sum::<u64>();
+    let [fullest, mean] =
+        [sum(|it| it.fullest), sum(|it| it.occupied)].map(|sum| sum / service.slices.len().max(1) as u64 / 10_000);
+    (fullest >= 70 && fullest * 10 >= mean * 19).then(|| {
+        format!(
+            "Its fullest instance is {fullest}% in use, and the average one {mean}%. Check how requests are spread."
+        )
+    })
 }
 
 /// What further runs have shown about the bottleneck.

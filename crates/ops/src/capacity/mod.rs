@@ -207,7 +207,7 @@ fn check_objective(file: &str, written: &RunReport) -> Result<()> {
         return Err(Error::input(format!("{file} has no objective, so it has no capacity"), help));
     }
     if written.end == End::EventLimit {
-        let help = "shorten its duration, or raise the limit: --set limits.events=100000000";
+        let help = "shorten its duration, ask for a steady --rate in place of a long curve, or raise the limit: --set limits.events=100000000";
         return Err(Error::input(format!("{file}: the run reaches its limit of events"), help));
     }
     Ok(())

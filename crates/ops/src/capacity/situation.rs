@@ -44,6 +44,9 @@ impl Situation {
             changes.extend(spent_bursts(&file, &mut notes));
         }
         changes.extend(earlier_jobs(&file, &mut notes));
+        if options.rate.is_none() {
+            changes.extend(whole_curve(&file, &mut notes));
+        }
         for (name, _) in file.services().filter(|(_, settings)| settings.contains_key("release")) {
             notes.push(format!(
                 "The release of {name} is no fault, so all runs have it. It may be what sets the limit."
@@ -229,6 +232,20 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
         None => file.with(&setup)?.unlike_places(kind),
     };
     Ok((setup, numbers.iter().map(|number| (format!("{kind} {number}"), format!("{{ {kind} = {number} }}"))).collect()))
+}
+
+/// The change that lets a run last as long as its curve, if it would end before the peak does.
+fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
+    let duration: Span = parsed(&file.complete, &["duration"])?;
+    let curve = file.curve();
+    let end = curve.iter().map(|(time, _)| *time).max().filter(|end| *end > duration)?;
+    let (peak_ends, _) = curve.into_iter().max_by_key(|(time, rate)| (*rate, *time))?;
+    if peak_ends < duration {
+        notes.push(format!("The curve goes on until {end}, and runs see only its first {duration}."));
+        return None;
+    }
+    notes.push(format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."));
+    Some(format!("duration={end}"))
 }
 
 /// The changes that make each batch job begin at once if the run would end before it has done much.

@@ -46,9 +46,9 @@ pub(crate) struct Nodes {
 }
 
 impl Nodes {
-    /// Watches a graph.
-    pub(crate) fn new(topology: &Topology) -> Self {
-        let mut nodes = Self { tally: Tally::new(topology), ..Self::default() };
+    /// Watches a graph, whose load may follow a curve.
+    pub(crate) fn new(topology: &Topology, has_curve: bool) -> Self {
+        let mut nodes = Self { tally: Tally::new(topology), piles: Piles::new(has_curve), ..Self::default() };
         for same in topology.tables().chunk_by(|one, other| std::ptr::eq(one.1, other.1)) {
             nodes.service_of.resize(same[0].0.index() + same.len(), nodes.services.len());
             nodes.services.push(same[0].1.clone());

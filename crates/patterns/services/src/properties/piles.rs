@@ -41,6 +41,8 @@ pub(super) struct Pile {
 pub(super) struct Piles {
     now: Vec<Level>,
     at_marks: Vec<Vec<Level>>,
+    /// Whether the load follows a curve.
+    has_curve: bool,
 }
 
 fn mark(world: &World<Msg>, index: usize) -> Time {
@@ -53,6 +55,10 @@ fn redelivery(world: &World<Msg>, node: NodeId) -> Option<Span> {
 }
 
 impl Piles {
+    pub(super) fn new(has_curve: bool) -> Self {
+        Self { has_curve, ..Self::default() }
+    }
+
     /// An instance has taken a step.
     #[inline]
     pub(super) fn step(&mut self, world: &World<Msg>, node: NodeId, instance: &Instance, has_request: bool) {
@@ -91,7 +97,9 @@ impl Piles {
             // What a late fault has left may be on its way down.
             let lately = nine_tenths[node.index()];
             let drains = is_disturbed_late && waiting + (came - lately.came).isqrt() < lately.waiting;
-            world.is_up(*node) && was_empty < mark(world, 1) && is_long && has_grown && !drains
+            // A curve may end in a quiet time. What that does not work off would be there when the next peak comes.
+            let is_left = self.has_curve && scatter == 0 && waiting * 50 > came;
+            world.is_up(*node) && was_empty < mark(world, 1) && is_long && (has_grown || is_left) && !drains
         };
         let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
         let Level { waiting, was_empty, .. } = self.now[node.index()];
