@@ -453,3 +453,15 @@ fn a_cure_is_tried_against_the_failures_that_cost_nothing_before() {
     let out = place.run(&["impact", "s.toml", "--no-files", "--cures", "1"]).out;
     assert!(out.contains("✗ a timeout (each attempt gets 200ms): it helps here, but if cat-1 is cut off"), "{out}");
 }
+
+#[test]
+fn a_cache_hides_as_much_of_an_outage_as_the_ages_of_its_answers_allow() {
+    let place = system(
+        "workload = { pace.rate = '300/s', keys = 150 }\n[config.services]\nweb = { cache = '20s', calls = ['flags'] }\nflags = {}",
+    );
+    let out = place.run(&["impact", "s.toml", "--no-files", "--cures", "0"]).out;
+    let row = out.lines().find_map(|line| line.strip_prefix("flags (only instance)")).unwrap();
+    let errors: u32 = row.split_whitespace().nth(1).unwrap().trim_end_matches('%').parse().unwrap();
+    // Half of the answers expire within ten seconds, so on average a quarter is missing.
+    assert!((20..=33).contains(&errors), "{out}");
+}

@@ -83,7 +83,9 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
             cures.push(with_calls("a breaker", &[("breaker", 5.into())]));
             cures.push(more_deliveries(experiment, loss));
             cures.extend(redundancy(file, target, elsewhere, patient));
-            cures.extend(optional(file, target, timeout));
+            // A caller that can do without the answer has no reason to wait longer than it does now.
+            let brief = present_timeout(file, target).map_or(attempt, |present| present.min(attempt));
+            cures.extend(optional(file, target, ("timeout", brief.to_string().into())));
             cures
         }
     };

@@ -5,7 +5,7 @@
 
 use super::experiment::duration;
 use crate::Result;
-use crate::changes::{get, merged, parsed};
+use crate::changes::{get, parsed};
 use crate::what_if::{Subject, key_of};
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Span};
@@ -38,11 +38,10 @@ impl Steady {
                 ));
             }
             if let Some(ttl) = parsed::<Span>(settings, &["cache", "ttl"]).filter(|ttl| *ttl > lasts / 2) {
-                let jitter = Table::from_iter([("jitter".to_owned(), "100%".into())]).into();
-                changes.push(format!("{}={}", key_of(name, "cache"), merged(settings.get("cache"), &jitter)));
+                changes.push(format!("{}=true", key_of(name, "aged_cache")));
                 notes.push(format!(
-                    "The cache of {name} keeps answers for {ttl}, and here they expire at different times. It hides a short failure \
-                     of what {name} calls. A longer --for costs more."
+                    "The cache of {name} keeps answers for {ttl}, and here they have random ages. It hides a short failure of what \
+                     {name} calls. With few keys, chance decides how much. A --for well above {ttl} shows all of it."
                 ));
             }
         }

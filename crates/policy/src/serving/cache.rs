@@ -154,6 +154,16 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
         self.fetches.remove(key).unwrap_or_default()
     }
 
+    /// Lets an entry expire earlier by this time, as if it were so much older.
+    pub fn age(&mut self, key: &K, by: Span) {
+        let Some(entry) = self.entries.get_mut(key) else { return };
+        self.ends.remove(&(entry.ends, key.clone()));
+        for time in [&mut entry.fresh_until, &mut entry.ends] {
+            *time = LocalTime::default() + Span::from_nanos(time.as_nanos().saturating_sub(by.as_nanos()));
+        }
+        self.ends.insert((entry.ends, key.clone()));
+    }
+
     /// Forgets an entry, because it has changed. A fetch under way goes on.
     pub fn forget(&mut self, key: &K) {
         if let Some((key, entry)) = self.entries.remove_entry(key) {

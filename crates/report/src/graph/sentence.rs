@@ -56,7 +56,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     let to =
         if phase.slices.end == graph.slices() { "the end".into() } else { seconds(graph.start_of(phase.slices.end)) };
     let often = if phase.is_intermittent { " at times" } else { "" };
-    let mut notes = notes(phase.health, slices, &numbers);
+    let mut notes = notes(graph, phase.health, slices, &numbers);
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
@@ -75,7 +75,7 @@ fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterato
     (USERS + 1..graph.nodes.len()).filter(is_job).filter(has_sent).map(|job| graph.nodes[job].name.as_str())
 }
 
-fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
+fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     let mut notes = Vec::new();
     // In the slice in which a fault begins or ends, an instance counts as both serving and out.
     let middle = &slices[slices.len() / 2];
@@ -96,8 +96,8 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
             ));
         }
     }
-    if let (Health::Saturated | Health::Slow, Some(times)) = (health, slowdown(slices)) {
-        notes.push(format!("its work took about {times} times as long"));
+    if let (Health::Saturated | Health::Slow, Some(how)) = (health, slowdown(graph, slices)) {
+        notes.push(format!("its work took {how}"));
     }
     if health == Health::Slow && lacks_connections(numbers) {
         notes.push("its callers' pools were exhausted".to_owned());
@@ -131,11 +131,15 @@ fn notes(health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
 }
 
 /// The slowdown between the first slow slice and the last. These two are left out, since a service may be fast in a part of them.
-fn slowdown(slices: &[Numbers]) -> Option<u64> {
+fn slowdown(graph: &CallGraph, slices: &[Numbers]) -> Option<String> {
     let last = slices.iter().rposition(|slice| slice.slowdown().is_some())?;
     let first = slices.iter().position(|slice| slice.worked == 0 || slice.slowdown().is_some())?;
-    let slow = slices.get(first + 1..last).filter(|slow| slow.len() > 1)?;
-    Numbers::over(slow).slowdown()
+    let slow = slices.get(first + 1..last)?;
+    let numbers = Numbers::over(slow);
+    let times = numbers.slowdown()?;
+    // Work that is not done yet makes the rest seem slower, so the stretch must be several times as long as one request.
+    let is_exact = slow.len() >= graph.slices_in((numbers.work / numbers.worked).times(4));
+    Some(if is_exact { format!("about {times} times as long") } else { "far longer than usual".to_owned() })
 }
 
 fn percent(part: u64, whole: u64) -> String {

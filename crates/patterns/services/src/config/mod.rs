@@ -149,6 +149,9 @@ faultlab_kit::settings! {
         /// no calls.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub cache: Option<Brief<Cache>>,
+        /// Whether the first answer that its `cache` keeps for a key has a random age, as after a long time in service: false.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub aged_cache: Option<bool>,
         /// How many requests each instance accepts, as in "100/s" or { rate = "100/s", burst = 10 }.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub limit: Option<Brief<Limit>>,
@@ -249,6 +252,7 @@ impl Service {
             cancellable: true,
             weights: Vec::new(),
             cache: None,
+            aged_cache: None,
             limit: None,
             limit_per_caller: None,
             connections: None,

@@ -7,6 +7,7 @@ use super::super::slab::SlabKey;
 use super::super::{CACHE_HITS, CACHE_MISSES};
 use super::{Instance, Job};
 use faultlab_core::actor::Context;
+use faultlab_core::engine::Span;
 use faultlab_policy::serving::{Cache, Found};
 
 /// The answers, by endpoint and key.
@@ -14,19 +15,37 @@ use faultlab_policy::serving::{Cache, Found};
 pub struct Answers {
     cache: Cache<(u32, u32), (), SlabKey>,
     one_flight: bool,
+    /// The greatest age that the first answer for a key gets.
+    most_age: Span,
 }
 
 impl Answers {
     /// An empty cache with the settings of a scenario file.
     pub fn new(table: &Table) -> Self {
         let cache = Cache::new(table.entries as usize, table.ttl).with_jitter(table.jitter).with_stale(table.stale);
-        Self { cache, one_flight: table.one_flight }
+        Self { cache, one_flight: table.one_flight, most_age: Span::ZERO }
+    }
+
+    /// The same, in which the first answer for each key has a random age of up to this time.
+    pub(crate) fn aged(self, most_age: Span) -> Self {
+        Self { most_age, ..self }
     }
 
     /// The same after a restart.
     pub(super) fn emptied(mut self) -> Self {
         self.cache.clear();
         self
+    }
+
+    /// Keeps an answer, and returns the requests that wait for it.
+    fn keep(&mut self, key: (u32, u32), ctx: &mut Context<Msg>) -> Vec<SlabKey> {
+        let known = self.cache.len();
+        let waiting = self.cache.fetched(ctx.steady(), key, Some(()), ctx);
+        // Expired entries stay, so only a new key makes them more. Later on, all answers from before the run would have expired.
+        if self.cache.len() > known && ctx.steady().as_nanos() < self.most_age.as_nanos() {
+            self.cache.age(&key, Span::from_nanos(ctx.choose(self.most_age.as_nanos())));
+        }
+        waiting
     }
 }
 
@@ -74,10 +93,9 @@ impl Instance {
     /// A request that fetched an answer has ended: those that waited for it end with it.
     pub(super) fn fetched(&mut self, job: &Job, status: Status, ctx: &mut Context<Msg>) {
         let Some(answers) = &mut self.answers else { return };
-        let now = ctx.steady();
         let key = (job.asked.endpoint, job.asked.key);
         let waiting = match status {
-            Status::Ok => answers.cache.fetched(now, key, Some(()), ctx),
+            Status::Ok => answers.keep(key, ctx),
             _ => answers.cache.failed(&key),
         };
         for id in waiting {

@@ -49,7 +49,10 @@ impl Topology<'_> {
         if table.drop_late {
             queue = queue.dropping_late(way_back(table));
         }
-        let answers = table.cache.as_ref().map(|cache| Answers::new(&cache.0));
+        let answers = table.cache.as_ref().map(|cache| {
+            let most_age = if table.aged_cache == Some(true) { cache.0.ttl } else { Span::ZERO };
+            Answers::new(&cache.0).aged(most_age)
+        });
         let admission = Admission::for_service(table, self.config.bug);
         let options =
             Options { service, place, keys: self.load.keys, one_of: ways.one_of, forks: ways.forks, ..options(table) };

@@ -22,6 +22,9 @@ impl Found<'_> {
             let message = "`startup_work` keeps the cores busy, and this service has no `cores`";
             self.at(&at("startup_work"), message, "add `cores`, such as cores = 2");
         }
+        if table.aged_cache == Some(true) && table.cache.is_none() {
+            self.at(&at("aged_cache"), "this service has no `cache`", "add one, such as cache = \"60s\"");
+        }
         if let Some(warmup) = table.warmup.filter(|warmup| warmup.0.lasts.is_zero() || warmup.0.slow < 2) {
             let message = format!("{} times as long for {} is no warm-up", warmup.0.slow, warmup.0.lasts);
             self.at(&at("warmup"), message, "choose a `slow` of at least 2 and a `lasts` above 0s");
