@@ -347,3 +347,27 @@ fn consumers_must_keep_up_with_the_mean_of_a_curve_that_ends_quietly() {
         services = { web.calls = ['jobs'], work = { instances = 9, workers = 1, time = '100ms' } }";
     assert_eq!(capacity(text, &["--seeds", "1", "--vary", "work.instances"])["without_faults"]["limit"], 5);
 }
+
+#[test]
+fn callers_know_of_a_lost_gateway_too() {
+    let services = "api = { instances = 3, cores = 1, time = '50ms', calls = ['db'] }\ndb.instances = 3";
+    let text = EVEN.replace(r#"api = { workers = 1, time = "50ms" }"#, services);
+    let answer = &capacity(&text, &["--seeds", "1", "--lose", "zone", "--set", "config.mesh=gateway"])["with_faults"];
+    assert!((38.0..42.0).contains(&per_second(answer)), "{answer}");
+}
+
+#[test]
+fn the_instances_that_a_lost_zone_needs_may_be_too_many_for_a_database() {
+    // Three are needed, so five with a zone lost, and the database accepts four.
+    let services =
+        "api = { cores = 1, time = '50ms', calls = ['db'] }\ndb = { instances = 2, database = {}, connections = 40 }";
+    let place = Place::with(&[("s.toml", &EVEN.replace(r#"api = { workers = 1, time = "50ms" }"#, services))]);
+    for (instances, rate, has_conflict) in [(3, "50/s", true), (6, "50/s", true), (3, "30/s", false)] {
+        let line = format!(
+            "capacity s.toml --no-files --seeds 1 --lose zone --vary api.instances --rate {rate} \
+             --set config.services.api.instances={instances}"
+        );
+        let out = place.run(&Vec::from_iter(line.split(' '))).out;
+        assert_eq!(out.contains("No value suits both"), has_conflict, "{out}");
+    }
+}

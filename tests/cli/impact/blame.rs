@@ -65,6 +65,18 @@ fn a_slow_service_is_named_if_its_caller_runs_out_of_memory() {
         "fault = [{ at = '2s', slow = { who = 'pay', work = 15 } }]\n[config.services]\npay = { time = '50ms', workers = 500 }\n\
          api = { blocking = false, memory = { limit = '56Mi' }, calls = ['pay'] }",
     );
-    let out = place.run(&["run", "s.toml", "--no-files"]).out;
-    assert!(out.contains("api ran out of memory") && out.contains("pay was slow"), "{out}");
+    for rate in [100, 700] {
+        let out = place.run(&["run", "s.toml", "--no-files", "--set", &format!("workload.pace.rate={rate}/s")]).out;
+        assert!(out.contains("api ran out of memory") && out.contains("pay was slow"), "{out}");
+    }
+}
+
+#[test]
+fn a_small_slowdown_that_fills_the_workers_of_a_caller_is_the_cause() {
+    let place = system(
+        "fault = [{ at = '2s', slow = { who = 'bank', work = 1.6 } }]\n[config.services]\n\
+         bank = { time = '150ms', workers = 500 }\napi = { workers = 20, calls = ['bank'] }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files", "--set", "workload.pace.rate=110/s"]).out;
+    assert!(out.contains("Cause       bank was slow"), "{out}");
 }

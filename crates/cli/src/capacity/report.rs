@@ -255,6 +255,9 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
                     let occupied = service.total.occupied.as_ppm() / 10_000;
                     format!("{name} does not keep up with {queue}, with {occupied}% of its workers in use.")
                 }
+                None if service.total.mostly_waits() => {
+                    format!("No service saturates yet. The workers of {name} mostly wait for calls.")
+                }
                 None => format!("No service saturates yet. {name} is up to {busy}% busy."),
             });
         }

@@ -82,13 +82,18 @@ impl Capacity {
         }
     }
 
-    /// Whether the limit with the faults is a value at which the system fails without them, although its limit there allows it.
+    /// Whether the values that the faults need are such that the system fails without them.
     pub fn has_conflict(&self) -> bool {
-        let Some(((needed, _), (limit, _))) = self.faulty.as_ref().and_then(Answer::median).zip(self.healthy.median())
+        let Some(((needed, search), (limit, _))) =
+            self.faulty.as_ref().and_then(Answer::median).zip(self.healthy.median())
         else {
             return false;
         };
-        self.healthy.fails_again_at().is_some_and(|fails| (limit.min(needed)..=limit.max(needed)).contains(&fails))
+        let is_limit_enough = (limit > needed) == (search.edge.and_then(Edge::side) == Some(Side::Above));
+        let fails = self.healthy.0[0].trial_at(needed).is_some_and(|trial| !trial.holds);
+        // Near the limit, the first seed may fail where the others do not.
+        let is_chance = self.healthy.interval().is_some_and(|(least, most)| (least..=most).contains(&needed));
+        self.setting.key.is_some() && fails && !is_limit_enough && !is_chance
     }
 
     /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file.

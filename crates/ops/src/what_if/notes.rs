@@ -1,13 +1,16 @@
 //! Settings of a file with which an answer says less than it seems to.
 
-use super::Subject;
+use super::{Subject, USUAL_PLACES};
 use crate::changes::{self, get};
 use toml::Value;
 
 impl Subject {
     /// What the reader of any answer must know.
     pub(crate) fn notes(&self) -> Vec<String> {
-        [self.note_on_caches(), self.note_on_optional_queues(), self.note_on_clients()].into_iter().flatten().collect()
+        [self.note_on_caches(), self.note_on_optional_queues(), self.note_on_clients(), self.note_on_node_proxies()]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// What a reader must know if any service has a cache.
@@ -46,6 +49,18 @@ impl Subject {
             format!(
                 "Calls to {} are optional. A message that cannot be sent is dropped, and not counted.",
                 names.join(", ")
+            )
+        })
+    }
+
+    fn note_on_node_proxies(&self) -> Option<String> {
+        let mesh = get(&self.complete, &["config", "mesh"])?;
+        let places = self.count("machines").or(self.count("zones").filter(|zones| *zones > 1)).unwrap_or(USUAL_PLACES);
+        let proxies = self.nodes.iter().filter(|node| node.name.starts_with("mesh-proxy")).count();
+        (mesh.get("place").unwrap_or(mesh).as_str() == Some("node-proxy") && !proxies.is_multiple_of(places)).then(|| {
+            format!(
+                "Instances take the node proxies in turn, so some use one in another zone or on another machine, and are lost \
+                 with it. To avoid that, give the mesh `proxies = {places}`."
             )
         })
     }

@@ -28,13 +28,16 @@ pub(super) fn is_chronic(graph: &CallGraph, service: usize) -> bool {
     troubled * 3 >= graph.slices() && (0..graph.nodes.len()).any(waits)
 }
 
-/// Whether a caller runs out of memory as soon as a service is slow. That ends its calls, so the trouble seems brief.
-pub(super) fn fills_memory(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+/// The caller that ran out of memory as soon as a service was slow. That ends its calls, so the trouble seems brief and may show only
+/// after the kill.
+pub(super) fn killed_caller(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<usize> {
+    let latency = Numbers::over(&graph.nodes[service].slices[slices.clone()]).p99.unwrap_or_default();
+    let began = slices.start.saturating_sub(graph.slices_in(latency) + 1);
     let is_killed = |caller: &usize| {
         let first = graph.nodes[*caller].slices.iter().position(|numbers| numbers.oom_kills > 0);
-        first.is_some_and(|slice| (slices.start..=slices.end).contains(&slice))
+        first.is_some_and(|slice| (began..=slices.end).contains(&slice))
     };
-    (0..graph.nodes.len()).filter(is_killed).any(|caller| awaited(graph, caller).contains(&service))
+    (0..graph.nodes.len()).filter(is_killed).find(|caller| awaited(graph, *caller).contains(&service))
 }
 
 /// So many failures, but fewer in proportion if the last caller on a path waits longer for another service.

@@ -145,6 +145,9 @@ fn length(all: &[Health], health: Health, slices: &Range<usize>) -> usize {
 
 /// What came of a stretch of trouble; `None` if it does not matter.
 fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>, is_chronic: bool) -> Option<Episode> {
+    if let Some((failed, path)) = lost_for_memory(graph, service, &slices).filter(|_| health.delays()) {
+        return Some(Episode { health, slices, effect: Effect::Failed, failed, path });
+    }
     let node = &graph.nodes[service];
     // Users learn of a trouble up to one latency later.
     let lag = graph.users().slices.iter().filter_map(|slice| slice.p99).max().unwrap_or(Span::ZERO);
@@ -154,7 +157,6 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let troubled = length(&node.health, health, &slices);
     let is_fault = health.is_absence();
     let lasts = is_fault
-        || health.delays() && blocking::fills_memory(graph, service, &slices)
         || is_chronic && health.delays()
         || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
     if users.errors.sum() == 0 && !lasts {
@@ -194,9 +196,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     // Or until a caller on the way gives up, is stopped, or is so full of waiting requests that it turns others down.
     let given_up = |node: &usize| {
         let numbers = Numbers::over(&graph.nodes[*node].slices[window.clone()]);
-        let is_victim = blocked.contains(node)
-            || graph.nodes[*node].health[window.clone()].contains(&Health::Affected)
-            || numbers.oom_kills > 0;
+        let is_victim = blocked.contains(node) || graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
         let errors = numbers.errors;
         // What fails behind an optional call does not reach users.
         u64::from(is_victim && failing_path(*node).0 > 0)
@@ -233,6 +233,17 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Backlog, 0, path);
     }
     episode(Effect::None, 0, Vec::new())
+}
+
+/// If a trouble made a caller run out of memory: the requests of users that failed through that caller, and their path.
+fn lost_for_memory(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<(u64, Vec<usize>)> {
+    let caller = blocking::killed_caller(graph, service, slices)?;
+    let awaited = |call: &Call| match graph.nodes[call.from].kind {
+        Kind::Queue => CallNumbers::default(),
+        _ => CallNumbers::over(&call.slices),
+    };
+    let (failed, _) = widest_path(graph, caller, |call| awaited(call).failed_calls);
+    (failed > 0).then(|| (failed, widest_path(graph, service, |call| awaited(call).calls).1))
 }
 
 /// Whether errors on a path are retried, and users spend much of their wait on that. So even those of an optional call do harm.

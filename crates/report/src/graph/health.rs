@@ -36,7 +36,7 @@ pub enum Health {
     Backlog,
     /// It answered with errors of its own.
     Failing,
-    /// Its work took at least twice as long as usual.
+    /// Its work took at least twice as long as usual, or steadily three tenths longer.
     Slow,
     /// It turned requests down, by a limit or by shedding load.
     Rejecting,
@@ -159,6 +159,14 @@ fn has_backlog(numbers: &Numbers) -> bool {
     numbers.oldest >= BACKLOG && numbers.mean_queue > 0
 }
 
+/// Whether work took three tenths longer than usual in this slice, and in all but one of twelve around it. Chance hardly does that.
+fn is_steadily_slow(slices: &[Numbers], slice: usize) -> bool {
+    const STRETCH: usize = 12;
+    let is_slow = |numbers: &Numbers| numbers.worked >= 3 && numbers.work_in_percent() >= Some(130);
+    let around = &slices[slice.saturating_sub(STRETCH - 1)..slices.len().min(slice + STRETCH)];
+    is_slow(&slices[slice]) && around.windows(STRETCH).any(|all| all.iter().filter(|it| !is_slow(it)).count() <= 1)
+}
+
 /// The troubles that no other service can explain.
 fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
     let service = &graph.nodes[node];
@@ -200,7 +208,7 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
             (Health::Saturated, is_saturated(numbers) || is_pressed),
             // A few errors must not hide a symptom, so they come after those.
             (Health::Failing, numbers.own_errors * 20 > numbers.ended()),
-            (Health::Slow, numbers.slowdown().is_some() || piles_up),
+            (Health::Slow, numbers.slowdown().is_some() || piles_up || is_steadily_slow(&service.slices, slice)),
             (Health::ClosedIdle, numbers.closed_idle > 0),
         ]);
         all.push(trouble.unwrap_or(Health::Healthy));

@@ -159,10 +159,15 @@ impl Numbers {
 
     /// How many times as long as usual its work took, if that is at least twice and more than chance explains.
     pub(super) fn slowdown(&self) -> Option<u64> {
-        let tenths = (u128::from(self.work.as_nanos()) * 10).checked_div(self.usual_work.as_nanos().into())?;
+        let tenths = self.work_in_percent()? / 10;
         // The mean of a few requests scatters widely.
         let least = 19 + 60_u64.checked_div(self.worked)?;
-        (tenths >= u128::from(least)).then_some(((tenths + 5) / 10) as u64)
+        (tenths >= least).then_some((tenths + 5) / 10)
+    }
+
+    /// How long its work took, in percent of the usual time.
+    pub(super) fn work_in_percent(&self) -> Option<u64> {
+        (u128::from(self.work.as_nanos()) * 100).checked_div(self.usual_work.as_nanos().into())?.try_into().ok()
     }
 }
 

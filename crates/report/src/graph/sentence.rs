@@ -98,6 +98,8 @@ fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Number
     }
     if let (Health::Saturated | Health::Slow, Some(how)) = (health, slowdown(graph, slices)) {
         notes.push(format!("its work took {how}"));
+    } else if let (Health::Slow, Some(percent @ 130..200)) = (health, numbers.work_in_percent()) {
+        notes.push(format!("its work took about {}% longer", (percent - 95) / 10 * 10));
     }
     if health == Health::Slow && lacks_connections(numbers) {
         notes.push("its callers' pools were exhausted".to_owned());

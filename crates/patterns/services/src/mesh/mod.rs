@@ -74,6 +74,11 @@ pub fn expanded(config: &Config) -> Cow<'_, Config> {
         if !endpoints.is_empty() {
             let service = graph.services.entry(proxy).or_insert_with(|| mesh.service(count));
             service.endpoints.extend(endpoints);
+            // Gateways run where their callers do, so these learn when one is gone.
+            if mesh.place == Placing::Gateway && table.platform.is_some() {
+                service.platform = table.platform;
+                service.known_after = service.known_after.max(table.known_after);
+            }
         }
     }
     Cow::Owned(graph)

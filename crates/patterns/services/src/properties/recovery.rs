@@ -217,7 +217,8 @@ impl Recovery {
     /// Whether instances could start and breakers could close between the last change and the last tenth.
     fn had_time(&self, world: &World<Msg>) -> bool {
         let release = self.last_release.filter(|at| *at <= world.now());
-        let has_restarts = world.ids().any(|node| world.is_up(node) && world.incarnation(node) > 0);
+        let has_restarts = world.ids().any(|node| world.is_up(node) && world.incarnation(node) > 0)
+            || world.stats().note("oom_kills") > 0;
         let startup = if has_restarts || release.is_some() { self.startup } else { Span::ZERO };
         let needed = world.on_slowest_clock(startup + longest_rest(world)) + self.usual;
         let changed = world.last_fault_change().max(release);
