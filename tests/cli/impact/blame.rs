@@ -80,3 +80,19 @@ fn a_small_slowdown_that_fills_the_workers_of_a_caller_is_the_cause() {
     let out = place.run(&["run", "s.toml", "--no-files", "--set", "workload.pace.rate=110/s"]).out;
     assert!(out.contains("Cause       bank was slow"), "{out}");
 }
+
+#[test]
+fn a_bad_network_is_named_where_it_is_and_not_by_its_symptoms() {
+    for (fault, cause) in [
+        ("from = 'web-1', latency = '600ms', both_ways = true", "web"),
+        ("to = 'web', latency = '300ms'", "web"),
+        ("from = 'web', to = 'db', latency = '250ms'", "db"),
+    ] {
+        let place = system(&format!(
+            "fault = [{{ at = '4s', degrade = {{ {fault} }} }}]\n[config.services]\ngw = {{ blocking = false, calls = ['web'] }}\n\
+             web = {{ instances = 3, calls = [{{ to = 'db', pool = 3 }}, 'search'] }}\ndb = {{}}\nsearch = {{}}"
+        ));
+        let out = place.run(&["run", "s.toml", "--no-files"]).out;
+        assert!(out.contains(&format!("Cause       {cause} had messages lost or delayed")), "{fault}: {out}");
+    }
+}

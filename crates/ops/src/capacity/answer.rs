@@ -100,6 +100,12 @@ impl Search {
         self.trials.iter().find(|trial| trial.value == value)
     }
 
+    pub(super) fn fails_again_at(&self) -> Option<u64> {
+        let Edge::Between { holds, fails } = self.edge? else { return None };
+        let failed = self.trials.iter().filter(|trial| !trial.holds).map(|trial| trial.value);
+        failed.filter(|value| (*value > holds) != (fails > holds)).min_by_key(|value| value.abs_diff(holds))
+    }
+
     /// Of runs that all miss the objective, the one that comes nearest to it.
     pub(super) fn nearest_miss(&self) -> Option<&Trial> {
         self.trials.iter().min_by_key(|trial| {
@@ -181,9 +187,7 @@ impl Answer {
 
     /// The nearest value that was seen to fail on the good side of the limit, as too many instances may.
     pub fn fails_again_at(&self) -> Option<u64> {
-        let Edge::Between { holds, fails } = self.edge()? else { return None };
-        let failed = self.0[0].trials.iter().filter(|trial| !trial.holds).map(|trial| trial.value);
-        failed.filter(|value| (*value > holds) != (fails > holds)).min_by_key(|value| value.abs_diff(holds))
+        self.0[0].fails_again_at()
     }
 
     /// What fails at the limit although the objective does not see it, in sentences.

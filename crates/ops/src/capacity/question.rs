@@ -104,6 +104,10 @@ fn search(seed: u64, &Question { start, guess, side, attempt }: &Question, step:
         guess.and_then(|guess| search::edge(guess, 8, side, probe)).or_else(|| search::edge(start, step, side, probe));
     if side.is_none() && matches!(found.edge, Some(Edge::Never(_))) {
         found.edge = found.look_between(start, attempt).or(found.edge);
+        // The values that work have a second edge, which the reader needs as exactly.
+        if let Some((holds, fails)) = found.edge.and_then(Edge::holds).zip(found.fails_again_at()) {
+            search::bisect(holds, fails, &mut |value| found.probe(value, attempt));
+        }
     }
     found
 }

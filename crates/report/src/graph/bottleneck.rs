@@ -110,7 +110,7 @@ impl CallGraph {
         is_behind || calls.failed_calls == 0 && calls.failed_requests > calls.retries + calls.calls / 2
     }
 
-    fn calls_to(&self, service: usize) -> CallNumbers {
+    pub(super) fn calls_to(&self, service: usize) -> CallNumbers {
         let calls = self.calls.iter().filter(|call| call.to == service).map(|call| CallNumbers::over(&call.slices));
         CallNumbers::over(&calls.collect::<Vec<_>>())
     }

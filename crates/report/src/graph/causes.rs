@@ -92,7 +92,7 @@ pub(super) fn find(graph: &mut CallGraph) {
                 relabel(graph, *node, episode.slices.clone(), Health::Healthy, Health::Affected);
             }
         }
-        causes.extend(cause(graph, service, &episodes));
+        causes.extend(cause(service, &episodes));
     }
     // A backlog grows for as long as its consumer is silent. Among equals the deepest comes first.
     let piled = |cause: &Cause| {
@@ -114,7 +114,11 @@ pub(super) fn find(graph: &mut CallGraph) {
         Effect::Backlog => !is_explained(cause) || cause.phases.iter().any(|it| it.health.is_absence()),
         Effect::None => worst == Effect::None,
     };
-    graph.causes = causes.iter().filter(matters).map(|(_, cause)| cause.clone()).collect();
+    let worded = |(rank, (_, cause)): (usize, &(u64, Cause))| Cause {
+        text: sentence::of(graph, cause, rank == 0),
+        ..cause.clone()
+    };
+    graph.causes = causes.iter().filter(matters).enumerate().map(worded).collect();
 }
 
 fn relabel(graph: &mut CallGraph, node: usize, slices: Range<usize>, old: Health, new: Health) {
@@ -307,7 +311,7 @@ fn widest_path(graph: &CallGraph, service: usize, width: impl Fn(&Call) -> u64) 
 }
 
 /// The episodes of a service as one cause, with a bound on the requests that failed.
-fn cause(graph: &CallGraph, service: usize, episodes: &[Episode]) -> Option<(u64, Cause)> {
+fn cause(service: usize, episodes: &[Episode]) -> Option<(u64, Cause)> {
     let worst = episodes.iter().max_by_key(|episode| (episode.effect, episode.failed))?;
     let mut phases: Vec<Phase> = Vec::new();
     for episode in episodes {
@@ -328,7 +332,6 @@ fn cause(graph: &CallGraph, service: usize, episodes: &[Episode]) -> Option<(u64
             }
         }
     }
-    let mut cause = Cause { service, phases, effect: worst.effect, path: worst.path.clone(), text: String::new() };
-    cause.text = sentence::of(graph, &cause);
+    let cause = Cause { service, phases, effect: worst.effect, path: worst.path.clone(), text: String::new() };
     Some((episodes.iter().map(|episode| episode.failed).sum(), cause))
 }

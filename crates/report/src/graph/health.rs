@@ -3,8 +3,7 @@
 //! Some troubles are a service's own beyond doubt, such as a crash. Others are *symptoms*: timeouts and a full pool of workers look the
 //! same in a slow service and in all that wait for it. A symptom is a service's own only if nothing that it calls explains it.
 
-use super::numbers::lower_quartile;
-use super::{CallGraph, Kind, Numbers, USERS};
+use super::{CallGraph, Kind, Numbers, USERS, network};
 use faultlab_core::engine::{Share, Span};
 
 /// From this occupied share on, an instance at which requests wait is full.
@@ -119,6 +118,7 @@ pub(super) fn judge(graph: &mut CallGraph) {
     for node in (USERS + 1..graph.nodes.len()).rev() {
         graph.nodes[node].health = with_symptoms(graph, node);
     }
+    network::locate(graph);
 }
 
 /// The first that applies.
@@ -160,7 +160,7 @@ fn has_backlog(numbers: &Numbers) -> bool {
 }
 
 /// Whether work took three tenths longer than usual in this slice, and in all but one of twelve around it. Chance hardly does that.
-fn is_steadily_slow(slices: &[Numbers], slice: usize) -> bool {
+pub(super) fn is_steadily_slow(slices: &[Numbers], slice: usize) -> bool {
     const STRETCH: usize = 12;
     let is_slow = |numbers: &Numbers| numbers.worked >= 3 && numbers.work_in_percent() >= Some(130);
     let around = &slices[slice.saturating_sub(STRETCH - 1)..slices.len().min(slice + STRETCH)];
@@ -230,10 +230,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
         let other = &graph.nodes[*other];
         other.health.iter().zip(&other.slices).any(|(health, numbers)| passes_on_delay(*health, numbers))
     });
-    let network =
-        |numbers: &Numbers| numbers.in_network.as_nanos().checked_div(numbers.ended() - numbers.errors.timeout);
-    let usual_network = lower_quartile(service.slices.iter().filter_map(network)).unwrap_or(0);
-    let slow_network = usual_network.saturating_mul(5).max(Span::from_millis(10).as_nanos());
+    let slow_network = network::Threshold::of(service);
     let callers = graph.calls.iter().filter(|call| call.to == node).map(|call| &graph.nodes[call.from]);
     let queues: Vec<_> = callers.filter(|caller| caller.kind == Kind::Queue).collect();
     let mut all = service.health.clone();
@@ -245,6 +242,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
             continue;
         }
         let symptom = first_of(&[
+            (Health::Network, slow_network.is_far_exceeded(numbers)),
             (Health::Saturated, is_full(numbers)),
             // What waits for a consumer waits in its queue.
             (
@@ -255,17 +253,19 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
             (Health::Network, numbers.lost * 2 > numbers.errors.timeout),
             (Health::TimingOut, numbers.errors.timeout > 0),
             (Health::PoolExhausted, lacks_connections(numbers)),
-            (Health::Network, network(numbers).is_some_and(|time| time > slow_network)),
+            (Health::Network, slow_network.is_exceeded(numbers)),
         ]);
         // What ends now began up to one latency ago.
         let latency = numbers.p99.unwrap_or(Span::ZERO);
         let earliest = slice.saturating_sub(graph.slices_in(latency) + 1);
+        let is_blocked = numbers.mostly_waits();
         let explains = |other: &usize| {
             let other = &graph.nodes[*other];
             (earliest..(slice + 3).min(graph.slices())).any(|slice| {
                 let numbers = &other.slices[slice];
-                let is_slow_enough =
-                    numbers.p99.is_none_or(|p99| p99.times(4) >= latency) || lacks_connections(numbers);
+                let is_slow_enough = numbers.p99.is_none_or(|p99| p99.times(4) >= latency)
+                    || lacks_connections(numbers)
+                    || is_blocked && other.health[slice] == Health::Network && network::is_main_wait(numbers);
                 other.health[slice].hides_the_wait() || passes_on_delay(other.health[slice], numbers) && is_slow_enough
             })
         };
@@ -274,6 +274,7 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
         let is_aftermath = service.health[earliest..slice].iter().any(|own| own.delays() || *own == Health::Down);
         let was_affected = slice > 0 && all[slice - 1] == Health::Affected;
         all[slice] = match symptom {
+            Some(_) if is_victim && !is_aftermath && slow_network.is_exceeded_by_all(numbers) => Health::Network,
             Some(_) if is_victim || is_aftermath => Health::Affected,
             Some(symptom) => symptom,
             None if numbers.own_errors > 0 => Health::Failing,

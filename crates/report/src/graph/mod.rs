@@ -7,6 +7,7 @@ mod blocking;
 mod bottleneck;
 mod causes;
 mod health;
+mod network;
 mod numbers;
 mod sentence;
 mod summary;

@@ -68,6 +68,8 @@ pub struct Numbers {
     pub waited: Span,
     /// The part of that sum which answered requests spent in the network.
     pub in_network: Span,
+    /// The same for requests that timed out.
+    pub lost_in_network: Span,
     /// How many requests it has worked on.
     pub worked: u64,
     /// How long that work took.
@@ -124,6 +126,7 @@ impl Numbers {
             all.p99 = all.p99.max(slice.p99);
             all.waited = all.waited + slice.waited;
             all.in_network = all.in_network + slice.in_network;
+            all.lost_in_network = all.lost_in_network + slice.lost_in_network;
             all.worked += slice.worked;
             all.work = all.work + slice.work;
             all.usual_work = all.usual_work + slice.usual_work;

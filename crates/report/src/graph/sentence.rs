@@ -1,12 +1,12 @@
 //! A cause in words.
 
-use super::health::{awaited, is_rest_saturated, lacks_connections, mostly_rejects};
-use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS};
+use super::health::{awaited, is_rest_saturated, is_steadily_slow, lacks_connections, mostly_rejects};
+use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 
 /// As in "db was saturated from 20 s to 35 s (queue up to 900), so requests failed along users → shop → db."
-pub(super) fn of(graph: &CallGraph, cause: &Cause) -> String {
+pub(super) fn of(graph: &CallGraph, cause: &Cause, is_worst: bool) -> String {
     let service = &graph.nodes[cause.service];
     let phases: Vec<String> = cause.phases.iter().map(|phase| trouble(graph, cause.service, phase)).collect();
     let names: Vec<&str> = cause.path.iter().map(|node| graph.nodes[*node].name.as_str()).collect();
@@ -14,6 +14,12 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause) -> String {
     let began = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
     let is_unexplained = graph.users().slices[began..].iter().any(|slice| slice.errors.sum() > 0);
     let effect = match cause.effect {
+        // Its callers did without the answers that failed, so at most it has made them wait.
+        Effect::Failed
+            if !is_worst && service.total.errors.sum() > 0 && graph.calls_to(cause.service).failed_calls == 0 =>
+        {
+            format!("which may have added to the failures along {path}")
+        }
         Effect::Failed => format!("so requests failed along {path}"),
         Effect::Slowed => format!("so requests took longer along {path}"),
         Effect::Backlog => backlog(graph, cause),
@@ -60,6 +66,9 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
+    if phase.health == Health::Network {
+        notes.extend(network::extent(graph, service, &phase.slices));
+    }
     let notes = if notes.is_empty() { String::new() } else { format!(" ({})", notes.join(", ")) };
     format!("{what}{often} from {from} to {to}{notes}")
 }
@@ -98,10 +107,12 @@ fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Number
     }
     if let (Health::Saturated | Health::Slow, Some(how)) = (health, slowdown(graph, slices)) {
         notes.push(format!("its work took {how}"));
-    } else if let (Health::Slow, Some(percent @ 130..200)) = (health, numbers.work_in_percent()) {
+    } else if let Some(percent @ 130..200) = numbers.work_in_percent()
+        && (health == Health::Slow || health == Health::Saturated && is_steadily_slow(slices, slices.len() / 2))
+    {
         notes.push(format!("its work took about {}% longer", (percent - 95) / 10 * 10));
     }
-    if health == Health::Slow && lacks_connections(numbers) {
+    if matches!(health, Health::Slow | Health::Network) && lacks_connections(numbers) {
         notes.push("its callers' pools were exhausted".to_owned());
     }
     if health == Health::Backlog && numbers.errors.overloaded > 0 {

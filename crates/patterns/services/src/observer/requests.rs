@@ -199,6 +199,9 @@ impl Observer {
         if failure == Some(Failure::Timeout) {
             let is_in_inbox = stayed.is_none() && world.waiting(to) > 0;
             watched.now.lost += u64::from(!is_in_inbox && stayed.unwrap_or(Span::ZERO).times(2) < took);
+            if !is_in_inbox {
+                watched.now.lost_in_network = watched.now.lost_in_network + (took - stayed.unwrap_or(Span::ZERO));
+            }
         } else if let Some(stayed) = stayed {
             watched.now.in_network = watched.now.in_network + (took - stayed);
         }
