@@ -153,3 +153,22 @@ fn more_deliveries_cure_dead_letters() {
     let out = Place::with(&[("s.toml", MAIL)]).run(&["impact", "s.toml", "--no-files"]).out;
     assert!(out.contains("✓ more deliveries: nothing lost"), "{out}");
 }
+
+#[test]
+fn a_further_replica_is_compared_with_a_replica() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.ask = { 'api/read' = 1, 'api/write' = 1 }\n\
+        [config.services]\napi = { workers = 200, endpoints = { read.calls = ['pg/read'], write.calls = ['pg'] } }\n\
+        pg = { instances = 2, database = { failover = '8s', reads = ['read'] }, endpoints.read = {} }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("instances = 2", "instances = 3"))]);
+    place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::PASSED);
+}
+
+#[test]
+fn a_timeout_that_breaks_a_rare_slow_path_misses_the_objective() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload = { pace.rate = '30/s', call.timeout = '2s' }\n\
+        expect = { success_rate = '>= 99.9%', latency_p99 = '<= 500ms' }\n\
+        config.services = { api.calls = [{ to = 'fraud', share = '0.5%' }], fraud.time = '700ms' }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("'2s'", "'200ms'"))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("Worse even without a fault"), "{out}");
+}

@@ -121,15 +121,28 @@ impl Experiment {
         }
     }
 
+    /// The healthy run that is as long as a failure is watched.
+    fn watched_baseline(&self) -> Result<Option<&Outcomes>> {
+        self.baseline(self.rung(self.begins() + self.lasts + self.watched()))
+    }
+
+    /// That run if it has come to its end, or else the short one. An objective may hang on one request in a thousand.
+    fn long_run(&self) -> &Outcomes {
+        self.watched_baseline().ok().flatten().unwrap_or(outcomes(&self.healthy))
+    }
+
     /// How the healthy run misses the file's objective, if it does.
     pub(super) fn missed(&self) -> Option<String> {
-        objective::judge(&self.objective, outcomes(&self.healthy)).into_iter().find_map(|bound| bound.missed)
+        objective::judge(&self.objective, self.long_run())
+            .into_iter()
+            .filter(|bound| bound.is_clear)
+            .find_map(|bound| bound.missed)
     }
 
     /// The same for a bound of either version, by which it also fares clearly worse than the old one.
     pub(super) fn newly_missed(&self, old: &Self) -> Option<String> {
         let bounds = |version: &Self| {
-            [self, old].into_iter().flat_map(|it| objective::judge(&it.objective, outcomes(&version.healthy))).collect()
+            [self, old].into_iter().flat_map(|it| objective::judge(&it.objective, version.long_run())).collect()
         };
         let [new, old]: [Vec<_>; 2] = [self, old].map(bounds);
         new.into_iter().zip(old).find_map(|(new, old)| new.missed.filter(|_| is_clearly_more(new.bad, old.bad)))
@@ -187,7 +200,7 @@ impl Experiment {
             // A short run cannot tell a backlog from a burst.
             Some(backlog) if self.has_backlog_for_long()? => backlog.to_owned(),
             // It may break down later, while a failure is watched.
-            _ => return self.baseline(self.rung(self.begins() + self.lasts + self.watched())).map(drop),
+            _ => return self.watched_baseline().map(drop),
         };
         Err(self.unhealthy(&message))
     }

@@ -14,6 +14,9 @@ use toml::Table;
 /// A smaller change of a loss is no news, in parts per million.
 pub(super) const NOTABLE: u32 = 20_000;
 
+/// Greater losses hardly differ: nothing works.
+pub(super) const NEARLY_ALL: Share = Share::from_ppm(950_000);
+
 /// Without a bound in `[expect]`, an answer is late after this time, or after so many times its usual 99th percentile if that is more.
 const PATIENCE: Span = Span::from_secs(1);
 const TIMES_USUAL: u64 = 5;
@@ -65,9 +68,13 @@ pub struct Part {
 }
 
 impl Loss {
-    /// The endpoint or queue that lost most, if one stands out.
+    /// The endpoint or queue that lost most, if one stands out. Of those that lost nearly all, it is the busiest.
     pub fn worst_part(&self) -> Option<&Part> {
-        self.parts.iter().rev().filter(|part| part.stands_out).max_by_key(|part| part.share)
+        self.parts
+            .iter()
+            .rev()
+            .filter(|part| part.stands_out)
+            .max_by_key(|part| (part.share.min(NEARLY_ALL), part.sample))
     }
 
     /// The same, if it also lost a greater share than all requests together.

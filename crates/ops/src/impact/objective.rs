@@ -23,8 +23,10 @@ const LATENCIES: [(&str, u64); 5] = [
 pub(super) struct Judged {
     /// The share that is too slow or fails, and of how many that is.
     pub(super) bad: (Share, u64),
-    /// If that is clearly more than the bound allows: in words.
+    /// If that is more than the bound allows, by more than a few requests: in words.
     pub(super) missed: Option<String>,
+    /// Whether chance cannot explain the excess.
+    pub(super) is_clear: bool,
 }
 
 /// After which time an answer or a message is late, if the file says so.
@@ -41,8 +43,8 @@ pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
     let mut add = |Count { all: sample, bad }, allowed_ppm: u64, words: String| {
         let allowed = sample * allowed_ppm / 1_000_000;
         let percent = Share::from_ppm(share(bad, sample).as_ppm().next_multiple_of(1_000));
-        let missed = (bad > allowed + chance(allowed) + 2).then(|| format!("{percent} of the {words}"));
-        all.push(Judged { bad: (share(bad, sample), sample), missed });
+        let missed = (bad > allowed + 3).then(|| format!("{percent} of the {words}"));
+        all.push(Judged { bad: (share(bad, sample), sample), missed, is_clear: bad > allowed + chance(allowed) + 2 });
     };
     for (name, allowed) in LATENCIES {
         let Some(time) = longest(file, name) else { continue };

@@ -1,16 +1,13 @@
 //! Runs many failures, and tries cures: whether each helps, what it leaves, and what it makes worse.
 
 use super::experiment::Experiment;
-use super::loss::{NOTABLE, is_clearly_more};
+use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
 use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, manifests, targets};
 use crate::{Control, Result};
-use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
 
 /// Against how many failures of other rows a cure is tried, at most.
 pub(super) const NEIGHBOURS: usize = 40;
-
-const NEARLY_ALL: Share = Share::from_ppm(900_000);
 
 /// Makes runs, and counts them.
 pub(super) struct Runner<'r, 'c> {
@@ -62,7 +59,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             });
             // Only the cure that is recommended is worth the runs.
             for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-                if system.check_health().is_err() {
+                if system.check_health().is_err() || system.newly_missed(experiment).is_some() {
                     tried.helps = false;
                     continue;
                 }

@@ -78,6 +78,9 @@ fn counterpart<'r>(row: &Row, old: &'r [Row], renamed: &[(String, String)]) -> O
         [old, &target].iter().all(|it| it.scope.instances().is_some())
             && old.services[0].name == target.services[0].name
     };
-    // A service that had one instance had no row of its own, and its first instance stands for those that it has got.
-    find(&|old| target.is_same(old)).or_else(|| find(&|old| !old.is_service() && is_of_service(old)))
+    find(&|old| target.is_same(old))
+        // A further replica does the work of a replica, and not that of the primary.
+        .or_else(|| find(&|old| target.index > 0 && old.index > 0 && is_of_service(old)))
+        // A service that had one instance had no row of its own, and its first instance stands for those that it has got.
+        .or_else(|| find(&|old| !old.is_service() && is_of_service(old)))
 }
