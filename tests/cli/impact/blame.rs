@@ -96,3 +96,15 @@ fn a_bad_network_is_named_where_it_is_and_not_by_its_symptoms() {
         assert!(out.contains(&format!("Cause       {cause} had messages lost or delayed")), "{fault}: {out}");
     }
 }
+
+#[test]
+fn the_usual_tail_of_a_callee_does_not_explain_the_limits_of_its_caller() {
+    for (limit, cause) in [("workers = 100, limit = '200/s'", "api rejected"), ("workers = 8", "api was saturated")] {
+        let place = system(&format!(
+            "workload.pace.rate = '400/s'\n[config.services]\nads = {{ workers = 100, time = {{ median = '25ms', p99 = '100ms' }} }}\n\
+             api = {{ {limit}, calls = [{{ to = 'ads', optional = true, timeout = '100ms' }}] }}"
+        ));
+        let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=30s"]).out;
+        assert!(out.contains(&format!("Cause       {cause}")) && !out.contains("→ ads"), "{out}");
+    }
+}

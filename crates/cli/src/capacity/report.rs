@@ -147,6 +147,8 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
         lines.extend(imbalance(trial));
         lines.extend(relief(trial, unit));
         lines.extend(few_requests(trial));
+        let burst = "One burst is enough to exceed a memory limit, so a longer run may find a stricter answer.";
+        lines.extend(trial.bottleneck().filter(|service| service.total.oom_kills > 0).map(|_| burst.to_owned()));
         lines.extend(answer.unseen());
         lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }

@@ -1,6 +1,6 @@
 //! What the searches for one limit found.
 
-use super::question::{failed_jobs, given_up, unmet};
+use super::question::{failed_jobs, given_up, messages_left, unmet};
 use super::situation::FAILURES;
 use super::{Edge, Relief, Side};
 use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes};
@@ -112,7 +112,8 @@ impl Search {
             let stats = &trial.report.stats;
             // Less than a percent is chance.
             let success = stats.success_rate().map(|share| share.as_ppm() / 10_000);
-            (Reverse(success), trial.unmet().count(), stats.latency.quantile(990))
+            let left = messages_left(&trial.report).checked_ilog2().filter(|_| trial.limiting_queue().is_some());
+            (Reverse(success), trial.unmet().count(), left, stats.latency.quantile(990))
         })
     }
 }

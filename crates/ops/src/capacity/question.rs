@@ -274,6 +274,6 @@ impl Overload {
     }
 }
 
-fn messages_left(run: &RunReport) -> u64 {
+pub(super) fn messages_left(run: &RunReport) -> u64 {
     run.stats.remarks().iter().find_map(|remark| remark.counts.get("at_end").copied()).unwrap_or(0)
 }

@@ -204,7 +204,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         let errors = numbers.errors;
         // What fails behind an optional call does not reach users.
         u64::from(is_victim && failing_path(*node).0 > 0)
-            * (errors.timeout + errors.overloaded + errors.reset + numbers.held_back)
+            * (errors.timeout + errors.overloaded.saturating_sub(numbers.limited) + errors.reset + numbers.held_back)
     };
     let on_the_way = waiting.iter().filter(|node| ![USERS, service].contains(node)).map(given_up).max().unwrap_or(0);
     let given_up = users.errors.timeout.max(on_the_way.min(users.errors.sum()));

@@ -100,7 +100,11 @@ impl Health {
     /// The same with the numbers of that time: while an instance is down, the others may have too much to do.
     pub(super) fn holds_up(self, numbers: &Numbers) -> bool {
         let is_strained = numbers.busy >= PRESSED || is_saturated(numbers) || lacks_connections(numbers);
-        self.delays() || self == Self::Down && is_strained
+        match self {
+            Self::Down => is_strained,
+            Self::TimingOut => is_strained || has_costly_timeouts(numbers),
+            _ => self.delays(),
+        }
     }
 
     /// Whether callers wait for longer than the latency of its requests shows.
@@ -138,6 +142,13 @@ pub(super) fn is_saturated(numbers: &Numbers) -> bool {
 /// Whether most of its failed requests were turned down, as by a limit.
 pub(super) fn mostly_rejects(numbers: &Numbers) -> bool {
     numbers.errors.overloaded * 2 > numbers.errors.sum() && !is_full(numbers)
+}
+
+/// Whether timeouts made up a third of the callers' wait. A few are the usual tail of any service, and fill no caller.
+fn has_costly_timeouts(numbers: &Numbers) -> bool {
+    let timeouts = numbers.errors.timeout;
+    let is_costly = numbers.p99.unwrap_or_default().times(timeouts * 3) >= numbers.waited;
+    is_costly && (timeouts > 1 || timeouts * 2 >= numbers.ended())
 }
 
 /// Whether most calls waited for a connection of their pool.
@@ -208,6 +219,7 @@ fn own_troubles(graph: &CallGraph, node: usize) -> Vec<Health> {
             (Health::Saturated, is_saturated(numbers) || is_pressed),
             // A few errors must not hide a symptom, so they come after those.
             (Health::Failing, numbers.own_errors * 20 > numbers.ended()),
+            (Health::Rejecting, numbers.limited * 2 > errors.sum()),
             (Health::Slow, numbers.slowdown().is_some() || piles_up || is_steadily_slow(&service.slices, slice)),
             (Health::ClosedIdle, numbers.closed_idle > 0),
         ]);
@@ -228,7 +240,11 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
     let has_calls = !below.is_empty();
     below.retain(|other| {
         let other = &graph.nodes[*other];
-        other.health.iter().zip(&other.slices).any(|(health, numbers)| passes_on_delay(*health, numbers))
+        other
+            .health
+            .iter()
+            .zip(&other.slices)
+            .any(|(health, numbers)| health.delays() || passes_on_delay(*health, numbers))
     });
     let slow_network = network::Threshold::of(service);
     let callers = graph.calls.iter().filter(|call| call.to == node).map(|call| &graph.nodes[call.from]);
@@ -266,7 +282,9 @@ fn with_symptoms(graph: &CallGraph, node: usize) -> Vec<Health> {
                 let is_slow_enough = numbers.p99.is_none_or(|p99| p99.times(4) >= latency)
                     || lacks_connections(numbers)
                     || is_blocked && other.health[slice] == Health::Network && network::is_main_wait(numbers);
-                other.health[slice].hides_the_wait() || passes_on_delay(other.health[slice], numbers) && is_slow_enough
+                let health = other.health[slice];
+                let times_out_too = health == Health::TimingOut && symptom == Some(health);
+                health.hides_the_wait() || (times_out_too || passes_on_delay(health, numbers)) && is_slow_enough
             })
         };
         let can_be_passed_on = symptom.is_some_and(|symptom| symptom != Health::Network);

@@ -52,6 +52,10 @@ pub struct Numbers {
     pub read_only: u64,
     /// How often an instance was killed because it exceeded its memory.
     pub oom_kills: u64,
+    /// Requests that it turned down by a limit on their rate or on its connections.
+    pub limited: u64,
+    /// The periods in which an instance used up its CPU limit.
+    pub throttled: u64,
     /// Requests that succeeded.
     pub ok: u64,
     /// Requests that failed.
@@ -114,6 +118,8 @@ impl Numbers {
             all.closed_idle += slice.closed_idle;
             all.read_only += slice.read_only;
             all.oom_kills += slice.oom_kills;
+            all.limited += slice.limited;
+            all.throttled += slice.throttled;
             all.ok += slice.ok;
             all.errors.refused += slice.errors.refused;
             all.errors.reset += slice.errors.reset;

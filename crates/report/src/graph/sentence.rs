@@ -1,6 +1,6 @@
 //! A cause in words.
 
-use super::health::{awaited, is_rest_saturated, is_steadily_slow, lacks_connections, mostly_rejects};
+use super::health::{awaited, is_rest_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects};
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
@@ -129,6 +129,9 @@ fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Number
     }
     if health != Health::Saturated {
         return notes;
+    }
+    if mostly(slices, |slice| slice.throttled > 0) {
+        notes.push("its CPU limit throttled it".to_owned());
     }
     if numbers.occupied.as_ppm() < 750_000 {
         notes.push("not on all instances".to_owned());

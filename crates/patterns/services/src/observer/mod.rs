@@ -206,6 +206,7 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
                 self.callers[from.index()].arrived(*attempt, world.now());
             }
             if let Some(instance) = world.actor::<Instance>(node) {
+                self.count_limits(node, &exchange.effects);
                 self.count_work(node, &instance.calls.deeds, world.now());
                 self.count_calls(world, node, &instance.calls);
             } else if let Some(client) = world.actor::<Client>(node) {

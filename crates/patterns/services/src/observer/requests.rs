@@ -5,6 +5,8 @@ use crate::calls::Calls;
 use crate::context::Nth;
 use crate::events::{Mishap, NodeEvent};
 use crate::message::{Attempt, Failure, Msg, Status};
+use crate::{LIMITED, NO_CONNECTION, THROTTLED};
+use faultlab_core::actor::Effect;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_report::graph::{CallNumbers, USERS};
@@ -104,6 +106,20 @@ impl Observer {
                 _ => {}
             }
             before = Some(event);
+        }
+    }
+
+    /// Which of its fixed limits an instance reached in its last step.
+    pub(super) fn count_limits(&mut self, node: NodeId, effects: &[Effect<Msg>]) {
+        let Some(service) = self.service_of[node.index()] else { return };
+        let numbers = &mut self.services[service].now;
+        for effect in effects {
+            let Effect::Note { name, amount } = *effect else { continue };
+            if name == LIMITED.name || name == NO_CONNECTION.name {
+                numbers.limited += amount;
+            } else if name == THROTTLED.name {
+                numbers.throttled += amount;
+            }
         }
     }
 
