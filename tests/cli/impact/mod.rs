@@ -465,3 +465,13 @@ fn a_cache_hides_as_much_of_an_outage_as_the_ages_of_its_answers_allow() {
     // Half of the answers expire within ten seconds, so on average a quarter is missing.
     assert!((20..=33).contains(&errors), "{out}");
 }
+
+#[test]
+fn a_lost_machine_shows_the_fault_that_loses_most_requests() {
+    let place = system(
+        "[config.services]\nweb = { instances = 3, calls = [{ to = 'rates', share = '90%' }] }\nrates.startup = '45s'",
+    );
+    let out = place.run(&["impact", "s.toml", "--no-files", "--cures", "0"]).out;
+    // The start takes 35 s longer than a cut lasts.
+    assert!(out.lines().any(|line| line.starts_with("a machine is lost") && line.contains(" 35")), "{out}");
+}

@@ -149,7 +149,7 @@ fn worst_of(places: &[Row], scope: Scope) -> Option<Row> {
     let places = places.iter().filter(|row| row.target.scope == scope);
     let all = places.flat_map(|row| row.losses.iter().map(move |loss| (row, loss)));
     // The rows of the instances show what single endpoints lose. A run that was stopped may have been the worst.
-    let cost = |loss: &Loss| (!loss.is_complete, loss.is_lasting(), loss.of_all, loss.share());
+    let cost = |loss: &Loss| (!loss.is_complete, loss.is_lasting(), loss.lost, loss.share());
     let (row, loss) = all.min_by_key(|(_, (_, loss))| Reverse(cost(loss)))?;
     Some(Row { losses: vec![loss.clone()], ..row.clone() })
 }
