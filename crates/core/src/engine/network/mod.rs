@@ -222,7 +222,7 @@ impl Network {
                 return None;
             }
             self.links.count(place);
-            at = arrival(settings, draws, &mut self.links, place, now);
+            at = in_order(settings, &mut self.links, place, now + latency(settings, draws));
         }
         self.in_flight[from.index()] += 1;
         Some(at)
@@ -283,7 +283,8 @@ impl Network {
         let held = self.order.as_ref().map_or(Span::ZERO, |order| {
             order.delay(self.seed, self.nodes, now, (from, to), draws.bits(question::PRIORITY))
         });
-        let at = arrival(&settings, draws, &mut self.links, place, leaves + delay + held);
+        let due = leaves + delay + held + latency(&settings, draws);
+        let at = in_order(&settings, &mut self.links, place, due);
         self.in_flight[from.index()] = in_flight + 1;
         if let Some(by) = altered {
             return Delivery::Altered { at, by };
@@ -291,7 +292,9 @@ impl Network {
         let twice = duplicated || draws.happens(question::DUPLICATE, settings.duplicate);
         if twice && in_flight + 1 < self.max_in_flight {
             self.in_flight[from.index()] = in_flight + 2;
-            let again = second_arrival(&settings, draws, &mut self.links, place, at + copy_delay);
+            // It is late from `due` on. From `at` on, the delays of all copies would add up on a link that keeps the order.
+            let again = due + copy_delay + settings.latency.draw(draws.bits(question::SECOND_LATENCY));
+            let again = in_order(&settings, &mut self.links, place, again);
             return Delivery::Duplicated { at, again };
         }
         Delivery::Arrives { at }
@@ -377,30 +380,25 @@ impl Network {
     }
 }
 
-/// When a message that leaves at `leaves` arrives.
+/// How long a message takes if no other holds it up.
 #[inline(always)]
-fn arrival(settings: &LinkSettings, draws: Draws, links: &mut Links, place: usize, leaves: Time) -> Time {
+fn latency(settings: &LinkSettings, draws: Draws) -> Span {
     let mut delay = settings.latency.draw(draws.bits(question::LATENCY));
     if draws.happens(question::REORDER, settings.reorder) {
         delay = delay + Distribution::from(settings.reorder_delay).draw(draws.bits(question::REORDER_DELAY));
     }
-    let mut at = leaves + delay;
-    if settings.fifo {
-        let last = links.last_arrival(place);
-        at = at.max(*last);
-        *last = at;
-    }
-    at
+    delay
 }
 
-/// When the second copy of a message arrives whose first arrives at `at`.
-#[inline]
-fn second_arrival(settings: &LinkSettings, draws: Draws, links: &mut Links, place: usize, at: Time) -> Time {
-    let again = at + settings.latency.draw(draws.bits(question::SECOND_LATENCY));
-    if settings.fifo {
-        *links.last_arrival(place) = again;
+/// When a message arrives that is due at some time. On a link that keeps the order, it waits for the one before it.
+#[inline(always)]
+fn in_order(settings: &LinkSettings, links: &mut Links, place: usize, due: Time) -> Time {
+    if !settings.fifo {
+        return due;
     }
-    again
+    let last = links.last_arrival(place);
+    *last = due.max(*last);
+    *last
 }
 
 #[cfg(test)]
@@ -466,6 +464,18 @@ mod tests {
         };
         assert!(overtakes(false));
         assert!(!overtakes(true));
+    }
+
+    #[test]
+    fn copies_do_not_pile_up_on_a_fifo_link() {
+        let latency = Span::from_millis(100);
+        let settings = LinkSettings { fifo: true, duplicate: Share::ALWAYS, ..LinkSettings::default() };
+        let mut network = network(LinkSettings { latency: latency.into(), ..settings });
+        for millis in 0..100 {
+            let now = Time::ZERO + Span::from_millis(millis);
+            let Delivery::Duplicated { again, .. } = network.send(now, A, B, PARCEL) else { panic!("all are copied") };
+            assert_eq!(again.since(now), latency.times(2));
+        }
     }
 
     #[test]
