@@ -178,7 +178,7 @@ fn relief(trial: &Trial, unit: Unit) -> Vec<String> {
     let value = unit.show(relief.value);
     if relief.changes.is_empty() {
         return vec![format!(
-            "That cause is not confirmed: doubling what was busy did not meet the objective at {value}."
+            "That cause is not confirmed: no setting was found that meets the objective at {value} if it is doubled."
         )];
     }
     let options = relief.changes.iter().map(|change| format!("  --set {}", text::quoted(change)));

@@ -43,8 +43,9 @@ pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
     let mut add = |Count { all: sample, bad }, allowed_ppm: u64, words: String| {
         let allowed = sample * allowed_ppm / 1_000_000;
         let percent = Share::from_ppm(share(bad, sample).as_ppm().next_multiple_of(1_000));
-        let missed = (bad > allowed + 3).then(|| format!("{percent} of the {words}"));
-        all.push(Judged { bad: (share(bad, sample), sample), missed, is_clear: bad > allowed + chance(allowed) + 2 });
+        let is_clear = bad > allowed + chance(allowed) + 2;
+        let missed = (is_clear || bad > allowed + 3).then(|| format!("{percent} of the {words}"));
+        all.push(Judged { bad: (share(bad, sample), sample), missed, is_clear });
     };
     for (name, allowed) in LATENCIES {
         let Some(time) = longest(file, name) else { continue };
