@@ -9,6 +9,8 @@ use faultlab_scenario::{RunOptions, RunReport};
 pub struct Options {
     /// Whether the report has the trace, which failure cards, charts and the run explorer need.
     pub trace: bool,
+    /// Whether runs without some of the faults check the causes in the call graph. That takes up to two runs for each fault.
+    pub controls: bool,
 }
 
 /// Runs the [plan](Loaded::plan) of a scenario, and measures its call graph if its pattern has one.
@@ -18,7 +20,11 @@ pub struct Options {
 pub fn run(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<RunReport> {
     control.perform_on(loaded, |loaded, control| {
         control.step(0, Some(1))?;
-        let report = loaded.plan().run_with_graph(&RunOptions { seed: None, trace: options.trace });
+        let plan = loaded.plan();
+        let mut report = plan.run_with_graph(&RunOptions { seed: None, trace: options.trace });
+        if options.controls {
+            plan.check_causes(&mut report);
+        }
         control.step(1, Some(1))?;
         Ok(report)
     })

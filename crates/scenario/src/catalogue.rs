@@ -160,6 +160,9 @@ pub trait AnyScenario: Send + Sync {
     fn run_with_graph(&self, options: &RunOptions) -> RunReport {
         self.run(options)
     }
+    /// Checks the causes in the call graph of one of its runs, by runs without some of its faults.
+    #[doc(hidden)]
+    fn check_causes(&self, _report: &mut RunReport) {}
     /// Runs it under a seed and without a trace. The run need not go beyond the cutoff.
     #[doc(hidden)]
     fn run_until(&self, seed: u64, _cutoff: Cutoff) -> RunReport {

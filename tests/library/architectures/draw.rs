@@ -158,6 +158,20 @@ impl Architecture {
         architecture
     }
 
+    /// A second fault, which may be mild or strike the network, and its service.
+    pub(super) fn second_fault(&self) -> (usize, String) {
+        let random = &mut Stream::new(self.seed, Domain::Plan, 1);
+        let struck = random.below(self.services.len() as u64) as usize;
+        let who = name(struck);
+        let what = match random.below(5) {
+            0 => format!("degrade = {{ from = '{who}', latency = '{}ms' }}", random.one_of(&[60, 300, 1_500])),
+            1 => format!("degrade = {{ to = '{who}', loss = '20%' }}"),
+            2 => format!("errors = {{ who = '{who}', share = '30%' }}"),
+            _ => format!("slow = {{ who = '{who}', work = {} }}", random.one_of(&[2, 5, 10])),
+        };
+        (struck, format!("[[fault]]\nat = '{}s'\nfor = '8s'\n{what}\n", random.one_of(&[3, 5, 7])))
+    }
+
     /// The demand on each service.
     pub(super) fn demands(&self) -> Vec<Demand> {
         let mut demands = vec![Demand::default(); self.services.len()];

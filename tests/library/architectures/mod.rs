@@ -83,6 +83,34 @@ fn a_named_cause_is_one_without_which_the_failures_go_away(architecture: &Archit
     Ok(())
 }
 
+/// The oracle is the file with one fault or both deleted.
+fn of_two_faults_the_harmful_one_comes_first(architecture: &Architecture) -> Outcome {
+    let (struck, second) = architecture.second_fault();
+    let healthy = architecture.without_fault().text();
+    let failed = |text: &str| run(text).map(|run| run.stats.failed + run.stats.unknown + run.stats.stuck());
+    let usual = failed(&healthy)?;
+    let mut alone = [(failed(&architecture.text())?, architecture.fault.0), (failed(&(healthy + &second))?, struck)];
+    alone.sort_unstable();
+    let [(least, harmless), (most, harmful)] = alone;
+
+    let mut options = ops::run::Options::default();
+    options.controls = true;
+    let both = ops::run(&load(&(architecture.text() + &second))?, &options, &mut control());
+    let both = both.map_err(|error| error.to_string())?;
+    let graph = both.graph().ok_or("there is no call graph")?;
+    let together = both.stats.failed + both.stats.unknown + both.stats.stuck();
+    if harmless == harmful || least > usual || most < 4 * usual + 20 || most.abs_diff(together) * 10 > most {
+        return Ok(());
+    }
+    let controls = graph.controls.as_ref().ok_or(format!("no control runs with {second}"))?;
+    let is_true =
+        controls.without_faults == usual && controls.faults.iter().all(|it| [least, most].contains(&it.alone));
+    law!(is_true, "{usual}, {least} and {most} fail, but: {} {second}", controls.text());
+    let first = graph.causes.first().ok_or(format!("no cause is named with {second}"))?;
+    law!(graph.nodes[first.service].name == name(harmful), "{} {} {second}", first.text, controls.text());
+    Ok(())
+}
+
 fn capacity(architecture: &Architecture) -> Result<ops::capacity::Capacity, String> {
     let mut options = ops::capacity::Options::default();
     options.seeds = 1;
@@ -215,6 +243,11 @@ fn holds_for_all(law: fn(&Architecture) -> Outcome) {
 #[test]
 fn of_causes() {
     holds_for_all(a_named_cause_is_one_without_which_the_failures_go_away);
+}
+
+#[test]
+fn of_two_faults() {
+    holds_for_all(of_two_faults_the_harmful_one_comes_first);
 }
 
 #[test]

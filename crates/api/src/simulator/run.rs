@@ -15,6 +15,8 @@ use serde_json::json;
 pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Result {
     let mut options = ops::run::Options::default();
     options.trace = wanted.card || wanted.block || wanted.trace;
+    // Charts over time show no causes, and a slider waits for them.
+    options.controls = wanted.block || !wanted.trace;
     let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
     let summary = Data::of(&report, loaded.pattern().self_checks());

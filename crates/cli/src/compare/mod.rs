@@ -109,7 +109,8 @@ impl Side {
             None => scenario,
         };
         let options = RunOptions { seed, trace: true };
-        let report = scenario.run(&options);
+        let mut report = scenario.run(&options);
+        scenario.check_causes(&mut report);
         Ok(Self { scenario, options, report })
     }
 

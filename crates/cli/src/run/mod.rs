@@ -256,6 +256,8 @@ fn simulate(
         wanted.trace = options.trace;
         let mut report = programs::with_progress(&*scenario, || ops::run(&loaded, &wanted, &mut Control::default()))?;
         let took = begun.elapsed();
+        // Only now, so that the speed is that of one run.
+        scenario.check_causes(&mut report);
         if let Some(place) = &arguments.write_explicit {
             write_explicit(place, path, arguments, &*scenario, &report)?;
         }
@@ -291,7 +293,8 @@ fn simulate(
 /// Runs the scenario at `path` for another command, and writes all that a run leaves. Returns the address of its page.
 pub(super) fn record(scenario: &dyn AnyScenario, path: &Path, folder: &Path) -> super::Result<String> {
     let options = RunOptions { seed: None, trace: true };
-    let report = scenario.run(&options);
+    let mut report = scenario.run(&options);
+    scenario.check_causes(&mut report);
     let shown = || Some(Ready::new(scenario, &options, &report, None, || None)?.page());
     results::write(scenario, &report, shown, folder, &text::replay(path, ""), false)?;
     Ok(page(folder, first_violation(&report)))

@@ -37,10 +37,10 @@ pub(super) fn full(graph: &CallGraph) -> String {
 }
 
 fn causes(graph: &CallGraph, most: usize) -> String {
-    let line = |(place, text): (usize, &str)| {
-        fact(if place == 0 { "Cause" } else { "Also" }, &wrapped(&printable(&one_line(text)), FACT))
-    };
-    graph.causes.iter().take(most).map(|cause| cause.text.as_str()).enumerate().map(line).collect()
+    let line = |label: &str, text: &str| fact(label, &wrapped(&printable(&one_line(text)), FACT));
+    let causes = graph.causes.iter().take(most).enumerate();
+    let causes = causes.map(|(place, cause)| line(if place == 0 { "Cause" } else { "Also" }, &cause.text));
+    causes.chain(graph.controls.iter().map(|controls| line("Checked", &controls.text()))).collect()
 }
 
 fn table(graph: &CallGraph, most: usize) -> String {

@@ -153,10 +153,10 @@ impl Stats {
         self.attachments.extend(attachments);
     }
 
-    /// What was attached, if it has this type.
+    /// The last attachment of this type.
     #[doc(hidden)]
     pub fn attached<T: Any>(&self) -> Option<&T> {
-        self.attachments.iter().find_map(|attachment| (&*attachment.0 as &dyn Any).downcast_ref())
+        self.attachments.iter().rev().find_map(|attachment| (&*attachment.0 as &dyn Any).downcast_ref())
     }
 
     /// Counters noted by nodes, sorted by name.

@@ -115,7 +115,7 @@ pub(super) fn find(graph: &mut CallGraph) {
         Effect::None => worst == Effect::None,
     };
     let worded = |(rank, (_, cause)): (usize, &(u64, Cause))| Cause {
-        text: sentence::of(graph, cause, rank == 0),
+        text: sentence::of(graph, cause, rank > 0 && sentence::is_dispensable(graph, cause.service)),
         ..cause.clone()
     };
     graph.causes = causes.iter().filter(matters).enumerate().map(worded).collect();
@@ -284,7 +284,7 @@ fn were_slowed(graph: &CallGraph, window: &Range<usize>, within: &Numbers) -> bo
 }
 
 /// The path from the users to a service whose narrowest call is widest, and that width. Without one, zero and no nodes.
-fn widest_path(graph: &CallGraph, service: usize, width: impl Fn(&Call) -> u64) -> (u64, Vec<usize>) {
+pub(super) fn widest_path(graph: &CallGraph, service: usize, width: impl Fn(&Call) -> u64) -> (u64, Vec<usize>) {
     let widths: Vec<u64> = graph.calls.iter().map(width).collect();
     let mut best = vec![0; graph.nodes.len()];
     let mut before = vec![USERS; graph.nodes.len()];

@@ -2,10 +2,13 @@
 //!
 //! The numbers need no trace, so they cover the whole run. A pattern gathers them, and this module reads them in two steps:
 //! `health` says how each service was in each slice, and `causes` follows each trouble up the calls to the users.
+//! If the caller can repeat the run, `controls` and `confirm` check those causes.
 
 mod blocking;
 mod bottleneck;
 mod causes;
+mod confirm;
+mod controls;
 mod health;
 mod network;
 mod numbers;
@@ -13,6 +16,7 @@ mod sentence;
 mod summary;
 
 pub use causes::{Cause, Effect, Phase};
+pub use controls::{Controls, FaultControl};
 pub use health::Health;
 pub use numbers::{CallNumbers, Errors, Numbers};
 pub use summary::GraphSummary;
@@ -41,6 +45,23 @@ pub struct CallGraph {
     pub faults: Vec<(String, Interval)>,
     /// What went wrong, the worst first. A healthy run has none.
     pub causes: Vec<Cause>,
+    /// What control runs have shown, if any have checked the causes.
+    pub controls: Option<Controls>,
+    /// One for each of the faults, if the pattern tells.
+    #[doc(hidden)]
+    pub strikes: Vec<Strike>,
+}
+
+/// What a fault struck.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Strike {
+    /// The number of the fault in its run.
+    pub fault: usize,
+    /// The places of the services, in order.
+    pub services: Vec<usize>,
+    /// The trouble that it is to them.
+    pub health: Option<Health>,
 }
 
 /// What a node of the graph is.
@@ -113,7 +134,8 @@ impl Call {
 impl CallGraph {
     /// Finds health and causes from the numbers. All nodes and calls have the same slices, and at least one.
     pub fn new(slice: Span, end: Time, nodes: Vec<Service>, calls: Vec<Call>, faults: Vec<(String, Interval)>) -> Self {
-        let mut graph = Self { slice, end, nodes, calls, faults, causes: Vec::new() };
+        let mut graph =
+            Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, strikes: Vec::new() };
         health::judge(&mut graph);
         causes::find(&mut graph);
         graph

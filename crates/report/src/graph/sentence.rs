@@ -6,7 +6,7 @@ use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 
 /// As in "db was saturated from 20 s to 35 s (queue up to 900), so requests failed along users → shop → db."
-pub(super) fn of(graph: &CallGraph, cause: &Cause, is_worst: bool) -> String {
+pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String {
     let service = &graph.nodes[cause.service];
     let phases: Vec<String> = cause.phases.iter().map(|phase| trouble(graph, cause.service, phase)).collect();
     let names: Vec<&str> = cause.path.iter().map(|node| graph.nodes[*node].name.as_str()).collect();
@@ -14,12 +14,7 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_worst: bool) -> String {
     let began = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
     let is_unexplained = graph.users().slices[began..].iter().any(|slice| slice.errors.sum() > 0);
     let effect = match cause.effect {
-        // Its callers did without the answers that failed, so at most it has made them wait.
-        Effect::Failed
-            if !is_worst && service.total.errors.sum() > 0 && graph.calls_to(cause.service).failed_calls == 0 =>
-        {
-            format!("which may have added to the failures along {path}")
-        }
+        Effect::Failed if is_doubtful => format!("which may have added to the failures along {path}"),
         Effect::Failed => format!("so requests failed along {path}"),
         Effect::Slowed => format!("so requests took longer along {path}"),
         Effect::Backlog => backlog(graph, cause),
@@ -28,6 +23,11 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_worst: bool) -> String {
         Effect::None => "but no request of users failed because of it".to_owned(),
     };
     format!("{} {}, {effect}.", service.name, phases.join(" and "))
+}
+
+/// Whether its callers did without the answers that failed, so that at most it has made them wait.
+pub(super) fn is_dispensable(graph: &CallGraph, service: usize) -> bool {
+    graph.nodes[service].total.errors.sum() > 0 && graph.calls_to(service).failed_calls == 0
 }
 
 fn backlog(graph: &CallGraph, cause: &Cause) -> String {

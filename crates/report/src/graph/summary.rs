@@ -1,6 +1,6 @@
 //! A call graph as `summary.json` has it: the numbers of the whole run, with names in place of places.
 
-use super::{Call, CallGraph, CallNumbers, Cause, Effect, Errors, Kind, Phase, Service, USERS};
+use super::{Call, CallGraph, CallNumbers, Cause, Controls, Effect, Errors, Kind, Phase, Service, USERS};
 use faultlab_core::engine::Span;
 use serde::Serialize;
 
@@ -10,6 +10,8 @@ pub struct GraphSummary<'g> {
     services: Vec<ServiceSummary<'g>>,
     calls: Vec<CallSummary<'g>>,
     causes: Vec<CauseSummary<'g>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    controls: Option<&'g Controls>,
     bottleneck: Option<&'g str>,
 }
 
@@ -63,6 +65,7 @@ impl CallGraph {
             services: self.services().iter().map(ServiceSummary::of).collect(),
             calls: self.calls.iter().map(|call| CallSummary::of(self, call)).collect(),
             causes: self.causes.iter().map(|cause| CauseSummary::of(self, cause)).collect(),
+            controls: self.controls.as_ref(),
             bottleneck: self.bottleneck().map(|service| service.name.as_str()),
         }
     }

@@ -124,6 +124,10 @@ impl AnyScenario for Loaded {
         run::until(&self.file, &*self.settings, seed, cutoff)
     }
 
+    fn check_causes(&self, report: &mut RunReport) {
+        run::check_causes(&self.file, &*self.settings, report);
+    }
+
     fn with_timetable(&self, timetable: Timetable) -> Option<Box<dyn AnyScenario>> {
         let mut file = self.file.clone();
         file.duration = timetable.duration;

@@ -17,7 +17,7 @@ use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
 use faultlab_core::engine::{NodeId, Share, Span, Time};
-use faultlab_core::sim::{End, Remark, Stats};
+use faultlab_core::sim::{Attachment, End, Remark, Stats};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::failure::Failure;
@@ -124,6 +124,23 @@ pub(crate) fn run(file: &Common, settings: &dyn AnyConfigured, options: &RunOpti
     let run = Blueprint::of(file, &about, settings.nodes(), options.seed.unwrap_or(file.seed));
     let ran = settings.run(&run, options.trace.then_some(file.limits.trace), graph);
     report(file, settings, &about, &run, ran)
+}
+
+/// Checks the causes of a run by control runs, if it has come to its end and something went wrong.
+pub(crate) fn check_causes(file: &Common, settings: &dyn AnyConfigured, report: &mut RunReport) {
+    let repeat = |without: &[usize]| {
+        let mut run = Blueprint::of(file, &settings.about(), settings.nodes(), report.seed);
+        // They stay in the list, so that the others keep their numbers.
+        for fault in without {
+            run.faults[*fault].at = Time::ZERO + file.duration.times(2);
+        }
+        let ran = settings.run(&run, None, true);
+        (ran.end == End::Finished && ran.ended == report.ended).then_some(ran.stats)
+    };
+    let has_trouble = |graph: &&CallGraph| !graph.causes.is_empty() || report.verdict != Verdict::Pass;
+    let graph = report.graph().filter(has_trouble).filter(|_| report.end == End::Finished && file.schedule.is_none());
+    let checked = graph.and_then(|graph| graph.checked(&report.stats, &repeat));
+    report.stats.attach(checked.map(Attachment::new));
 }
 
 /// Runs a valid scenario without a trace, up to a cutoff.

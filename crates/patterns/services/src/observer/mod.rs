@@ -5,14 +5,16 @@
 //!
 //! | module | what it measures |
 //! |---|---|
+//! | `faults` | when the faults began, and which services they struck |
 //! | `requests` | what callers send, and what comes of it |
 //! | `usage` | workers, cores and queues of instances, weighted by time |
 
+mod faults;
 mod requests;
 mod usage;
 
 use crate::client::Client;
-use crate::config::{Config, Service as Table};
+use crate::config::{Config, Service as Table, service_in};
 use crate::instance::Instance;
 use crate::mesh;
 use crate::message::Msg;
@@ -20,10 +22,10 @@ use crate::topology::Topology;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_core::engine::{NodeId, Span, Time};
-use faultlab_core::sim::{World, names};
+use faultlab_core::sim::World;
 use faultlab_report::graph::{Call, CallGraph, CallNumbers, Kind, Numbers, Service, USERS};
-use faultlab_report::timeline::Interval;
 use requests::Caller;
+use std::collections::BTreeMap;
 use usage::{Meter, Usage};
 
 /// A run has at most so many slices.
@@ -38,6 +40,8 @@ pub(crate) struct Observer {
     services: Vec<Watched>,
     /// Ordered by caller and callee. The last slice of each is being filled.
     calls: Vec<Call>,
+    /// The ends of the calls that are [optional behind a proxy](optional_through_proxies).
+    optional: Vec<(usize, usize)>,
     /// By node: its place among the services, unless it is a controller or the like.
     service_of: Vec<Option<usize>>,
     callers: Vec<Caller>,
@@ -117,6 +121,10 @@ impl Observer {
             next: Time::ZERO + slice,
             services,
             calls,
+            optional: optional_through_proxies(config)
+                .iter()
+                .filter_map(|(from, to)| place(from).zip(place(to)))
+                .collect(),
             service_of: world.ids().map(service_of).collect(),
             callers: world.ids().map(|_| Caller::default()).collect(),
             meters: world.ids().map(|node| Meter::new(cores(node))).collect(),
@@ -231,15 +239,25 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
             watched.whole_usage.write_to(&mut service.total, world.now().since(Time::ZERO));
             service
         };
-        let Self { slice, services, calls, faults_began, .. } = *self;
-        CallGraph::new(
-            slice,
-            world.now(),
-            services.into_iter().map(whole).collect(),
-            calls,
-            faults(world, &faults_began),
-        )
+        let Self { slice, services, calls, faults_began, service_of, .. } = *self;
+        let services = services.into_iter().map(whole).collect();
+        let mut graph = CallGraph::new(slice, world.now(), services, calls, faults::in_words(world, &faults_began));
+        graph.strikes = faults::strikes(world, &faults_began, &service_of);
+        graph
     }
+}
+
+/// The calls from proxies that only pass on optional calls. The proxy needs their answers, but the service behind it does not.
+fn optional_through_proxies(config: &Config) -> Vec<(&str, &str)> {
+    let mut is_optional = BTreeMap::new();
+    for call in config.services.values().flat_map(Table::all_calls).filter(|call| mesh::is_proxy(config, &call.to)) {
+        let Some((proxy, endpoint)) = call.to.split_once('/') else { continue };
+        let passed_on = config.services[proxy].endpoints[endpoint].calls.iter().flat_map(|stage| &stage.0);
+        for callee in passed_on.flat_map(|call| call.0.targets()).map(service_in) {
+            *is_optional.entry((proxy, callee)).or_insert(true) &= call.optional;
+        }
+    }
+    is_optional.into_iter().filter(|(_, is_optional)| *is_optional).map(|(ends, _)| ends).collect()
 }
 
 fn kind(config: &Config, name: &str) -> Kind {
@@ -275,29 +293,4 @@ fn usual_work(table: &Table) -> Vec<Span> {
 fn mean(draw: impl Fn(u64) -> Span) -> Span {
     let sum: u128 = (0..256_u64).map(|part| u128::from(draw((part << 56) + (1 << 55)).as_nanos())).sum();
     Span::from_nanos((sum / 256) as u64)
-}
-
-/// The faults that began, each in a few words.
-fn faults(world: &World<Msg>, began: &[Option<Time>]) -> Vec<(String, Interval)> {
-    let mut faults = Vec::new();
-    for (place, (fault, began)) in world.faults().iter().zip(began).enumerate() {
-        let Some(from) = *began else { continue };
-        // Of a partition, the smaller side says more.
-        let group = world.fault_targets(place).iter().min_by_key(|group| group.len());
-        let servers = group.into_iter().flatten().map(|node| world.info(*node)).filter(|info| !info.client);
-        let mut whom: Vec<&str> = servers.map(|info| info.name.as_str()).collect();
-        let services = names::short(whom.iter().copied());
-        let is_of_these = |node: &NodeId| {
-            let name = world.info(*node).name.as_str();
-            services.contains(&name) || names::family(name).is_some_and(|family| services.contains(&family))
-        };
-        // Instances are named only if they are few, and not all of their services.
-        if whom.len() > 3 || world.ids().filter(is_of_these).count() == whom.len() {
-            whom = services;
-        }
-        whom.insert(0, fault.action.word());
-        let to = fault.lasts.map_or(world.now(), |lasts| (from + lasts).min(world.now()));
-        faults.push((whom.join(" "), Interval { from, to }));
-    }
-    faults
 }

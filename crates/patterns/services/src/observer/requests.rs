@@ -224,7 +224,8 @@ impl Observer {
     }
 
     fn call_ended(&mut self, from: usize, to: usize, call: OpenCall, status: Status, now: Time) {
-        self.between(from, to).failed_calls += u64::from(status != Status::Ok && !call.is_optional);
+        let has_failed = status != Status::Ok && !call.is_optional && !self.optional.contains(&(from, to));
+        self.between(from, to).failed_calls += u64::from(has_failed);
         if from == USERS {
             let failure = match status {
                 Status::Ok => None,

@@ -1,0 +1,151 @@
+//! Corrects the causes of a run by its control runs.
+//!
+//! The causes are read from the run that has only the major faults, where no coincidence misleads. What such a fault struck comes before
+//! the troubles that followed. The sentences have the numbers of the run itself.
+
+use super::causes::widest_path;
+use super::{Call, CallGraph, CallNumbers, Cause, Effect, Health, Kind, Phase, Strike, sentence};
+use crate::timeline::Interval;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::Sorting;
+use std::cmp::Reverse;
+
+/// What the control runs have shown.
+pub(super) struct Evidence<'a> {
+    /// What they counted: failed requests, or slow ones.
+    pub(super) effect: Effect,
+    /// The run without faults, and its bad requests.
+    pub(super) healthy: &'a CallGraph,
+    pub(super) usual: u64,
+    /// The run without the minor faults.
+    pub(super) major: &'a CallGraph,
+    pub(super) suspects: Vec<Suspect<'a>>,
+}
+
+/// A fault that was tried.
+pub(super) struct Suspect<'a> {
+    pub(super) words: &'a str,
+    /// How many bad requests it explains.
+    pub(super) harm: u64,
+    pub(super) is_major: bool,
+    /// The causes of the run that has no other fault.
+    pub(super) alone: Vec<Cause>,
+}
+
+impl Suspect<'_> {
+    /// Each time that it struck.
+    fn strikes<'g>(&'g self, graph: &'g CallGraph) -> impl Iterator<Item = (&'g Interval, &'g Strike)> {
+        let own = graph.faults.iter().zip(&graph.strikes).filter(|((words, _), _)| words == self.words);
+        own.map(|((_, during), strike)| (during, strike))
+    }
+
+    fn has_struck(&self, graph: &CallGraph, cause: &Cause) -> bool {
+        self.strikes(graph).any(|(_, strike)| strike.services.contains(&cause.service))
+    }
+}
+
+/// A cause with its rank.
+struct Ranked {
+    cause: Cause,
+    /// The bad requests that it stands for.
+    harm: u64,
+    /// Whether a fault struck its service. Otherwise it follows from another trouble, or is there anyway.
+    is_struck: bool,
+    is_doubtful: bool,
+}
+
+pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
+    let mut all = of_major_faults(graph, evidence);
+    for suspect in &evidence.suspects {
+        // A major fault needs this only if another has hidden it.
+        let is_own = |cause: &&Cause| cause.effect != Effect::None && suspect.has_struck(graph, cause);
+        for cause in suspect.alone.iter().filter(is_own) {
+            let is_doubtful = suspect.harm == 0 && evidence.effect == Effect::Failed;
+            add(&mut all, Ranked { cause: cause.clone(), harm: suspect.harm, is_struck: true, is_doubtful });
+        }
+        let is_named = all.iter().any(|it| it.cause.effect >= evidence.effect && suspect.has_struck(graph, &it.cause));
+        if let Some(cause) = from_fault(graph, suspect, evidence.effect).filter(|_| suspect.is_major && !is_named) {
+            add(&mut all, Ranked { cause, harm: suspect.harm, is_struck: true, is_doubtful: false });
+        }
+    }
+    // The control runs say nothing about effects that they did not count.
+    let is_unchecked = |cause: &&Cause| cause.effect == Effect::Backlog || cause.effect > evidence.effect;
+    for cause in graph.causes.iter().filter(is_unchecked) {
+        add(&mut all, Ranked { cause: cause.clone(), harm: 0, is_struck: false, is_doubtful: false });
+    }
+    let has_effect = all.iter().any(|it| it.cause.effect != Effect::None);
+    all.retain(|it| it.cause.effect != Effect::None || !has_effect);
+    all.order_by_key(|it| Reverse((it.cause.effect.min(evidence.effect), it.harm, it.is_struck)));
+    for Ranked { cause, .. } in &mut all {
+        take_phases(graph, cause);
+    }
+    let worded = |(rank, it): (usize, Ranked)| Cause {
+        text: sentence::of(graph, &it.cause, rank > 0 && it.is_doubtful),
+        ..it.cause
+    };
+    graph.causes = all.into_iter().enumerate().map(worded).collect();
+}
+
+/// A service is named once, with its worst effect.
+fn add(all: &mut Vec<Ranked>, new: Ranked) {
+    match all.iter_mut().find(|known| known.cause.service == new.cause.service) {
+        Some(known) if known.cause.effect < new.cause.effect => {
+            *known = Ranked { harm: known.harm.max(new.harm), ..new }
+        }
+        Some(_) => {}
+        None => all.push(new),
+    }
+}
+
+fn of_major_faults(graph: &CallGraph, evidence: &Evidence) -> Vec<Ranked> {
+    let harmful = || evidence.suspects.iter().filter(|suspect| suspect.harm > 0);
+    let rank = |cause: &Cause| {
+        let is_like = |other: &Cause| other.service == cause.service && other.effect >= cause.effect;
+        let struck = harmful().filter(|it| it.has_struck(graph, cause)).map(|it| it.harm).max();
+        let usual = evidence.healthy.causes.iter().any(is_like).then_some(evidence.usual);
+        // What follows from the faults comes after all that they struck. A surge strikes no service, so there it stands for the fault.
+        let follows = harmful().filter(|it| it.is_major).map(|it| it.harm).min();
+        let surges = harmful().filter(|it| it.strikes(graph).all(|(_, strike)| strike.services.is_empty()));
+        let surge = surges.filter(|it| it.alone.iter().any(is_like)).map(|it| it.harm).max();
+        Ranked {
+            cause: cause.clone(),
+            harm: struck.max(usual).max(surge).or(follows).unwrap_or(0),
+            is_struck: struck.is_some(),
+            is_doubtful: struck.is_none() && sentence::is_dispensable(graph, cause.service),
+        }
+    };
+    evidence.major.causes.iter().map(rank).collect()
+}
+
+/// The cause that a fault was, if it struck one service, or the link to one, for which users wait.
+fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Cause> {
+    let (_, strike) = suspect.strikes(graph).next()?;
+    let health = strike.health?;
+    let service = match strike.services[..] {
+        [service] => service,
+        [_, callee] if health == Health::Network => callee,
+        _ => return None,
+    };
+    let awaited = |call: &Call| match graph.nodes[call.from].kind {
+        Kind::Queue => 0,
+        _ => CallNumbers::over(&call.slices).calls,
+    };
+    let (calls, path) = widest_path(graph, service, awaited);
+    let times = || suspect.strikes(graph).map(|(during, _)| during);
+    let first = (times().map(|it| it.from).min()?.as_nanos() / graph.slice.as_nanos()) as usize;
+    let slices = first..graph.slices_in(times().map(|it| it.to).max()?.since(Time::ZERO));
+    let is_seen = calls > 0 && !slices.is_empty();
+    let phases = vec![Phase { health, slices, is_intermittent: times().count() > 1 }];
+    is_seen.then_some(Cause { service, phases, effect, path, text: String::new() })
+}
+
+/// Gives a cause the troubles that the run itself showed. If it showed none, its picture gets those of the cause.
+fn take_phases(graph: &mut CallGraph, cause: &mut Cause) {
+    if let Some(own) = graph.causes.iter().find(|own| own.service == cause.service) {
+        return cause.phases.clone_from(&own.phases);
+    }
+    for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent) {
+        let health = &mut graph.nodes[cause.service].health[phase.slices.clone()];
+        health.iter_mut().filter(|health| !health.is_trouble()).for_each(|health| *health = phase.health);
+    }
+}

@@ -1,0 +1,173 @@
+//! Control runs: the same run without some of its faults.
+//!
+//! Numbers only suggest a cause. A harmless trouble may coincide with the failures, and the fault that began them may hardly show. A
+//! simulation can be repeated, so this measures the harm of each fault, and `confirm` corrects the causes by it.
+
+use super::confirm::{self, Evidence, Suspect};
+use super::{CallGraph, Effect};
+use crate::words::short;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::printable::{count, thousands};
+use faultlab_core::sim::Stats;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// Fewer requests than this prove nothing.
+const FEWEST: u64 = 10;
+/// Each fault takes up to two runs. More faults than this, or more events in all, are only removed together.
+const MOST_FAULTS: usize = 6;
+const MOST_EVENTS: u64 = 30_000_000;
+/// A fault is minor if it explains less than one of so many bad requests.
+const MINOR: u64 = 5;
+
+/// How many requests of users are bad with and without the faults of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Controls {
+    /// A request is bad if it fails. If the faults fail hardly any, it is bad if it takes longer than this.
+    pub late_after_ns: Option<u64>,
+    /// In the run itself.
+    pub bad: u64,
+    /// Without any fault.
+    pub without_faults: u64,
+    /// By fault. Empty if the faults were only removed together.
+    pub faults: Vec<FaultControl>,
+}
+
+/// How many requests are bad with and without one fault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct FaultControl {
+    /// What it did, as in [`CallGraph::faults`]. Faults with the same words count as one.
+    pub fault: String,
+    /// With all other faults.
+    pub without: u64,
+    /// With no other fault.
+    pub alone: u64,
+}
+
+impl Controls {
+    /// The numbers in words.
+    pub fn text(&self) -> String {
+        let what = match self.late_after_ns {
+            None => "failed or hung".to_owned(),
+            Some(time) => format!("took longer than {}", short(Span::from_nanos(time))),
+        };
+        let removed = match self.faults.as_slice() {
+            [only] => format!("`{}`", only.fault),
+            _ => "faults".to_owned(),
+        };
+        let usual = thousands(self.without_faults);
+        let mut text = format!("{} {what}, and {usual} in a run without {removed}.", count(self.bad, "request"));
+        for FaultControl { fault, without, alone } in self.faults.iter().filter(|_| self.faults.len() > 1) {
+            text += &format!(" With `{fault}` alone: {}", thousands(*alone));
+            // Of two faults, the one alone is the run without the other.
+            if self.faults.len() > 2 {
+                text += &format!("; with all but it: {}", thousands(*without));
+            }
+            text.push('.');
+        }
+        text
+    }
+
+    /// How many bad requests a fault explains: by itself, or together with the others.
+    fn harm(&self, fault: &FaultControl) -> u64 {
+        excess(self.bad, fault.without).max(excess(fault.alone, self.without_faults))
+    }
+}
+
+/// By how much one count exceeds another; zero if that is within three standard deviations.
+fn excess(more: u64, fewer: u64) -> u64 {
+    let excess = more.saturating_sub(fewer);
+    if excess > (9 * (more + fewer)).isqrt() { excess } else { 0 }
+}
+
+fn bad_requests(run: &Stats, late_after: Option<Span>) -> u64 {
+    match late_after {
+        None => run.failed + run.unknown + run.stuck(),
+        Some(time) => run.latency.buckets().filter(|(latency, _)| *latency > time).map(|(_, count)| count).sum(),
+    }
+}
+
+/// The middle between the 99th percentiles of two runs, if the faults raise it by a quarter.
+fn late_after(run: &Stats, healthy: &Stats) -> Option<Span> {
+    let (own, usual) = (run.latency.quantile(990)?, healthy.latency.quantile(990)?);
+    (own > usual + usual / 4).then(|| (own + usual) / 2)
+}
+
+/// Repeats a run without the faults that have these numbers. `None` if it does not come to its end.
+type Repeat<'a> = &'a dyn Fn(&[usize]) -> Option<Stats>;
+
+/// The runs so far, by the faults that each lacks.
+struct Runs<'a> {
+    graph: &'a CallGraph,
+    repeat: Repeat<'a>,
+    done: BTreeMap<Vec<usize>, Option<Stats>>,
+}
+
+impl Runs<'_> {
+    /// The run that keeps these faults.
+    fn with(&mut self, is_kept: impl Fn(&str) -> bool) -> Option<Stats> {
+        let removed = self.graph.faults.iter().zip(&self.graph.strikes).filter(|((words, _), _)| !is_kept(words));
+        let removed = removed.map(|(_, strike)| strike.fault).collect();
+        self.done.entry(removed).or_insert_with_key(|removed| (self.repeat)(removed)).clone()
+    }
+}
+
+impl CallGraph {
+    /// This graph of `run`, with causes that control runs have checked. `None` if there is nothing to check.
+    #[doc(hidden)]
+    pub fn checked(&self, run: &Stats, repeat: Repeat) -> Option<Self> {
+        if self.strikes.is_empty() {
+            return None;
+        }
+        let mut runs = Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some(run.clone()))]) };
+        let healthy = runs.with(|_| false)?;
+        let adds_failures = excess(bad_requests(run, None), bad_requests(&healthy, None)) > 0;
+        let late_after = late_after(run, &healthy).filter(|_| !adds_failures);
+        let bad = |run: &Stats| bad_requests(run, late_after);
+        if bad(run) < FEWEST {
+            return None;
+        }
+        let mut controls = Controls {
+            late_after_ns: late_after.map(Span::as_nanos),
+            bad: bad(run),
+            without_faults: bad(&healthy),
+            faults: Vec::new(),
+        };
+        let mut suspects = Vec::new();
+        for words in self.faults_to_try(run.events) {
+            let alone = runs.with(|other| other == words)?;
+            let without = bad(&runs.with(|other| other != words)?);
+            let control = FaultControl { fault: words.to_owned(), without, alone: bad(&alone) };
+            let harm = controls.harm(&control);
+            let alone = alone.attached::<Self>()?.causes.clone();
+            suspects.push(Suspect { words, harm, is_major: harm * MINOR >= controls.bad, alone });
+            controls.faults.push(control);
+        }
+        let major = runs.with(|words| suspects.iter().all(|it| it.words != words || it.is_major))?;
+        // Several minor faults may do much harm together.
+        let major = if bad(&major) * 3 >= controls.bad * 2 { major.attached()? } else { self };
+        let evidence = Evidence {
+            effect: if late_after.is_some() { Effect::Slowed } else { Effect::Failed },
+            healthy: healthy.attached()?,
+            usual: controls.without_faults,
+            major,
+            suspects,
+        };
+        let mut graph = Self { controls: Some(controls), ..self.clone() };
+        if !evidence.suspects.is_empty() {
+            confirm::correct(&mut graph, &evidence);
+        }
+        Some(graph)
+    }
+
+    /// The words of the faults, each once. None if it would take too long to try them one by one.
+    fn faults_to_try(&self, events: u64) -> Vec<&str> {
+        let mut all: Vec<&str> = self.faults.iter().map(|(words, _)| words.as_str()).collect();
+        all.sort_unstable();
+        all.dedup();
+        let is_quick = all.len() <= MOST_FAULTS && events * 2 * all.len() as u64 <= MOST_EVENTS;
+        if all.len() <= 2 || is_quick { all } else { Vec::new() }
+    }
+}
