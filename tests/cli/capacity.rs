@@ -371,3 +371,19 @@ fn the_instances_that_a_lost_zone_needs_may_be_too_many_for_a_database() {
         assert_eq!(out.contains("No value suits both"), has_conflict, "{out}");
     }
 }
+
+#[test]
+fn runs_last_until_a_release_is_done() {
+    // Two instances answer 40 requests a second. The release stops one before its successor starts.
+    let api = "api = { instances = 2, workers = 1, time = '50ms', startup = '30s', \
+        release = { at = '70s', drain = '1s', surge = '0%', missing = '50%' } }";
+    let text = EVEN.replace(r#"api = { workers = 1, time = "50ms" }"#, api);
+    let answer = &capacity(&text, &["--seeds", "1"])["without_faults"];
+    assert!((18.0..22.0).contains(&per_second(answer)), "{answer}");
+
+    let place = Place::with(&[("s.toml", &text)]);
+    for (duration, is_unfinished) in [("duration=60s", true), ("duration=90s", true), ("duration=150s", false)] {
+        let out = place.run(&["run", "s.toml", "--no-files", "--set", duration]).out;
+        assert_eq!(out.contains("the run ends before the release of api is done"), is_unfinished, "{out}");
+    }
+}

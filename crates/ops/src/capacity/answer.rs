@@ -3,7 +3,7 @@
 use super::question::{failed_jobs, given_up, messages_left, unmet};
 use super::situation::FAILURES;
 use super::{Edge, Relief, Side};
-use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes};
+use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes, unfinished_release};
 use faultlab_check::Remark;
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
@@ -191,7 +191,7 @@ impl Answer {
         self.0[0].fails_again_at()
     }
 
-    /// What fails at the limit although the objective does not see it, in sentences.
+    /// What fails at the limit, or may fail, although the objective does not see it, in sentences.
     pub fn unseen(&self) -> Vec<String> {
         let Some(held) = self.median().and_then(|(limit, search)| search.trial_at(limit)) else { return Vec::new() };
         let stats = &held.report.stats;
@@ -204,7 +204,9 @@ impl Answer {
         let optional = self.failing().map_or(Vec::new(), |trial| failing_optional_calls(&trial.report));
         let optional = (!optional.is_empty())
             .then(|| format!("Just beyond the limit, optional calls fail, and do not count: {}.", optional.join(", ")));
-        endpoints.into_iter().chain(optional).collect()
+        let release = unfinished_release(&held.report)
+            .map(|text| format!("The limit may be too generous: {text}. Try a longer duration."));
+        endpoints.into_iter().chain(optional).chain(release).collect()
     }
 
     /// The first run beyond the limit, or the file's own if no value meets the objective.

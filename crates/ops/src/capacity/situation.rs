@@ -3,7 +3,7 @@
 use super::Options;
 use super::setting::Setting;
 use crate::changes::{all_named, get, parsed};
-use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of};
+use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of, unfinished_release};
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
@@ -22,6 +22,9 @@ const DELAYS: [&str; 2] = ["known_after", "database.failover"];
 
 /// A run is at least so many times as long as the work on a request.
 const ROUNDS: u64 = 50;
+
+/// For the sake of a release, a run is made half as long again at most so many times.
+const MOST_EXTENSIONS: usize = 7;
 
 /// The file as a search runs it.
 #[derive(Clone, Debug)]
@@ -66,8 +69,8 @@ impl Situation {
         Ok(Self { subject, changes, notes, places })
     }
 
-    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. This makes it so, unless the file's
-    /// own faults or its curve depend on its length. Returns the run without faults.
+    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases.
+    /// This makes it so, unless the file's own faults or its curve depend on its length. Returns the run without faults.
     pub(super) fn lengthen(&mut self, options: &Options) -> Result<RunReport> {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
@@ -99,7 +102,35 @@ impl Situation {
             self.changes.extend(change);
             self.notes.push(format!("Runs last {}, because the work on a request takes long.", written.duration));
         }
+        if !is_fixed && let Some(duration) = self.time_for_releases(&written)? {
+            let change = [format!("duration={duration}")];
+            self.subject = self.subject.with(&change)?;
+            self.changes.extend(change);
+            self.notes.push(format!("Runs last {duration}, so that each release comes to its end."));
+            written = run(self)?;
+        }
         Ok(written)
+    }
+
+    /// A duration in which the releases end and their last instances warm up, if this run is too short for them.
+    fn time_for_releases(&self, written: &RunReport) -> Result<Option<Span>> {
+        if unfinished_release(written).is_none() || written.end != End::Finished {
+            return Ok(None);
+        }
+        let released = self.subject.services().filter(|(_, settings)| settings.contains_key("release"));
+        let warmup = released.filter_map(|(_, settings)| parsed::<Span>(settings, &["warmup", "lasts"])).max();
+        let mut seconds = written.duration.as_nanos().div_ceil(1_000_000_000);
+        for _ in 0..MOST_EXTENSIONS {
+            seconds += seconds.div_ceil(2);
+            let run = self.without_faults().run(&[format!("duration={seconds}s")], None)?;
+            if run.end != End::Finished {
+                break;
+            }
+            if unfinished_release(&run).is_none() {
+                return Ok(Some(run.duration + warmup.unwrap_or_default()));
+            }
+        }
+        Ok(None)
     }
 
     /// Loses another of its places.

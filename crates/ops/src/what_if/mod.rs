@@ -9,7 +9,7 @@ mod results;
 mod scaled;
 
 pub(super) use normal::{Count, Normal, counts, percentile_99};
-pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests};
+pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 
 use crate::changes::{self, get};
 use crate::{Cancellation, Error, Loaded, Result, load_table};

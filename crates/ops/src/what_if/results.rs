@@ -44,3 +44,9 @@ pub(crate) fn failing_optional_calls(run: &RunReport) -> Vec<String> {
     };
     graph.calls.iter().filter_map(words).collect()
 }
+
+/// In words, if a run has ended before a release.
+pub(crate) fn unfinished_release(run: &RunReport) -> Option<&str> {
+    let remark = run.stats.remarks().iter().find(|remark| remark.counts.contains_key("unfinished_releases"))?;
+    Some(&remark.text)
+}

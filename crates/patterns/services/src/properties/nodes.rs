@@ -114,6 +114,9 @@ impl Monitor<Msg> for Nodes {
         if let Some(pile) = &pile {
             findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
         }
+        if let Some(remark) = releases::unfinished(world) {
+            findings.remark(remark);
+        }
         self.recovery.judge(world, &self.tally.endpoints, pile.filter(|pile| pile.is_growing), findings);
     }
 }

@@ -2,13 +2,14 @@
 
 use super::Step;
 use crate::client::Client;
-use crate::controller::{Controller, Known};
+use crate::controller::{Controller, Known, Stage};
 use crate::events::NodeEvent;
 use crate::instance::Instance;
 use crate::message::Msg;
 use faultlab_check::Property;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::sim::{Remark, World, names};
 
 const ENOUGH: Property = Property::always(
     "enough-instances-stay",
@@ -115,6 +116,25 @@ impl Release {
             _ => {}
         }
     }
+}
+
+/// Says which releases are neither done nor rolled back at the end of a run. The verdict tells nothing about the rest of them.
+pub(super) fn unfinished(world: &World<Msg>) -> Option<Remark> {
+    let is_unfinished = |controller: &&Controller| {
+        let is_old = |known: &Known| matches!(known, Known::Ready(version) if *version != controller.version);
+        let is_updated = controller.known.contains(&Known::Ready(controller.version)) || controller.wanted == 0;
+        match controller.stage {
+            Stage::RolledBack => false,
+            Stage::Rolling => !is_updated || controller.known.iter().any(is_old),
+            _ => controller.plan.release.is_some(),
+        }
+    };
+    let controllers = world.ids().filter_map(|node| world.actor::<Controller>(node)).filter(is_unfinished);
+    let instances = controllers.filter_map(|controller| Some(world.info(*controller.plan.to.first()?).name.as_str()));
+    let services: Vec<&str> = instances.map(|name| names::family(name).unwrap_or(name)).collect();
+    let text = format!("the run ends before the release of {} is done", services.join(", "));
+    (!services.is_empty())
+        .then(|| Remark::new("Release", text).with_counts([("unfinished_releases", services.len() as u64)]))
 }
 
 /// For each client and route: the share of a new version, and which users have it.
