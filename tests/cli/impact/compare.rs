@@ -164,11 +164,28 @@ fn a_further_replica_is_compared_with_a_replica() {
 }
 
 #[test]
-fn a_timeout_that_breaks_a_rare_slow_path_misses_the_objective() {
-    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload = { pace.rate = '30/s', call.timeout = '2s' }\n\
-        expect = { success_rate = '>= 99.9%', latency_p99 = '<= 500ms' }\n\
-        config.services = { api.calls = [{ to = 'fraud', share = '0.5%' }], fraud.time = '700ms' }";
-    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("'2s'", "'200ms'"))]);
-    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
-    assert!(out.contains("Worse even without a fault"), "{out}");
+fn a_timeout_that_breaks_a_rare_slow_path_misses_the_objective_and_is_no_cure() {
+    for seed in 1..5 {
+        let old = format!(
+            "title = 's'\npattern = 'services'\nduration = '10s'\nseed = {seed}\n\
+        workload = {{ pace.rate = '25/s', call.timeout = '2s' }}\nexpect.success_rate = '>= 99.95%'\n[config.services]\n\
+        api = {{ instances = 2, calls = [{{ to = 'fraud', share = '0.2%' }}] }}\nfraud.time = '700ms'"
+        );
+        let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("'2s'", "'200ms'"))]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+        assert!(out.contains("Worse even without a fault"), "{out}");
+        let out = place.run(&["impact", "old.toml", "--no-files"]).out;
+        assert!(out.contains("timeout = \"2s\"") && !out.contains("200ms"), "{out}");
+    }
+}
+
+#[test]
+fn a_queue_has_not_recovered_while_messages_wait_to_be_delivered_again() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '25/s'\n[config]\n\
+        services = { api.calls = ['jobs'], work = {} }\nqueues.jobs = { consumer = 'work', redeliver_after = '30s' }";
+    for (pause, recovery) in [("'2m'", "recovers in 1"), ("'10m'", "no recovery")] {
+        let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("'30s'", pause))]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+        assert!(out.lines().any(|line| line.contains("work returns errors") && line.contains(recovery)), "{out}");
+    }
 }

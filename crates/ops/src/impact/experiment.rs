@@ -126,9 +126,13 @@ impl Experiment {
         self.baseline(self.rung(self.begins() + self.lasts + self.watched()))
     }
 
-    /// That run if it has come to its end, or else the short one. An objective may hang on one request in a thousand.
+    /// A run that is also long enough for the objective, which may hang on one request in a thousand. If that does not come to its
+    /// end, it is a shorter one.
     fn long_run(&self) -> &Outcomes {
-        self.watched_baseline().ok().flatten().unwrap_or(outcomes(&self.healthy))
+        let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(FEWEST);
+        let length = self.healthy.duration.times(times).max(self.begins() + self.lasts + self.watched());
+        let longest = self.baseline(self.rung(length)).ok().flatten();
+        longest.or_else(|| self.watched_baseline().ok()?).unwrap_or(outcomes(&self.healthy))
     }
 
     /// How the healthy run misses the file's objective, if it does.

@@ -9,6 +9,7 @@ use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::outcomes::Outcomes;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use toml::Table;
 
 /// A smaller change of a loss is no news, in parts per million.
@@ -251,12 +252,17 @@ impl Standards {
                 |count: &dyn Fn(&Series) -> Vec<Count>| Pair { run: count(series), healthy: count(usual), is_queue };
             let mut lost = pair(&|series| standard.lost(series));
             let mut failed = pair(&|series| standard.decided(series, Span::MAX));
+            let slow = pair(&|series| standard.decided(series, standard.slow_after));
+            let mut recovery = slow.recovery(width, ended);
             if let Some(queue) = run.queues.iter().position(|(own, _)| is_queue && own == name) {
                 lost.spare_waiting(series, run.oldest[queue].min(standard.late_after));
                 failed.spare_waiting(series, run.oldest[queue]);
+                // New messages may pass at once, while those of the fault still wait to be delivered again.
+                let of_fault: Count = slow.healthy.iter().skip(first).take(window).sum();
+                let spared = of_fault.bad + chance(of_fault.bad) + of_fault.all.div_ceil(20).max(2);
+                let drained = standard.drained(series, first..first + window, run.oldest[queue], spared);
+                recovery = recovery.zip(drained).map(|(time, drained)| time.max(drained.max(ended) - ended));
             }
-            let slow = pair(&|series| standard.decided(series, standard.slow_after));
-            let recovery = slow.recovery(width, ended);
             loss.has_backlog |= is_queue && recovery.is_none();
             recoveries.push(recovery);
             loss.is_open |= standard.undecided(series) > standard.undecided(usual);
@@ -298,6 +304,24 @@ impl Standard {
         let mut counts = counts(series, late_after);
         counts.truncate(slices_before(series, self.slow_after));
         counts
+    }
+
+    /// When the slow messages of some slices had left their queue, but for so many. `None` if more still wait at the end, when the
+    /// oldest has this age.
+    fn drained(&self, series: &Series, slices: Range<usize>, oldest: Span, mut spared: u64) -> Option<Span> {
+        let waiting = slices_before(series, oldest)..slices_before(series, self.slow_after);
+        let mut left = Vec::new();
+        for (slice, bin) in series.bins().iter().enumerate().filter(|(slice, _)| slices.contains(slice)) {
+            spared = spared.checked_sub(if waiting.contains(&slice) { bin.unknown } else { 0 })?;
+            let slow = bin.latency.buckets().filter(|(age, _)| *age > self.slow_after);
+            left.extend(slow.map(|(age, count)| (slice as u64 + age.as_nanos() / series.width().as_nanos(), count)));
+        }
+        left.sort_unstable();
+        while let Some((slice, count)) = left.pop() {
+            let Some(rest) = spared.checked_sub(count) else { return Some(series.width().times(slice)) };
+            spared = rest;
+        }
+        Some(Span::ZERO)
     }
 
     /// How many requests are slow at the end of a run, and not yet late.

@@ -37,6 +37,12 @@ pub(super) fn late_after(file: &Table, is_queue: bool) -> Option<Span> {
     }
 }
 
+/// How many requests a run needs to judge the success rate: so many that eight may fail, but at most those for 99.95%.
+pub(super) fn requests_needed(file: &Table) -> u64 {
+    let strictest = least(file, "success_rate").max(least(file, "endpoint_success_rate"));
+    strictest.map_or(0, |least| 8_000_000 / u64::from(1_000_000 - least.as_ppm()).max(500))
+}
+
 /// A run by each bound of the file. For one file, all runs give the same bounds in the same order.
 pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
     let mut all = Vec::new();
