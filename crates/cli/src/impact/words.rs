@@ -159,10 +159,16 @@ pub(super) fn effect(row: &Row, tried: &Tried) -> String {
 fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     let lasting = if after.is_lasting() { ", with no recovery" } else { "" };
     let is_longer = after.is_longer_outage_than(before);
-    let part =
-        after.leading_part().filter(|_| !is_longer).map(|part| format!(" of {}", whose(part))).unwrap_or_default();
+    let leading = after.leading_part().filter(|_| !is_longer);
+    let part = leading.map(|part| format!(" of {}", whose(part))).unwrap_or_default();
+    let share = |loss: &Loss| match leading {
+        Some(leading) => {
+            loss.parts.iter().find(|part| part.name == leading.name).map_or(Share::NEVER, |part| part.share)
+        }
+        None => loss.share(),
+    };
     let [before, after] =
-        [before, after].map(|loss| if is_longer { count(loss.lost, "request") } else { percent(loss.share()) });
+        [before, after].map(|loss| if is_longer { count(loss.lost, "request") } else { percent(share(loss)) });
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();
