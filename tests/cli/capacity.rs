@@ -387,3 +387,22 @@ fn runs_last_until_a_release_is_done() {
         assert_eq!(out.contains("the run ends before the release of api is done"), is_unfinished, "{out}");
     }
 }
+
+#[test]
+fn a_busy_service_is_not_blamed_for_the_errors_or_the_tail_of_another() {
+    let text = "title = 's'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '115/s'\n\
+        expect.success_rate = '>= 99.5%'\n[config.services]\nweb = { workers = 200, calls = ['db', 'bank'] }\n\
+        db = { workers = 2, time = '15ms' }\nbank.workers = 100\n";
+    for (bank, key, cause) in [
+        ("bank.errors = '0.1%'", "bank.errors", "bank failed"),
+        (
+            "bank.wait = { median = '40ms', p99 = '600ms' }\n[config.calls]\ntimeout = '2s'",
+            "config.calls.timeout",
+            "bank answered",
+        ),
+    ] {
+        let place = Place::with(&[("s.toml", &format!("{text}{bank}"))]);
+        let out = place.run(&["capacity", "s.toml", "--no-files", "--seeds", "1", "--vary", key]).out;
+        assert!(out.contains(cause) && !out.contains("db saturates"), "{out}");
+    }
+}

@@ -6,7 +6,7 @@ use crate::output::{BOLD, DIM, styled};
 use crate::text;
 use faultlab_core::engine::{Share, Span};
 use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
-use faultlab_report::graph::{Cause, Effect, Numbers};
+use faultlab_report::graph::{Cause, Effect, Health, Numbers};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -143,10 +143,16 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
         lines.extend(relief(best, unit));
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
-        lines.extend(bottleneck(findings, trial));
-        lines.extend(imbalance(trial));
-        lines.extend(relief(trial, unit));
-        lines.extend(few_requests(trial));
+        match other_than_load(trial).filter(|_| findings.setting.key.is_some()) {
+            Some(cause) => lines.push(cause.text.clone()),
+            None => {
+                lines.extend(bottleneck(findings, trial));
+                lines.extend(imbalance(trial));
+                lines.extend(relief(trial, unit));
+                lines.extend(few_requests(trial));
+            }
+        }
+        lines.extend(storm(trial));
         let burst = "One burst is enough to exceed a memory limit, so a longer run may find a stricter answer.";
         lines.extend(trial.bottleneck().filter(|service| service.total.oom_kills > 0).map(|_| burst.to_owned()));
         lines.extend(answer.unseen());
@@ -157,6 +163,26 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
+}
+
+/// The first cause of a run, if requests fail by errors or by a timeout, however much room the services have.
+fn other_than_load(trial: &Trial) -> Option<&Cause> {
+    let cause = trial.report.graph()?.causes.first().filter(|cause| cause.effect == Effect::Failed)?;
+    let is_other =
+        |health| matches!(health, Health::Failing | Health::TimingOut | Health::Network | Health::ClosedIdle);
+    let is_judged =
+        trial.unmet().any(|name| !name.starts_with("latency") && !name.starts_with("backlog") && name != PILES_UP);
+    (is_judged && cause.phases.iter().all(|phase| is_other(phase.health))).then_some(cause)
+}
+
+/// A warning if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
+fn storm(trial: &Trial) -> Option<String> {
+    let is_storm = |last: &Numbers| last.retries * 2 > last.requests && last.errors.timeout * 2 > last.ended();
+    let service = trial.report.graph()?.services().iter().find(|it| it.slices.last().is_some_and(is_storm))?;
+    Some(format!(
+        "That run ends in a storm of retries to {}. One burst can start it, so leave a wide margin or add a retry `budget`.",
+        service.name
+    ))
 }
 
 /// More instances do not help a service whose load goes to few of them.

@@ -47,12 +47,16 @@ struct Resource {
     changes: Vec<String>,
 }
 
-/// Adds the relief to the run that an answer explains. A limit of another setting than the rate needs none: that setting is its relief.
+/// Adds the relief to the run that an answer explains. If the searched setting is one of the bottleneck, it is the relief itself.
 pub(super) fn add(answer: &mut Answer, subject: &Subject, setting: &Setting) {
     let (failed, value) = match (answer.median(), &setting.key) {
         (Some((limit, _)), None) => (answer.failing(), Some(rounded(limit.saturating_mul(100 + GAIN) / 100))),
         (None, _) => (answer.best_failure().filter(|trial| is_short_of_something(trial)), None),
-        _ => return,
+        (Some(_), Some(key)) => {
+            let is_of_another =
+                |trial: &&Trial| trial.suspect().is_some_and(|it| !key.starts_with(&key_of(&it.name, "")));
+            (answer.failing().filter(is_of_another).filter(|trial| is_short_of_something(trial)), None)
+        }
     };
     let Some(failed) = failed.filter(|trial| trial.report.graph().is_some()) else { return };
     let relief = find(subject, setting, failed, value.unwrap_or(failed.value));

@@ -291,6 +291,10 @@ fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
                 .push(format!("The load of {name} begins at once, because a run of {duration} would miss much of it."));
         }
     }
+    notes.extend(
+        (changes.len() > 1)
+            .then(|| "So these loads overlap. If they never do, choose a duration that has them all.".to_owned()),
+    );
     changes
 }
 

@@ -216,8 +216,12 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         // Callers that do without its answers bound their wait for it.
         let is_optional = failing.is_empty() && own.errors.sum() > 0;
         let timed_out = if is_optional { blocking::part_of(timed_out, graph, &waiting, &slices) } else { timed_out };
-        // A short burst that fails none of its own requests often follows the trouble of another. It is named only if that is all.
-        return episode(Effect::Failed, if lasts { timed_out } else { 1 }, waiting);
+        // A short burst that fails none of its own requests often follows the trouble of another. And rare timeouts are not the work
+        // of a service whose slowest answers take a fraction of that time. These are named only if that is all.
+        let is_quick = health == Health::Saturated && blocked.is_empty() && own.p99.map(|p99| p99.times(4)) < users.p99;
+        let is_aside = is_quick && users.errors.sum() * 50 < users.ended();
+        let failed = if lasts { timed_out } else { 1 };
+        return episode(Effect::Failed, if is_aside { 0 } else { failed }, waiting);
     }
     if !lasts {
         return None;
