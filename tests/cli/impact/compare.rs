@@ -189,3 +189,25 @@ fn a_queue_has_not_recovered_while_messages_wait_to_be_delivered_again() {
         assert!(out.lines().any(|line| line.contains("work returns errors") && line.contains(recovery)), "{out}");
     }
 }
+
+#[test]
+fn a_rare_slow_endpoint_must_not_die_within_the_error_budget() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nconfig.calls.timeout = '5s'\n\
+        expect = { success_rate = '>= 99%', latency_p99 = '<= 500ms' }\n[config.services]\n\
+        gateway.calls = [{ one_of = { app = 995, 'app/export' = 5 } }]\n\
+        app = { instances = 2, endpoints.export.time = '1500ms' }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("'5s'", "'100ms'"))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("requests fail, and before it was 0"), "{out}");
+    let out = place.run(&["impact", "old.toml", "--no-files"]).out;
+    assert!(out.contains("timeout = \"5s\"") && !out.contains("100ms"), "{out}");
+}
+
+#[test]
+fn a_replica_on_the_machine_of_its_primary_is_worse() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '20/s'\nconfig.machines = 3\n\
+        [config.services]\napi = { instances = 3, platform = 'kubernetes', calls = ['db'] }\n\
+        db = { instances = 2, database = {}, machines = [1, 2] }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("[1, 2]", "[1, 1]"))]);
+    place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
+}

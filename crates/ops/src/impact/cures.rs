@@ -3,10 +3,11 @@
 use super::experiment::Experiment;
 use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
+use super::timeouts;
 use crate::changes::{self, belongs, get, keyed_calls, lists_of_calls, merged, parsed};
 use crate::what_if::key_of;
 use faultlab_core::engine::Span;
-use faultlab_scenario::{Document, Latency};
+use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// How long a failover is assumed to take. Few databases are quicker.
@@ -58,7 +59,7 @@ impl Cure {
 /// The cures that apply to this failure, the simplest first. An optional call is the last, since it changes what users get.
 pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &Loss) -> Vec<Cure> {
     let file = &experiment.subject.written;
-    let attempt = timeout(experiment, target);
+    let attempt = timeouts::of(experiment, target);
     let timeout: Setting = ("timeout", attempt.to_string().into());
     let with_calls = |name, settings: &[Setting]| {
         let settings = [std::slice::from_ref(&timeout), settings].concat();
@@ -234,33 +235,6 @@ fn pre_stop(experiment: &Experiment, service: &str) -> Cure {
 /// Ejection that may leave out one instance of two.
 fn eject() -> Value {
     Table::from_iter([("failures".to_owned(), 5.into()), ("most".to_owned(), "50%".into())]).into()
-}
-
-/// A round time that healthy calls to the target hardly ever need: at least twice their 99th percentile. A tight timeout turns any
-/// overload into an outage, so it is longer if two attempts still end in time.
-fn timeout(experiment: &Experiment, target: &Target) -> Span {
-    let services = experiment.healthy.graph().into_iter().flat_map(|graph| graph.services());
-    // A rare call to a slow service is not in the percentile of its caller, and may not be in a short run at all.
-    let behind = experiment.behind(target);
-    let is_affected = |name: &str| behind.contains(&name) || target.services.iter().any(|own| own.name == name);
-    let affected = services.filter(|service| is_affected(&service.name));
-    let times = affected.map(|service| service.total.p99.unwrap_or_else(|| written_time(experiment, &service.name)));
-    let needed = times.max().unwrap_or(Span::ZERO).times(2);
-    let of_clients = parsed(&experiment.subject.written, &["workload", "call", "timeout"]);
-    let late_after = experiment.standards.0.values().map(|standard| standard.late_after).chain(of_clients).min();
-    let needed = needed.max(late_after.unwrap_or_default() / 5);
-    let mut round = (1..8).flat_map(|power| [1, 2, 5].map(|digit| Span::from_millis(digit * 10_u64.pow(power))));
-    round.find(|round| *round >= needed).unwrap_or(needed)
-}
-
-/// The 99th percentile of the work of a service, by its settings.
-fn written_time(experiment: &Experiment, service: &str) -> Span {
-    let time = |setting| {
-        let latency: Latency =
-            get(&experiment.subject.complete, &["config", "services", service, setting])?.clone().try_into().ok()?;
-        Some(latency.distribution().draw(u64::MAX / 100 * 99))
-    };
-    time("time").unwrap_or_default() + time("wait").unwrap_or_default()
 }
 
 /// The timeout of the calls to the target, unless it is that of a product or there is none.

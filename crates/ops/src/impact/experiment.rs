@@ -152,6 +152,11 @@ impl Experiment {
         new.into_iter().zip(old).find_map(|(new, old)| new.missed.filter(|_| is_clearly_more(new.bad, old.bad)))
     }
 
+    /// In words, if clearly more requests fail without a fault than in the old version, whatever the objective allows.
+    pub(super) fn more_failures(&self, old: &Self) -> Option<String> {
+        objective::more_failures(self.long_run(), old.long_run())
+    }
+
     /// The share of requests that is lost without any fault, and of how many that is.
     pub(super) fn usual_loss(&self) -> (Share, u64) {
         let total = self.standards.total(outcomes(&self.healthy));

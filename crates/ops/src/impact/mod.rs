@@ -6,7 +6,7 @@
 //! | `steady` | the system in which they fail |
 //! | `experiment`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
-//! | `cures`, `manifests` | what may help, as changes of the scenario and of the user's own files |
+//! | `cures`, `timeouts`, `manifests` | what may help, as changes of the scenario and of the user's own files |
 //! | `ranking`, `guesses`, `notes` | the result, and how far it can be trusted |
 //! | `compare` | two versions of a system |
 
@@ -23,6 +23,7 @@ mod ranking;
 mod runner;
 mod steady;
 mod targets;
+mod timeouts;
 
 pub use compare::{Comparison, Difference, compare};
 pub use cures::Cure;

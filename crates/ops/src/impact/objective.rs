@@ -1,6 +1,6 @@
 //! The bounds of `[expect]` that do not depend on the length of a run, and whether a run without faults meets them.
 
-use super::loss::{chance, share};
+use super::loss::{chance, is_clearly_more, share};
 use crate::changes::get;
 use crate::what_if::{Count, counts};
 use faultlab_core::engine::metrics::Series;
@@ -70,6 +70,14 @@ pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
         add(worst, rest(least), format!("requests to {name} fail, and endpoint_success_rate asks for {least}"));
     }
     all
+}
+
+/// In words, if clearly more requests fail in a run than in an older one. They may be all of a rare kind, and within the objective.
+pub(super) fn more_failures(new: &Outcomes, old: &Outcomes) -> Option<String> {
+    let [new, old] = [new, old].map(|run| total(&run.endpoints, Span::MAX));
+    // Failures come in bursts, and the old run may have had none by chance.
+    let is_more = is_clearly_more((share(new.bad, new.all), new.all), (share(old.bad * 2 + 1, old.all), old.all));
+    is_more.then(|| format!("{} of {} requests fail, and before it was {} of {}", new.bad, new.all, old.bad, old.all))
 }
 
 /// The requests of a run without its last quarter, in which they may still be open.

@@ -59,7 +59,9 @@ impl<'r, 'c> Runner<'r, 'c> {
             });
             // Only the cure that is recommended is worth the runs.
             for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-                if system.check_health().is_err() || system.newly_missed(experiment).is_some() {
+                let is_worse =
+                    || system.newly_missed(experiment).or_else(|| system.more_failures(experiment)).is_some();
+                if system.check_health().is_err() || is_worse() {
                     tried.helps = false;
                     continue;
                 }

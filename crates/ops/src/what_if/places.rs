@@ -3,6 +3,7 @@
 use super::Subject;
 use crate::changes::{entries, get};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::sim::names;
 
 impl Subject {
     /// The numbers of the zones or machines that have instances, without those that have the same as an earlier one.
@@ -29,6 +30,14 @@ impl Subject {
             Some((service, number)) if number != "1" && !is_listed && !is_database(service) => (service, ""),
             _ => (node, node),
         }
+    }
+
+    /// Whether the file puts all instances of a service into one zone, or on one machine.
+    pub(crate) fn is_in_one(&self, kind: &str, service: &str) -> bool {
+        let instances = || self.nodes.iter().filter(|node| names::family(&node.name) == Some(service));
+        let has_all = |number: usize| instances().all(|node| node.lies_in(&format!("{kind}-{number}")));
+        let count = self.count(&format!("{kind}s")).filter(|count| *count > 1 || kind == "machine");
+        kind == "zone" && self.has_one_zone() || (1..=count.unwrap_or(0)).any(has_all)
     }
 
     /// Whether both have the same instances in the same zones and on the same machines.

@@ -6,7 +6,7 @@ mod suspects;
 
 use super::experiment::Experiment;
 use super::loss::{is_clearly_more, is_notably_more, share};
-use super::{Fault, Options, Ranking, Target, experiment_of, rank};
+use super::{Fault, Options, Ranking, Scope, Target, experiment_of, rank};
 use crate::changes::get;
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
@@ -125,6 +125,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let after = rank(&comparison.title, after, has_growth, control)?;
     comparison.is_complete = before.is_complete() && after.is_complete();
     comparison.notes.extend(more_single_points(&after, &before));
+    comparison.notes.extend(new_single_points(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
@@ -148,9 +149,12 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     let mut before = experiment_of(old, &options)?;
     // A failover shows only in a fault that outlasts it.
     let changed = after.subject.services().filter_map(|(name, _)| {
-        let [new, old] = [(&after.subject, name), (&before.subject, &old_name(name, renamed))]
-            .map(|(subject, name)| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
-        new.into_iter().chain(old).min().filter(|_| new != old)
+        let versions = [(&after.subject, name), (&before.subject, &old_name(name, renamed))];
+        let [places, old_places] =
+            versions.map(|(subject, name)| ["zone", "machine"].map(|kind| subject.is_in_one(kind, name)));
+        let [new, old] =
+            versions.map(|(subject, name)| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
+        new.into_iter().chain(old).min().filter(|_| new != old || places != old_places)
     });
     let lasts =
         options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
@@ -200,7 +204,11 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
     });
     Some(format!(
         "{}.{}",
-        more.or(more_of_one).or(of_jobs).or(strained).or_else(|| new.newly_missed(old))?,
+        more.or(more_of_one)
+            .or(of_jobs)
+            .or(strained)
+            .or_else(|| new.newly_missed(old))
+            .or_else(|| new.more_failures(old))?,
         cause.unwrap_or_default()
     ))
 }
@@ -238,6 +246,15 @@ fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<S
         }
     }
     notes
+}
+
+/// A service that few requests need loses too little to count as worse.
+fn new_single_points(new: &Ranking, old: &Ranking, renamed: &[(String, String)]) -> Option<String> {
+    let had_several = |name: &&str| old.experiment.subject.instances(&old_name(name, renamed)) > Some(1);
+    let alone = new.rows.iter().filter(|row| row.target.scope == Scope::Instance { of: 1 } && row.is_single_point());
+    let names: Vec<&str> = alone.map(|row| row.target.services[0].name.as_str()).filter(had_several).collect();
+    (!names.is_empty())
+        .then(|| format!("Only one instance is left of {}, which is a single point of failure.", names.join(", ")))
 }
 
 /// The worst zone or machine hides a second one that has become as bad.
