@@ -406,3 +406,13 @@ fn a_busy_service_is_not_blamed_for_the_errors_or_the_tail_of_another() {
         assert!(out.contains(cause) && !out.contains("db saturates"), "{out}");
     }
 }
+
+#[test]
+fn under_a_hash_any_zone_may_be_the_worst_to_lose() {
+    let text = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.popularity = 'zipf'\nconfig.zones = 3\n\
+        expect = { success_rate = '>= 99.5%', latency_p99 = '<= 300ms' }\n[config.services]\n\
+        api = { instances = 3, workers = 200, calls = [{ to = 'b', balancer = 'ring-hash' }] }\n\
+        b = { instances = 22, cores = 1, time = '10ms' }";
+    let limit = |lost| per_second(&capacity(text, &["--seeds", "1", "--lose", lost])["with_faults"]);
+    assert!(limit("zone") <= limit("zone-3"));
+}

@@ -1,9 +1,12 @@
 //! Which zones or machines must be tried to find the one whose loss costs most.
 
 use super::Subject;
-use crate::changes::{entries, get};
+use crate::changes::{all_named, entries, get};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::names;
+
+/// Words in the names of the balancers that choose an instance by the key.
+const HASHES: [&str; 2] = ["hash", "maglev"];
 
 impl Subject {
     /// The numbers of the zones or machines that have instances, without those that have the same as an earlier one.
@@ -11,10 +14,14 @@ impl Subject {
     /// The one with most instances need not be the worst. It may take a batch job with it, or a caller that the others can do without,
     /// and so relieve what those call.
     pub(crate) fn unlike_places(&self, kind: &str) -> Vec<usize> {
+        // Under a hash, each instance has other keys, and some keys may be far more popular.
+        let balancers = all_named(&self.complete, "balancer");
+        let is_hashed =
+            balancers.iter().any(|(_, balancer)| HASHES.iter().any(|hash| balancer.to_string().contains(hash)));
         let content = |number: &usize| -> Vec<(&str, &str)> {
             let region = format!("{kind}-{number}");
             let nodes = self.nodes.iter().filter(|node| !node.client && node.lies_in(&region));
-            nodes.map(|node| self.role(&node.name)).collect()
+            nodes.map(|node| if is_hashed { (node.name.as_str(), "") } else { self.role(&node.name) }).collect()
         };
         let mut seen = OrderedSet::from_iter([Vec::new()]);
         (1..=self.count(&format!("{kind}s")).unwrap_or(1)).filter(|number| seen.insert(content(number))).collect()

@@ -24,7 +24,7 @@ const MINOR: u64 = 5;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Controls {
-    /// A request is bad if it fails. If the faults fail hardly any, it is bad if it takes longer than this.
+    /// A request is bad if it fails. If hardly any fail, it is bad if it takes longer than this.
     pub late_after_ns: Option<u64>,
     /// In the run itself.
     pub bad: u64,
@@ -124,7 +124,9 @@ impl CallGraph {
         let mut runs = Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some(run.clone()))]) };
         let healthy = runs.with(|_| false)?;
         let adds_failures = excess(bad_requests(run, None), bad_requests(&healthy, None)) > 0;
-        let late_after = late_after(run, &healthy).filter(|_| !adds_failures);
+        // Failures that the system has anyway matter more than the delay that a fault adds.
+        let fails_anyway = bad_requests(run, None) >= FEWEST.max(run.invoked / 100);
+        let late_after = late_after(run, &healthy).filter(|_| !adds_failures && !fails_anyway);
         let bad = |run: &Stats| bad_requests(run, late_after);
         if bad(run) < FEWEST {
             return None;
