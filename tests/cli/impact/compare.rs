@@ -211,3 +211,42 @@ fn a_replica_on_the_machine_of_its_primary_is_worse() {
     let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("[1, 2]", "[1, 1]"))]);
     place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
 }
+
+#[test]
+#[ignore = "long"]
+fn a_pool_that_no_longer_renews_its_connections_is_tried_in_a_failover() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '20/s'\n[config.services]\n\
+        api = { instances = 2, calls = [{ to = 'db', pool = { size = 5, lifetime = '30s' } }] }\n\
+        db = { instances = 2, database.failover = '12s' }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace(", lifetime = '30s'", ""))]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+    assert!(out.contains("no recovery"), "{out}");
+}
+
+#[test]
+fn a_looser_objective_and_a_last_instance_get_notes() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nexpect.latency_p99 = '<= 200ms'\n[config.services]\n\
+        api.calls = [{ to = 'tax', share = '1%' }]\ntax.instances = 2";
+    let new = old.replace("200ms", "2s").replace("instances = 2", "instances = 1");
+    let place = Place::with(&[("old.toml", old), ("new.toml", &new)]);
+    let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files", "--markdown"]).out;
+    assert!(out.contains("its 200ms count for both") && !out.contains("the file's objective"), "{out}");
+    assert!(out.contains("Only one instance is left of tax"), "{out}");
+}
+
+#[test]
+fn a_change_that_the_import_has_not_read_is_not_called_tested() {
+    let deployment = |more| {
+        format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec: {{{more}, template: {{spec: {{containers: [{{name: web}}]}}}}}}"
+        )
+    };
+    let place = Place::with(&[("old.yaml", &deployment("replicas: 2"))]);
+    place.run(&["import", "old.yaml", "--no-check", "--out", "old.toml"]).exits(code::PASSED);
+    for (change, is_read) in [("replicas: 2, revisionHistoryLimit: 3", false), ("replicas: 3", true)] {
+        place.write("new.yaml", deployment(change));
+        place.write("new.toml", place.run(&["import", "new.yaml", "--no-check"]).exits(code::PASSED).out);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files", "--markdown"]).out;
+        assert_eq!(out.contains("nothing has tested it"), !is_read, "{out}");
+    }
+}

@@ -2,6 +2,7 @@
 
 mod blame;
 mod compare;
+mod headroom;
 
 use super::support::{GOOD, Place, Ran, code};
 use serde_json::Value;

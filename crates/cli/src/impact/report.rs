@@ -158,8 +158,8 @@ pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String
     let reason = match verdict {
         Verdict::Pass => {
             let has_zones = ranking.rows.iter().any(|row| row.target.scope == Scope::Zone);
-            let mut reason =
-                format!("no instance{} loses more than {tolerated}", if has_zones { " or zone" } else { "" });
+            let who = if has_zones { "no instance or zone" } else { "no instance" };
+            let mut reason = format!("{who} loses more than {tolerated} in a fault of {}", ranking.lasts);
             for row in ranking.events.iter().filter(|row| row.target.assumed.is_some() && row.exceeds(tolerated)) {
                 let place = row.target.scope.name();
                 let lost = words::percent(row.worst().1.share());

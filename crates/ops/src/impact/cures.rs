@@ -3,7 +3,7 @@
 use super::experiment::Experiment;
 use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
-use super::timeouts;
+use super::{headroom, timeouts};
 use crate::changes::{self, belongs, get, keyed_calls, lists_of_calls, merged, parsed};
 use crate::what_if::key_of;
 use faultlab_core::engine::Span;
@@ -15,6 +15,9 @@ const FAILOVER: Span = Span::from_secs(5);
 
 /// The timeout of a call for which the file names none.
 const DEFAULT_TIMEOUT: Span = Span::from_secs(1);
+
+/// The name of the cure that adds more than one instance to a service.
+const SEVERAL: &str = "more instances";
 
 /// A change of the system that may help against a failure.
 #[derive(Clone, Debug, Default)]
@@ -83,7 +86,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
             }
             cures.push(with_calls("a breaker", &[("breaker", 5.into())]));
             cures.push(more_deliveries(experiment, loss));
-            cures.extend(redundancy(file, target, elsewhere, patient));
+            cures.extend(redundancy(experiment, target, elsewhere, patient));
             // A caller that can do without the answer has no reason to wait longer than it does now.
             let brief = present_timeout(file, target).map_or(attempt, |present| present.min(attempt));
             cures.extend(optional(file, target, ("timeout", brief.to_string().into())));
@@ -107,12 +110,13 @@ fn more_deliveries(experiment: &Experiment, loss: &Loss) -> Cure {
 }
 
 /// The cures in which another instance does the work of the one that has failed.
-fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cure>) -> Vec<Cure> {
-    let more = more_instances(file, target);
+fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, patient: Option<Cure>) -> Vec<Cure> {
+    let file = &experiment.subject.written;
+    let more = more_instances(experiment, target);
     if target.is_service() {
         return vec![more];
     }
-    let is_primary = |service: &&Affected| service.is_database && !service.is_whole && target.index == 0;
+    let is_primary = |service: &&Affected| service.is_database && !service.is_whole() && target.index == 0;
     let is_slow = |service: &&Affected| {
         let failover = get(file, &["config", "services", &service.name, "database", "failover"]);
         failover.and_then(|time| time.as_str()?.parse::<Span>().ok()).is_none_or(|time| time > FAILOVER)
@@ -131,12 +135,12 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cu
         with_closing("a replica with failover, and pools that reconnect after an error", &more),
     ];
     let mut cures = vec![quick];
-    if target.services.iter().any(|service| service.is_database && !service.is_whole) {
+    if target.services.iter().any(|service| service.is_database && !service.is_whole()) {
         cures.push(Cure { name: "pools that reconnect after an error", changes: closing, ..Cure::default() });
     }
     // Only a replica has the data of another instance, and it takes no writes.
     let has_others =
-        |service: &Affected| !service.is_whole && (!service.is_stateful || service.is_database && target.index > 0);
+        |service: &Affected| !service.is_whole() && (!service.is_stateful || service.is_database && target.index > 0);
     if target.services.iter().any(has_others) {
         cures.push(elsewhere.clone());
         cures.extend(patient);
@@ -149,7 +153,11 @@ fn redundancy(file: &Table, target: &Target, elsewhere: Cure, patient: Option<Cu
     }
     let has_replica_only = target.services.iter().all(|service| service.is_stateful);
     let both = (!more.changes.is_empty() && !has_replica_only).then(|| Cure {
-        name: "another instance, and a retry on it",
+        name: if more.name == SEVERAL {
+            "more instances, and a retry on them"
+        } else {
+            "another instance, and a retry on it"
+        },
         changes: [more.changes.clone(), elsewhere.changes].concat(),
         calls: elsewhere.calls,
         ..more.clone()
@@ -246,18 +254,25 @@ fn present_timeout(file: &Table, target: &Target) -> Option<Span> {
 }
 
 /// A service that keeps data gets a replica. A second instance behind the same name would be another database.
-fn more_instances(file: &Table, target: &Target) -> Cure {
+fn more_instances(experiment: &Experiment, target: &Target) -> Cure {
+    let file = &experiment.subject.written;
+    let places = experiment.subject.count(&format!("{}s", target.scope.name())).filter(|_| target.scope.is_place());
     let mut cure = Cure { name: "another instance", ..Cure::default() };
     let mut stores = Vec::new();
     for service in &target.services {
         let Affected { name, running, is_stateful, .. } = service;
         let setting = |setting: &str| get(file, &["config", "services", name, setting]);
-        // In a zone or on a machine, only services without an instance elsewhere need one.
-        let needs_one = target.scope.instances().is_some() || service.is_whole;
-        if get(file, &["config", "services", name]).is_none() || !needs_one || *is_stateful && *running > 1 {
+        // In a zone or on a machine, only services need more that have no instance elsewhere, or too few for the load.
+        let for_load =
+            places.filter(|_| !is_stateful).and_then(|it| headroom::instances_needed(experiment, service, it));
+        let needs_more = target.scope.instances().is_some() || service.is_whole() || for_load.is_some();
+        if get(file, &["config", "services", name]).is_none() || !needs_more || *is_stateful && *running > 1 {
             continue;
         }
-        let instances = running + 1;
+        let instances = for_load.unwrap_or(running + 1);
+        if instances > running + 1 {
+            cure.name = SEVERAL;
+        }
         cure.changes.push(format!("{} = {instances}", key_of(name, "instances")));
         if *is_stateful {
             cure.changes.push(failover(file, name));

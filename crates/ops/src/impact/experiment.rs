@@ -135,6 +135,11 @@ impl Experiment {
         longest.or_else(|| self.watched_baseline().ok()?).unwrap_or(outcomes(&self.healthy))
     }
 
+    /// After which time an answer is late by the file's own objective.
+    pub(super) fn late_after(&self) -> Option<Span> {
+        objective::late_after(&self.objective, false)
+    }
+
     /// How the healthy run misses the file's objective, if it does.
     pub(super) fn missed(&self) -> Option<String> {
         objective::judge(&self.objective, self.long_run())
@@ -237,13 +242,18 @@ impl Experiment {
 
     /// The changes that make the file a run with this failure.
     pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<String> {
+        self.changes_for(target, fault, self.lasts, length)
+    }
+
+    /// The same for a fault that `lasts` another time.
+    fn changes_for(&self, target: &Target, fault: Fault, lasts: Span, length: Span) -> Vec<String> {
         let who = Value::from(target.nodes.clone());
         let entry = |lasts: Span, what: String| format!("{{ at = \"{}\", for = \"{lasts}\", {what} }}", self.begins());
-        let timed = |what: String| format!("fault=[{}]", entry(self.lasts, what));
-        let outlasting = |what: String| format!("fault=[{}]", entry(self.failover(target) + self.lasts, what));
+        let timed = |what: String| format!("fault=[{}]", entry(lasts, what));
+        let outlasting = |what: String| format!("fault=[{}]", entry(self.failover(target) + lasts, what));
         // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
         let crash = |(startup, nodes): (Span, Vec<String>)| {
-            let lasts = Span::from_nanos(self.lasts.as_nanos().saturating_sub(startup.as_nanos()));
+            let lasts = Span::from_nanos(lasts.as_nanos().saturating_sub(startup.as_nanos()));
             entry(lasts.max(Span::from_millis(1)), format!("crash = {}", Value::from(nodes)))
         };
         let failure = match fault {
@@ -302,14 +312,27 @@ impl Experiment {
     fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let length = self.lasts.times(LENGTHS[rung]);
         let run = self.subject.run(&self.changes(target, fault, length), None)?;
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..self.loss(&run, ended, rung)? })
+    }
+
+    /// One run of at least this length, in which the failure does not end.
+    pub(super) fn run_to_the_end(&self, target: &Target, fault: Fault, length: Span) -> Result<(RunReport, Loss)> {
+        let rung = self.rung(length);
+        let length = self.lasts.times(LENGTHS[rung]);
+        let run = self.subject.run(&self.changes_for(target, fault, length, length), None)?;
+        // Only its shares have a meaning, and it has nothing to recover from.
+        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&run, self.begins() + self.lasts, rung)? };
+        Ok((run, loss))
+    }
+
+    fn loss(&self, run: &RunReport, ended: Span, rung: usize) -> Result<Loss> {
         let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
-        let compared = healthy.map(|healthy| self.standards.compare(outcomes(&run), healthy, self.lasts, ended));
+        let compared = healthy.map(|healthy| self.standards.compare(outcomes(run), healthy, self.lasts, ended));
         Ok(Loss {
             p99: run.stats.latency.quantile(990),
             is_complete: compared.is_some(),
-            guessed: guesses::of(self, target, fault),
             retries: run.stats.note("retries"),
-            duration: length,
+            duration: self.lasts.times(LENGTHS[rung]),
             ..compared.unwrap_or_default()
         })
     }

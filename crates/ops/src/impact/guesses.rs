@@ -8,7 +8,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<
     let is_asked = |service: &str| experiment.standards.0.keys().any(|name| name.split('/').next() == Some(service));
     let is_called = target.services.iter().any(|service| !is_asked(&service.name));
     // If a whole service is gone, its callers fail whatever they try.
-    let has_others = fault == Fault::Rollout || target.services.iter().any(|service| !service.is_whole);
+    let has_others = fault == Fault::Rollout || target.services.iter().any(|service| !service.is_whole());
     let makes_wait = fault == Fault::Slow || fault == Fault::CutOff && has_others;
     let is_about_load = makes_wait || matches!(fault, Fault::Peak | Fault::Growth);
     let matters = [

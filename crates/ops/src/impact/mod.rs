@@ -6,6 +6,7 @@
 //! | `steady` | the system in which they fail |
 //! | `experiment`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
+//! | `headroom` | failures that overload what they leave |
 //! | `cures`, `timeouts`, `manifests` | what may help, as changes of the scenario and of the user's own files |
 //! | `ranking`, `guesses`, `notes` | the result, and how far it can be trusted |
 //! | `compare` | two versions of a system |
@@ -15,6 +16,7 @@ mod cures;
 mod events;
 mod experiment;
 mod guesses;
+mod headroom;
 mod loss;
 mod manifests;
 mod notes;
@@ -114,13 +116,13 @@ fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Con
     };
     let mut rows = targets.into_iter().map(|target| row(target, Fault::ALL)).collect::<Result<Vec<_>>>()?;
     let mut events = Vec::new();
-    let mut skipped = Vec::new();
+    let mut notes = Vec::new();
     for (target, faults) in happenings {
         let happening = format!("{} {}", target.name, faults[0].verb());
         match row(target, faults) {
             Ok(row) => events.push(row),
             Err(Error::Changed { problem, .. }) => {
-                skipped.push(format!("It was not tried what happens if {happening}: {}.", problem.message));
+                notes.push(format!("It was not tried what happens if {happening}: {}.", problem.message));
             }
             Err(error) => return Err(error),
         }
@@ -133,6 +135,7 @@ fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Con
         .for_each(|it| it.order_by_key(|row| Reverse(row.severity())));
     let others = events.iter().filter(|row| !row.target.scope.is_place());
     let uncured: Vec<Row> = rows.iter().chain(others).chain(&assumed_places).cloned().collect();
+    notes.extend(runner.prolong(&experiment, &uncured)?);
 
     // Little helps against the loss of a service that every request needs. So the worst instances and zones get their turn apart from
     // those. An assumed machine or zone has the weaknesses of its instances, and needs no cures of its own.
@@ -142,7 +145,7 @@ fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Con
     let rollouts = events.iter_mut().filter(harmful).filter(|row| row.target.is_service());
     let others = services.into_iter().take(count.div_ceil(3)).chain(rollouts.take(count.div_ceil(3)));
     runner.cure(&experiment, &mut parts.into_iter().take(count).chain(others).collect::<Vec<_>>(), &uncured)?;
-    Ok(Ranking { assumed_places, ..Ranking::new(title, experiment, rows, events, skipped) })
+    Ok(Ranking { assumed_places, ..Ranking::new(title, experiment, rows, events, notes) })
 }
 
 /// The zone or machine whose loss costs most requests, with the fault by which it does.

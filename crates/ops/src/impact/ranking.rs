@@ -117,7 +117,7 @@ impl Ranking {
         experiment: Experiment,
         rows: Vec<Row>,
         events: Vec<Row>,
-        skipped: Vec<String>,
+        of_runs: Vec<String>,
     ) -> Self {
         let endpoints = experiment.standards.0.values().filter(|standard| !standard.is_queue);
         let strictest = endpoints.min_by_key(|standard| (!standard.is_objective, standard.late_after));
@@ -131,7 +131,8 @@ impl Ranking {
             slow: experiment.options.slow,
             peak_factor: experiment.options.peak,
             late_after: strictest.map_or(Span::MAX, |standard| standard.late_after),
-            has_objective: strictest.is_some_and(|standard| standard.is_objective),
+            has_objective: strictest
+                .is_some_and(|it| it.is_objective && experiment.late_after() == Some(it.late_after)),
             missed: experiment.missed(),
             resolution: lengths.iter().filter_map(|length| experiment.resolution(*length)).max().unwrap_or_default(),
             peak: experiment.peak,
@@ -142,7 +143,7 @@ impl Ranking {
             assumed_places: Vec::new(),
             experiment,
         };
-        ranking.notes = [notes::of(&ranking), ranking.experiment.notes.clone(), skipped].concat();
+        ranking.notes = [of_runs, notes::of(&ranking), ranking.experiment.notes.clone()].concat();
         ranking
     }
 

@@ -2,9 +2,9 @@
 
 use super::experiment::Experiment;
 use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
-use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, manifests, targets};
+use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
 use crate::{Control, Result};
-use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 /// Against how many failures of other rows a cure is tried, at most.
 pub(super) const NEIGHBOURS: usize = 40;
@@ -44,6 +44,20 @@ impl<'r, 'c> Runner<'r, 'c> {
             let (experiment, target, fault) = trials[number];
             experiment.run(target, fault)
         })
+    }
+
+    /// A note for each failure that does more harm the longer it lasts.
+    pub(super) fn prolong(&mut self, experiment: &Experiment, rows: &[Row]) -> Result<Vec<String>> {
+        let suspects = headroom::suspects(experiment, rows);
+        let notes = self.each(suspects.len(), &|number| {
+            let (target, fault, loss) = suspects[number];
+            headroom::growing(experiment, target, fault, loss)
+        })?;
+        // The first zone and the first machine stand for the others.
+        let mut seen = OrderedSet::new();
+        let notes = suspects.iter().zip(notes).filter_map(|((target, ..), note)| Some((target, note.transpose()?)));
+        let notes = notes.filter(|(target, _)| !target.scope.is_place() || seen.insert(target.scope.name()));
+        notes.map(|(_, note)| note).collect()
     }
 
     /// Tries cures for some of `all` rows, and puts the best one first in each.
@@ -103,8 +117,8 @@ impl<'r, 'c> Runner<'r, 'c> {
         for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
             let trials: Vec<Trial> = others.iter().map(|fault| (&*system, &tried.target, *fault)).collect();
             let losses = others.iter().zip(self.run(&trials)?).filter_map(|(fault, loss)| Some((*fault, loss.ok()?)));
-            let greatest = losses.max_by_key(|(_, loss)| loss.severity());
-            tried.remains = greatest.filter(|(_, loss)| loss.is_notably_worse_than(&tried.loss));
+            let worse = losses.filter(|(_, loss)| loss.is_notably_worse_than(&tried.loss));
+            tried.remains = worse.max_by_key(|(_, loss)| loss.severity());
             // No gain makes up for an outage that does not end.
             let Some((fault, after)) = tried.remains.clone().filter(|(_, loss)| loss.is_lasting()) else { continue };
             if let Some((_, before)) = row.faults().find(|(own, loss)| *own == fault && !loss.is_lasting()) {

@@ -155,13 +155,20 @@ pub(super) struct Affected {
     pub(super) name: String,
     /// How many instances run at first.
     pub(super) running: usize,
-    /// Whether the target has them all.
-    pub(super) is_whole: bool,
+    /// How many of them the target has.
+    pub(super) failing: usize,
     /// Whether it keeps data, which a further instance would not have.
     pub(super) is_stateful: bool,
     /// Whether it has a primary, and may have replicas.
     pub(super) is_database: bool,
     pub(super) startup: Span,
+}
+
+impl Affected {
+    /// Whether the target has all its instances.
+    pub(super) fn is_whole(&self) -> bool {
+        self.failing >= self.running
+    }
 }
 
 impl Target {
@@ -234,7 +241,7 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
         // The connections of a pool stay with their replicas, so those are not alike.
         let tried = if every_instance || *is_database { *running } else { (*running).min(1) };
         for (index, node) in nodes.iter().take(tried).enumerate() {
-            let own = vec![Affected { is_whole: *running == 1, ..affected.clone() }];
+            let own = vec![Affected { failing: 1, ..affected.clone() }];
             targets
                 .push(Target { index, ..Target::new(node, Scope::Instance { of: *running }, own, vec![node.clone()]) });
         }
@@ -263,7 +270,7 @@ pub(super) fn place(subject: &Subject, scope: Scope, number: usize) -> Option<Ta
     let nodes: Vec<String> = nodes.map(|node| node.name.clone()).collect();
     let affected = |Service { affected, nodes: own }: &Service| {
         let here = own.iter().take(affected.running).filter(|node| nodes.contains(node)).count();
-        (here > 0).then(|| Affected { is_whole: here == affected.running, ..affected.clone() })
+        (here > 0).then(|| Affected { failing: here, ..affected.clone() })
     };
     let services: Vec<Affected> = services.iter().filter_map(affected).collect();
     (!services.is_empty()).then(|| Target::new(&format!("{} {number}", scope.name()), scope, services, nodes))
@@ -294,10 +301,11 @@ pub(super) fn services(file: &Table, all: &OrderedSet<&str>) -> Vec<Service> {
         let nodes = if all.contains(name) { vec![name.to_owned()] } else { numbered.collect() };
         let setting = |setting: &str| get(file, &["config", "services", name, setting]);
         let is_database = setting("database").is_some();
+        let running = setting("instances").and_then(Value::as_integer).map_or(nodes.len(), |running| running as usize);
         let affected = Affected {
             name: name.to_owned(),
-            running: setting("instances").and_then(Value::as_integer).map_or(nodes.len(), |running| running as usize),
-            is_whole: true,
+            running,
+            failing: running,
             is_stateful: setting("stateful").and_then(Value::as_bool).unwrap_or(is_database || is_named_store(name)),
             is_database,
             startup: parsed(file, &["config", "services", name, "startup"]).map_or(Span::ZERO, |it: SpanRange| it.max),

@@ -7,7 +7,7 @@ mod suspects;
 use super::experiment::Experiment;
 use super::loss::{is_clearly_more, is_notably_more, share};
 use super::{Fault, Options, Ranking, Scope, Target, experiment_of, rank};
-use crate::changes::get;
+use crate::changes::{get, keyed_calls};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
 use faultlab_check::Verdict;
@@ -16,6 +16,7 @@ use faultlab_core::engine::{Share, Span};
 use renames::{new_name, old_name, renamed};
 use std::cmp::Reverse;
 use suspects::Suspect;
+use toml::Value;
 
 /// For how many of the worst differences the cause is looked for.
 const EXPLAINED: usize = 5;
@@ -108,6 +109,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
         renamed,
         is_complete: true,
     };
+    comparison.notes.extend(looser_objective(&after, &before));
     match (after.check_health(), before.check_health()) {
         (Err(error), Err(_)) => return Err(error),
         (Err(error), Ok(())) => {
@@ -142,6 +144,30 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     Ok(Comparison { ranking: Some(after), ..comparison })
 }
 
+/// What decides how the failover of a service goes.
+#[derive(PartialEq)]
+struct Failover<'s> {
+    takes: Option<Span>,
+    /// Whether all its instances are in one zone, and on one machine.
+    is_crowded: [bool; 2],
+    /// The settings by which the pools of its callers give up a connection to the former primary.
+    closing: Vec<&'s Value>,
+}
+
+impl<'s> Failover<'s> {
+    fn of(subject: &'s Subject, service: &str) -> Self {
+        let common = get(&subject.written, &["config", "calls", "pool"]);
+        let calls = keyed_calls(&subject.written, service).into_iter();
+        let pools = calls.filter_map(|(_, call)| call.get("pool").or(common));
+        let closing = pools.flat_map(|pool| ["lifetime", "idle_timeout", "close_on_error"].map(|name| pool.get(name)));
+        Self {
+            takes: subject.failover(service).filter(|_| subject.instances(service) > Some(1)),
+            is_crowded: ["zone", "machine"].map(|kind| subject.is_in_one(kind, service)),
+            closing: closing.flatten().collect(),
+        }
+    }
+}
+
 /// Both versions with faults of the same length, and the same measure of what is late.
 fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options: &Options) -> Result<[Experiment; 2]> {
     let mut options = Options { cures: 0, ..options.clone() };
@@ -149,12 +175,8 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     let mut before = experiment_of(old, &options)?;
     // A failover shows only in a fault that outlasts it.
     let changed = after.subject.services().filter_map(|(name, _)| {
-        let versions = [(&after.subject, name), (&before.subject, &old_name(name, renamed))];
-        let [places, old_places] =
-            versions.map(|(subject, name)| ["zone", "machine"].map(|kind| subject.is_in_one(kind, name)));
-        let [new, old] =
-            versions.map(|(subject, name)| subject.failover(name).filter(|_| subject.instances(name) > Some(1)));
-        new.into_iter().chain(old).min().filter(|_| new != old || places != old_places)
+        let [new, old] = [Failover::of(&after.subject, name), Failover::of(&before.subject, &old_name(name, renamed))];
+        new.takes.into_iter().chain(old.takes).min().filter(|_| new != old)
     });
     let lasts =
         options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
@@ -225,6 +247,7 @@ fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<S
         dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
     );
     notes.extend(crowded_zone(&new.subject, old));
+    notes.extend(unread_change(&new.subject, old));
     let is_idle = |name: &str| {
         let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
         services.any(|service| service.name == name && service.total.requests == 0)
@@ -246,6 +269,21 @@ fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<S
         }
     }
     notes
+}
+
+/// A change that an import does not read would pass in silence.
+fn unread_change(new: &Subject, old: &Subject) -> Option<String> {
+    let is_imported = new.services().any(|(_, settings)| settings.contains_key("origin"));
+    let is_same = ["config", "workload"].iter().all(|table| new.complete.get(*table) == old.complete.get(*table));
+    let text = "Both versions have the same services and load. If the imported files differ, the import has not read that change, and \
+                nothing has tested it.";
+    (is_imported && is_same).then(|| text.to_owned())
+}
+
+/// A change cannot pass by moving the measure.
+fn looser_objective(new: &Experiment, old: &Experiment) -> Option<String> {
+    let before = old.late_after().filter(|before| new.late_after().is_none_or(|now| now > *before))?;
+    Some(format!("The old version's objective on latency is stricter, so its {before} count for both."))
 }
 
 /// A service that few requests need loses too little to count as worse.
