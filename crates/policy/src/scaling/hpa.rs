@@ -78,6 +78,11 @@ impl Hpa {
         Self { down, ..self }
     }
 
+    /// Takes over so many instances. As in Kubernetes, that number counts as needed just now, so it stays for one window.
+    pub fn take_over(&mut self, now: LocalTime, count: u32) {
+        self.right.push((now, count));
+    }
+
     /// How many instances there should be, if so many are `ready` and they are this `busy` on average.
     pub fn desired(&mut self, now: LocalTime, ready: u32, busy: Share) -> u32 {
         self.desired_for(now, Fleet::new(ready, busy).with_starting(self.wanted.saturating_sub(ready)))
@@ -176,6 +181,14 @@ mod tests {
         let answers = ask(&mut hpa, 15, 20, percent(5), 20);
         assert_eq!(answers[..19], [20; 19]);
         assert_eq!(answers[19], 2, "at 300 s");
+    }
+
+    #[test]
+    fn the_instances_that_it_takes_over_stay_for_a_window() {
+        let mut hpa = Hpa::new(1, 100, percent(50));
+        hpa.take_over(at(0), 20);
+        let answers = ask(&mut hpa, 15, 20, percent(5), 20);
+        assert_eq!((answers[18], answers[19]), (20, 2));
     }
 
     #[test]

@@ -451,6 +451,9 @@ impl Actor<Msg> for Controller {
             ctx.arm(Timer::Probe, probing.every);
         }
         ctx.arm(Timer::Repeat, REPEAT);
+        if let Some(Scaler::Hpa(hpa)) = &mut self.scaler {
+            hpa.take_over(ctx.steady(), self.wanted);
+        }
         self.look_at_load(ctx);
     }
 
