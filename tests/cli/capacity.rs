@@ -416,3 +416,46 @@ fn under_a_hash_any_zone_may_be_the_worst_to_lose() {
     let limit = |lost| per_second(&capacity(text, &["--seeds", "1", "--lose", lost])["with_faults"]);
     assert!(limit("zone") <= limit("zone-3"));
 }
+
+#[test]
+fn runs_outlast_the_warm_up_that_follows_a_release() {
+    let api = "api = { workers = 1, time = '50ms', startup = '1s', warmup = { lasts = '30s', slow = 2 }, \
+        release = { at = '10s', drain = '1s', finish = '1s' } }";
+    let result = capacity(&EVEN.replace(r#"api = { workers = 1, time = "50ms" }"#, api), &["--seeds", "1"]);
+    assert!(result["notes"].to_string().contains("Runs last 50s"), "{result}");
+}
+
+#[test]
+#[ignore = "long"]
+fn an_autoscaler_removes_its_idle_instances_during_a_long_fault() {
+    let text = "title = 's'\npattern = 'services'\nduration = '200s'\nworkload.pace = { rate = '9/s', arrivals = 'constant' }\n\
+        fault = [{ at = '10s', for = '120s', partition = [['jobs'], ['work']] }]\nexpect.backlog_at_end = '<= 20'\n\
+        config.queues.jobs.consumer = 'work'\n[config.services]\nweb.calls = ['jobs']\n\
+        work = { instances = 1, cores = 1, time = '100ms', startup = '90s', scale = { max = 8, target = '20%', window = '60s' } }";
+    // One instance is left, and no other starts in time. It finishes 700 messages in the last 70 s, and those came in 190 s.
+    let limit = per_second(&capacity(text, &["--seeds", "1"])["with_faults"]);
+    assert!((3.0..4.0).contains(&limit), "{limit}");
+}
+
+#[test]
+fn an_autoscaler_whose_target_and_tolerance_exceed_all_use_adds_nothing() {
+    let with = |target| {
+        let text = EVEN.replace("workers = 1,", &format!("workers = 1, scale = {{ max = 4, target = '{target}' }},"));
+        capacity(&text, &["--seeds", "1"])
+    };
+    assert!(per_second(&with("70%")["without_faults"]) > 70.0);
+    let result = with("95%");
+    assert!(
+        per_second(&result["without_faults"]) < 21.0 && result["notes"].to_string().contains("adds none"),
+        "{result}"
+    );
+}
+
+#[test]
+fn a_limit_at_which_a_storm_of_retries_begins_gets_a_warning() {
+    let text =
+        format!("{}[config.calls]\ntimeout = '200ms'\nretries = 3", EVEN.replace(", arrivals = \"constant\"", ""));
+    let text = text.replace("latency_p99  = \"<= 200ms\"", "");
+    let out = Place::with(&[("s.toml", &text)]).run(&["capacity", "s.toml", "--no-files", "--seeds", "1"]).out;
+    assert!(out.contains("a storm of retries to api"), "{out}");
+}

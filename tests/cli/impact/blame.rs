@@ -108,3 +108,13 @@ fn the_usual_tail_of_a_callee_does_not_explain_the_limits_of_its_caller() {
         assert!(out.contains(&format!("Cause       {cause}")) && !out.contains("→ ads"), "{out}");
     }
 }
+
+#[test]
+fn failures_without_any_fault_come_before_the_delay_that_a_fault_adds() {
+    let place = system(
+        "fault = [{ at = '2s', slow = { who = 'ads', work = 10 } }]\n[config.services]\n\
+         api.calls = ['ads', 'bank']\nads.time = '4ms'\nbank.errors = '20%'",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       bank failed") && out.contains("failed or hung"), "{out}");
+}

@@ -53,8 +53,10 @@ pub(super) fn add(answer: &mut Answer, subject: &Subject, setting: &Setting) {
         (Some((limit, _)), None) => (answer.failing(), Some(rounded(limit.saturating_mul(100 + GAIN) / 100))),
         (None, _) => (answer.best_failure().filter(|trial| is_short_of_something(trial)), None),
         (Some(_), Some(key)) => {
-            let is_of_another =
-                |trial: &&Trial| trial.suspect().is_some_and(|it| !key.starts_with(&key_of(&it.name, "")));
+            // The key may also be that of a call, such as the size of a pool.
+            let keys = changes::keys(key).unwrap_or_default();
+            let is_about = |service: &str| keys.iter().skip(2).any(|key| changes::belongs(key, service));
+            let is_of_another = |trial: &&Trial| trial.suspect().is_some_and(|it| !is_about(&it.name));
             (answer.failing().filter(is_of_another).filter(|trial| is_short_of_something(trial)), None)
         }
     };

@@ -75,7 +75,7 @@ impl Situation {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
         let mut written = run(self)?;
-        let mut longer = None;
+        let first = written.duration;
         // The second look is for work that did not end within the first run.
         for _ in 0..2 {
             let work = |service: &Service| match service.total.worked {
@@ -93,32 +93,45 @@ impl Situation {
                 ));
                 break;
             }
-            let change = [format!("duration={needed}")];
-            self.subject = self.subject.with(&change)?;
+            self.set_duration(needed)?;
             written = run(self)?;
-            longer = Some(change);
         }
-        if let Some(change) = longer {
-            self.changes.extend(change);
+        if written.duration > first {
             self.notes.push(format!("Runs last {}, because the work on a request takes long.", written.duration));
         }
         if !is_fixed && let Some(duration) = self.time_for_releases(&written)? {
-            let change = [format!("duration={duration}")];
-            self.subject = self.subject.with(&change)?;
-            self.changes.extend(change);
+            self.set_duration(duration)?;
             self.notes.push(format!("Runs last {duration}, so that each release comes to its end."));
             written = run(self)?;
         }
         Ok(written)
     }
 
+    fn set_duration(&mut self, duration: Span) -> Result<()> {
+        let change = format!("duration={duration}");
+        self.subject = self.subject.with(std::slice::from_ref(&change))?;
+        self.changes.retain(|change| !change.starts_with("duration="));
+        self.changes.push(change);
+        Ok(())
+    }
+
     /// A duration in which the releases end and their last instances warm up, if this run is too short for them.
     fn time_for_releases(&self, written: &RunReport) -> Result<Option<Span>> {
-        if unfinished_release(written).is_none() || written.end != End::Finished {
-            return Ok(None);
-        }
         let released = self.subject.services().filter(|(_, settings)| settings.contains_key("release"));
         let warmup = released.filter_map(|(_, settings)| parsed::<Span>(settings, &["warmup", "lasts"])).max();
+        let warmup = warmup.unwrap_or_default();
+        if written.end != End::Finished {
+            return Ok(None);
+        }
+        if unfinished_release(written).is_none() {
+            let is_warm = warmup.is_zero()
+                || warmup < written.duration && {
+                    let shorter =
+                        self.without_faults().run(&[format!("duration={}", written.duration - warmup)], None)?;
+                    unfinished_release(&shorter).is_none()
+                };
+            return Ok((!is_warm).then(|| written.duration + warmup));
+        }
         let mut seconds = written.duration.as_nanos().div_ceil(1_000_000_000);
         for _ in 0..MOST_EXTENSIONS {
             seconds += seconds.div_ceil(2);
@@ -127,7 +140,7 @@ impl Situation {
                 break;
             }
             if unfinished_release(&run).is_none() {
-                return Ok(Some(run.duration + warmup.unwrap_or_default()));
+                return Ok(Some(run.duration + warmup));
             }
         }
         Ok(None)
@@ -166,6 +179,12 @@ impl Situation {
             settling.join(", ")
         ));
         for name in settling {
+            if setting.key == Some(key_of(name, "scale.target")) {
+                self.notes.push(format!(
+                    "A growing load exceeds the target of {name} by its tolerance before instances are added. These runs do not \
+                     show that, so check a high target with a `curve`."
+                ));
+            }
             let Some(each) = get(&self.subject.complete, &["config", "services", name, "scale", "backlog"]) else {
                 continue;
             };

@@ -7,10 +7,16 @@ use toml::Value;
 impl Subject {
     /// What the reader of any answer must know.
     pub(crate) fn notes(&self) -> Vec<String> {
-        [self.note_on_caches(), self.note_on_optional_queues(), self.note_on_clients(), self.note_on_node_proxies()]
-            .into_iter()
-            .flatten()
-            .collect()
+        [
+            self.note_on_caches(),
+            self.note_on_optional_queues(),
+            self.note_on_clients(),
+            self.note_on_node_proxies(),
+            self.note_on_targets(),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
     }
 
     /// What a reader must know if any service has a cache.

@@ -9,8 +9,11 @@ use faultlab_report::graph::Service;
 use faultlab_scenario::RunReport;
 use toml::{Table, Value};
 
-/// An autoscaler that remembers a greater need for so long removes no instance during a short experiment.
-const LONG_MEMORY: Span = Span::from_secs(60);
+/// Kubernetes reads whole percents, so no instance is seen to be busier than this unless it is overloaded already.
+const BUSIEST: u64 = 990_000;
+
+/// An autoscaler that waits for so much load leaves little room while new instances start.
+const LATE: u64 = 900_000;
 
 /// A service whose autoscaler has settled.
 pub(crate) struct Scaled {
@@ -50,12 +53,26 @@ impl Subject {
             let service = run.graph()?.services().iter().find(|service| service.name == name)?;
             let least = count(settings, &["scale", "min"]).or(count(settings, &["instances"])).unwrap_or(1);
             let kept = kept(settings, service, sampled(settings, most, halvings)).max(least).min(most);
-            // At the start of a run its memory is empty, and the first quiet moment would take instances away.
-            let remembers = parsed(settings, &["scale", "window"]).is_none_or(|window: Span| window >= LONG_MEMORY);
-            let changes = self.sized(name, settings, kept, if remembers && least > 0 { kept } else { least });
+            let changes = self.sized(name, settings, kept, least);
             Some(Scaled { name: name.to_owned(), instances: kept as usize, changes })
         };
         scaled().filter_map(settle).collect()
+    }
+
+    /// What a reader must know if an autoscaler acts late, or never.
+    pub(crate) fn note_on_targets(&self) -> Option<String> {
+        let late = |(name, settings): (&str, &Table)| {
+            let threshold = threshold(settings).filter(|threshold| *threshold >= LATE)?;
+            let percent = threshold / 10_000;
+            let effect = match threshold >= BUSIEST {
+                true => "so it adds none in time",
+                false => "so a growing load may miss the objective before each step",
+            };
+            Some(format!(
+                "With its tolerance, the autoscaler of {name} adds instances only if they are more than {percent}% busy, {effect}."
+            ))
+        };
+        self.services().filter_map(late).reduce(|all, note| format!("{all} {note}"))
     }
 
     /// The changes that give a service so many instances at first, and at least.
@@ -73,25 +90,41 @@ fn sampled(settings: &Table, most: u64, halvings: u32) -> u64 {
     first + ((most - first) >> halvings)
 }
 
+/// Whether the autoscaler of a service sees what waits. Otherwise Kubernetes takes lost pods for idle, and adds none in their place.
+fn sees_what_waits(settings: &Table) -> bool {
+    let rule = |name| get(settings, &["scale", name]);
+    rule("profile").and_then(Value::as_str) == Some("knative") || rule("backlog").is_some()
+}
+
+/// The target of a service's autoscaler and its tolerance, in parts per million.
+fn target(settings: &Table) -> (u64, u64) {
+    let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
+    (ppm("target", 800_000), ppm("tolerance", 100_000))
+}
+
+/// How busy the instances of a service must be before its autoscaler adds any, if that is what it measures. In parts per million.
+fn threshold(settings: &Table) -> Option<u64> {
+    let (target, tolerance) = target(settings);
+    (settings.contains_key("scale") && !sees_what_waits(settings)).then_some(target + target * tolerance / 1_000_000)
+}
+
 /// How many instances meet the autoscaler's target, if the service fared so with this `size`.
 fn kept(settings: &Table, service: &Service, size: u64) -> u64 {
-    let rule = |name| get(settings, &["scale", name]);
-    let says = |name, word| rule(name).and_then(Value::as_str) == Some(word);
-    // These see what waits. Otherwise Kubernetes takes lost pods for idle, and adds none in their place.
-    let makes_up_for_losses = says("profile", "knative") || rule("backlog").is_some();
-    let counts_requests = says("on", "workers") || makes_up_for_losses;
+    let is_on_workers = get(settings, &["scale", "on"]).and_then(Value::as_str) == Some("workers");
+    let counts_requests = is_on_workers || sees_what_waits(settings);
     let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
     let used = if has_cores && !counts_requests { service.total.computing } else { service.total.occupied };
-    let ppm = |name, usual| u64::from(parsed(settings, &["scale", name]).map_or(usual, Share::as_ppm));
+    let (target, tolerance) = target(settings);
     let serving = service.slices.last().map_or(size, |last| last.instances.into()).clamp(1, size.max(1));
     // In millionths of an instance.
-    let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / ppm("target", 800_000).max(1);
+    let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / target.max(1);
     let first = count(settings, &["instances"]).unwrap_or(1);
-    let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * ppm("tolerance", 100_000);
-    match makes_up_for_losses && serving < size {
+    let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * tolerance;
+    match sees_what_waits(settings) && serving < size {
         // A zone that is lost takes the same share of fewer instances.
         true => (needed.div_ceil(1_000_000) * size).div_ceil(serving),
         false if is_tolerated => first,
+        false if threshold(settings) >= Some(BUSIEST) => needed.div_ceil(1_000_000).min(first),
         false => needed.div_ceil(1_000_000),
     }
 }
