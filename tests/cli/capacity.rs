@@ -459,3 +459,20 @@ fn a_limit_at_which_a_storm_of_retries_begins_gets_a_warning() {
     let out = Place::with(&[("s.toml", &text)]).run(&["capacity", "s.toml", "--no-files", "--seeds", "1"]).out;
     assert!(out.contains("a storm of retries to api"), "{out}");
 }
+
+#[test]
+fn a_number_of_instances_that_the_autoscaler_leaves_gets_a_warning() {
+    // Four instances can take the load. The autoscaler wants eight, and the database has connections for five.
+    let text = "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace = { rate = '70/s', arrivals = 'constant' }\n\
+        expect.success_rate = '>= 99%'\n[config.services]\ndb = { time = '1us', connections = { most = 50, each = 10 } }\n\
+        api = { instances = 2, cores = 1, time = '50ms', calls = ['db'], scale = { max = 8, target = '45%' } }";
+    let answer = &capacity(text, &["--seeds", "1", "--vary", "api.instances"])["without_faults"];
+    assert!(answer["limit"] == 4 && answer["warnings"].to_string().contains("goes to 8"), "{answer}");
+}
+
+#[test]
+fn a_search_ends_at_a_maximum_that_no_autoscaler_would_use() {
+    let text = EVEN.replace("workers = 1,", "workers = 1, errors = '50%', scale.max = 4,");
+    let ran = Place::with(&[("s.toml", &text)]).run(&["capacity", "s.toml", "--no-files", "--vary", "api.scale.max"]);
+    assert!(ran.exits(code::VIOLATED).out.contains("from 1 to 100"));
+}

@@ -118,3 +118,27 @@ fn failures_without_any_fault_come_before_the_delay_that_a_fault_adds() {
     let out = place.run(&["run", "s.toml", "--no-files"]).out;
     assert!(out.contains("Cause       bank failed") && out.contains("failed or hung"), "{out}");
 }
+
+#[test]
+fn the_fault_that_breaks_a_bound_comes_before_one_that_users_feel_more() {
+    let queue = "config.queues.jobs = { consumer = 'work', deliveries = 1 }\nconfig.services.api.calls = ['jobs']\n\
+        config.services.work.calls = ['bank']";
+    let job = "workload.ask.api = 1\nconfig.services.api = {}\nconfig.services.job = { load.rate = '20/s', calls = ['bank'] }";
+    let endpoint = "workload.ask = { api = 19, 'api/pay' = 1 }\nconfig.services.api.endpoints.pay.calls = ['bank']";
+    for (services, harmless, bound, effect) in [
+        (queue, "slow = { who = 'api', work = 5 }", "dead_letters = '<= 0'", "along jobs → work → bank"),
+        (job, "slow = { who = 'api', work = 5 }", "own_failures = '<= 0'", "along job → bank"),
+        (endpoint, "errors = { who = 'api', share = '30%' }", "endpoint_success_rate = '>= 75%'", "api → bank"),
+    ] {
+        let place = system(&format!(
+            "{services}\nconfig.services.bank = {{}}\nexpect.{bound}\n\
+             fault = [{{ at = '1s', for = '4s', errors.who = 'bank' }}, {{ at = '6s', for = '4s', {harmless} }}]"
+        ));
+        let out = place.run(&["run", "s.toml", "--no-files"]).exits(code::VIOLATED).out;
+        let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(
+            out.contains("Cause bank failed") && out.contains(effect) && out.contains("api` breaks no bound"),
+            "{out}"
+        );
+    }
+}

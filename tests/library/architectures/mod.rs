@@ -87,7 +87,7 @@ fn a_named_cause_is_one_without_which_the_failures_go_away(architecture: &Archit
 fn of_two_faults_the_harmful_one_comes_first(architecture: &Architecture) -> Outcome {
     let (struck, second) = architecture.second_fault();
     let healthy = architecture.without_fault().text();
-    let failed = |text: &str| run(text).map(|run| run.stats.failed + run.stats.unknown + run.stats.stuck());
+    let failed = |text: &str| run(text).map(|run| run.stats.unsuccessful());
     let usual = failed(&healthy)?;
     let mut alone = [(failed(&architecture.text())?, architecture.fault.0), (failed(&(healthy + &second))?, struck)];
     alone.sort_unstable();
@@ -98,7 +98,7 @@ fn of_two_faults_the_harmful_one_comes_first(architecture: &Architecture) -> Out
     let both = ops::run(&load(&(architecture.text() + &second))?, &options, &mut control());
     let both = both.map_err(|error| error.to_string())?;
     let graph = both.graph().ok_or("there is no call graph")?;
-    let together = both.stats.failed + both.stats.unknown + both.stats.stuck();
+    let together = both.stats.unsuccessful();
     if harmless == harmful || least > usual || most < 4 * usual + 20 || most.abs_diff(together) * 10 > most {
         return Ok(());
     }

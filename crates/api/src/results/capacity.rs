@@ -33,6 +33,7 @@ pub fn json(findings: &Capacity) -> Value {
         value["fails_first"] = json!(found.failing().map(|trial| trial.unmet().collect::<Vec<_>>()));
         let relief = found.best_failure().or(found.failing()).and_then(|trial| trial.relief.as_ref());
         value["relief"] = json!(relief.map(|relief| json!({ "at": relief.value, "changes": relief.changes })));
+        value["warnings"] = json!(found.unseen());
         value["saturates"] = json!(found.failing().and_then(Trial::bottleneck).map(|service| &service.name));
         value
     };

@@ -6,7 +6,7 @@ use crate::output::{BOLD, DIM, styled};
 use crate::text;
 use faultlab_core::engine::{Share, Span};
 use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
-use faultlab_report::graph::{Cause, Effect, Health, Numbers};
+use faultlab_report::graph::{Cause, Effect, Numbers};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -143,7 +143,7 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
         lines.extend(relief(best, unit));
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
-        match other_than_load(trial).filter(|_| findings.setting.key.is_some()) {
+        match trial.cause_other_than_load().filter(|_| findings.setting.key.is_some()) {
             Some(cause) => lines.push(cause.text.clone()),
             None => {
                 lines.extend(bottleneck(findings, trial));
@@ -163,16 +163,6 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
-}
-
-/// The first cause of a run, if requests fail by errors or by a timeout, however much room the services have.
-fn other_than_load(trial: &Trial) -> Option<&Cause> {
-    let cause = trial.report.graph()?.causes.first().filter(|cause| cause.effect == Effect::Failed)?;
-    let is_other =
-        |health| matches!(health, Health::Failing | Health::TimingOut | Health::Network | Health::ClosedIdle);
-    let is_judged =
-        trial.unmet().any(|name| !name.starts_with("latency") && !name.starts_with("backlog") && name != PILES_UP);
-    (is_judged && cause.phases.iter().all(|phase| is_other(phase.health))).then_some(cause)
 }
 
 /// A warning if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
@@ -249,7 +239,7 @@ fn missed(trial: &Trial) -> String {
 /// Why even the best run misses the objective.
 fn reason(findings: &Capacity, best: &Trial) -> Option<String> {
     let graph = best.report.graph()?;
-    let cause = match graph.causes.first() {
+    let cause = match best.cause() {
         Some(first) if graph.saturated() == Some(&graph.nodes[first.service]) => return bottleneck(findings, best),
         Some(cause) => &cause.text,
         None => {

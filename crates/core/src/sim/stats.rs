@@ -180,10 +180,15 @@ impl Stats {
         self.stuck
     }
 
+    /// The operations that failed, have an unknown result, or are [stuck](Self::stuck).
+    pub fn unsuccessful(&self) -> u64 {
+        self.failed + self.unknown + self.stuck
+    }
+
     /// The share of operations that succeeded, of those that ended or are [stuck](Self::stuck); `None` if there is none. Operations
     /// that were merely under way when the run was over do not count.
     pub fn success_rate(&self) -> Option<Share> {
-        let all = self.ok + self.failed + self.unknown + self.stuck;
+        let all = self.ok + self.unsuccessful();
         let ppm = (u128::from(self.ok) * 1_000_000).checked_div(u128::from(all))?;
         Some(Share::from_ppm(ppm as u32))
     }

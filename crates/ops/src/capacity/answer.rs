@@ -7,7 +7,7 @@ use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes, unfini
 use faultlab_check::Remark;
 use faultlab_core::engine::Share;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_report::graph::Service;
+use faultlab_report::graph::{Cause, Effect, Health, Service};
 use faultlab_scenario::RunReport;
 use std::cmp::Reverse;
 
@@ -57,6 +57,22 @@ impl Trial {
         }
     }
 
+    /// The first cause of its run that fits what it lacks. Users may feel another, which breaks no bound.
+    pub fn cause(&self) -> Option<&Cause> {
+        let causes = &self.report.graph()?.causes;
+        let is_unfelt = |cause: &&Cause| matches!(cause.effect, Effect::Background | Effect::Backlog);
+        causes.iter().find(is_unfelt).filter(|_| !self.unmet().any(is_felt_by_users)).or(causes.first())
+    }
+
+    /// The same, if requests fail by errors or by a timeout, however much room the services have.
+    pub fn cause_other_than_load(&self) -> Option<&Cause> {
+        let cause = self.cause().filter(|cause| matches!(cause.effect, Effect::Failed | Effect::Background))?;
+        let is_other =
+            |health| matches!(health, Health::Failing | Health::TimingOut | Health::Network | Health::ClosedIdle);
+        let is_judged = self.unmet().any(|name| !name.starts_with("latency") && !is_of_backlogs(name));
+        (is_judged && cause.phases.iter().all(|phase| is_other(phase.health))).then_some(cause)
+    }
+
     /// The bottleneck by the numbers of this run alone.
     pub(super) fn suspect(&self) -> Option<&Service> {
         let graph = self.report.graph()?;
@@ -70,9 +86,12 @@ impl Trial {
 
     /// The queue in which messages pile up, if the run lacks nothing but bounds on backlogs.
     pub fn limiting_queue(&self) -> Option<&str> {
-        let is_all = self.unmet().all(|name| name == PILES_UP || name.starts_with("backlog"));
-        outcomes(&self.report).piling_queue.as_deref().filter(|_| is_all)
+        outcomes(&self.report).piling_queue.as_deref().filter(|_| self.unmet().all(is_of_backlogs))
     }
+}
+
+fn is_of_backlogs(bound: &str) -> bool {
+    bound == PILES_UP || bound.starts_with("backlog")
 }
 
 fn is_felt_by_users(bound: &str) -> bool {
@@ -93,6 +112,8 @@ pub struct Search {
     pub cut_short_at: Option<u64>,
     /// A value that the scenario does not allow, with the reason. The search did not go beyond it.
     pub refused: Option<(u64, String)>,
+    /// The number of instances to which an autoscaler goes from the limit, if the objective fails there.
+    pub(super) drifts_to: Option<u64>,
 }
 
 impl Search {
@@ -206,7 +227,17 @@ impl Answer {
             .then(|| format!("Just beyond the limit, optional calls fail, and do not count: {}.", optional.join(", ")));
         let release = unfinished_release(&held.report)
             .map(|text| format!("The limit may be too generous: {text}. Try a longer duration."));
-        endpoints.into_iter().chain(optional).chain(release).collect()
+        let drift = self.0[0].drifts_to.map(|kept| {
+            format!(
+                "The limit does not last: at this load the autoscaler goes to {kept}, and there the objective fails."
+            )
+        });
+        let is_saturation = self.failing().is_some_and(|trial| trial.unmet().eq([PILES_UP]));
+        let is_of_rate = self.edge().and_then(Edge::side) == Some(Side::Below);
+        let saturation = (is_saturation && is_of_rate).then(|| {
+            "Nothing is to spare at this limit, and a run can overrate it by a few percent. Leave a margin.".to_owned()
+        });
+        [drift, endpoints, optional, release, saturation].into_iter().flatten().collect()
     }
 
     /// The first run beyond the limit, or the file's own if no value meets the objective.

@@ -155,10 +155,10 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         let mut searcher = Searcher { seeds, runs: 0, control };
         let table = setting.key.as_deref().and_then(changes::keys).and_then(|keys| keys.into_iter().next());
         let is_of_faults = table.is_some_and(|table| FAULTS.contains(&&*table));
-        let attempt = |value, seed, has_graph| match is_of_faults {
+        let attempt = |value, seed, detail| match is_of_faults {
             // Without faults no value makes a difference, and only the first seed is asked for.
             true => Ok((question::unmet(&written).next().is_none(), written.clone())),
-            false => question::objective(healthy, &setting, value, seed, has_graph),
+            false => question::objective(healthy, &setting, value, seed, detail),
         };
         let side = setting.key.is_none().then_some(Side::Below);
         let without_faults = Question { start: setting.first(), guess, side, attempt: &attempt };
@@ -182,17 +182,19 @@ fn limits(
     searcher: &mut Searcher,
 ) -> Result<(Answer, Option<Answer>)> {
     let subjects = situation.with_faults()?;
-    let attempt = |subject| move |value, seed, has_graph| question::objective(subject, setting, value, seed, has_graph);
+    let attempt = |subject| move |value, seed, detail| question::objective(subject, setting, value, seed, detail);
     let attempts: Vec<_> = subjects.iter().map(attempt).collect();
     let mut questions = vec![without_faults];
     questions.extend(attempts.iter().map(|attempt| Question { guess: None, attempt, ..without_faults }));
     let mut answers = searcher.answer(&questions)?.into_iter();
     let mut first = answers.next().expect("there is a first question");
     searcher.explain(&mut first, &questions[0])?;
+    follow_autoscaler(&mut first, &without_faults, &situation.without_faults(), setting);
     let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
         return Ok((first, None));
     };
     searcher.explain(&mut worst, &questions[1 + place])?;
+    follow_autoscaler(&mut worst, &questions[1 + place], &subjects[place], setting);
     // The instances that a loss needs may be too many for a database on any other day.
     if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
         let _ = first.0[0].probe(limit, without_faults.attempt);
@@ -202,6 +204,13 @@ fn limits(
         situation.lose(place)?;
     }
     Ok((first, Some(worst)))
+}
+
+/// A number of instances is only where an autoscaler begins. This also tries the number at which it ends, which a run may not reach.
+fn follow_autoscaler(answer: &mut Answer, question: &Question, subject: &Subject, setting: &Setting) {
+    let Some(kept) = answer.median().and_then(|(limit, _)| setting.final_instances(subject, limit)) else { return };
+    let search = &mut answer.0[0];
+    search.drifts_to = (search.probe(kept, question.attempt) == Ok(false)).then_some(kept);
 }
 
 /// Refuses a file that gives a search nothing to go by.

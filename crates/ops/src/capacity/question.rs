@@ -7,6 +7,7 @@ use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_let
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_scenario::{Limit, PropertyReport, RunOptions, RunReport, Status};
@@ -26,8 +27,17 @@ pub const JOBS_FAIL: &str = "jobs_fail";
 /// Whether the condition held in a run. If there was none, the error has the reason why the scenario refuses the value, if it does.
 pub(super) type Attempt = std::result::Result<(bool, RunReport), Option<String>>;
 
-/// Runs a value with a seed, and with a call graph if that is wanted.
-type Try<'t> = &'t (dyn Fn(u64, u64, bool) -> Attempt + Sync);
+/// How much a run finds out beside its result.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    None,
+    Graph,
+    /// The graph, and control runs if there are several faults to tell apart.
+    Causes,
+}
+
+/// Runs a value with a seed.
+type Try<'t> = &'t (dyn Fn(u64, u64, Detail) -> Attempt + Sync);
 
 /// A condition, and where the search for its edge begins.
 #[derive(Clone, Copy)]
@@ -74,7 +84,7 @@ impl Searcher<'_, '_> {
         let shown: OrderedSet<(u64, u64)> = shown.map(|trial| (trial.value, trial.report.seed)).collect();
         for trial in answer.0.iter_mut().flat_map(|search| &mut search.trials) {
             if shown.contains(&(trial.value, trial.report.seed))
-                && let Ok((_, report)) = (question.attempt)(trial.value, trial.report.seed, true)
+                && let Ok((_, report)) = (question.attempt)(trial.value, trial.report.seed, Detail::Causes)
             {
                 trial.report = report;
             }
@@ -95,7 +105,7 @@ impl Searcher<'_, '_> {
 
 /// Searches with a first step of so many percent.
 fn search(seed: u64, &Question { start, guess, side, attempt }: &Question, step: u64) -> Search {
-    let mut found = Search { seed, edge: None, trials: Vec::new(), cut_short_at: None, refused: None };
+    let mut found = Search { seed, edge: None, trials: Vec::new(), cut_short_at: None, refused: None, drifts_to: None };
     let probe = &mut |value| found.probe(value, attempt);
     // The run halfway gives the chart its shape, and costs little.
     let guess =
@@ -118,7 +128,7 @@ impl Search {
         if let Some(known) = self.trial_at(value) {
             return Ok(known.holds);
         }
-        let (holds, report) = attempt(value, self.seed, false).map_err(|reason| {
+        let (holds, report) = attempt(value, self.seed, Detail::None).map_err(|reason| {
             let stop = if reason.is_some() { Stop::Refused } else { Stop::Undecided };
             // There is no news in that a count cannot be 0.
             self.refused = reason.filter(|_| value > 0).map(|reason| (value, reason)).or(self.refused.take());
@@ -193,14 +203,20 @@ pub(super) fn expected_properties(run: &RunReport) -> impl Iterator<Item = &Prop
 }
 
 /// Whether `[expect]` holds with this value of the setting.
-pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: u64, has_graph: bool) -> Attempt {
+pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: u64, detail: Detail) -> Attempt {
+    if let Some(kept) = setting.unused_maximum(subject, value) {
+        return Err(Some(format!("the autoscaler keeps only {} at that load", count(kept, "instance"))));
+    }
     let changes = setting.settled(subject, value).ok_or_else(|| "a share is at most 100%".to_owned())?;
     let scenario = subject.read(&changes).map_err(|error| match error {
         Error::Changed { problem, .. } => Some(problem.message),
         _ => None,
     })?;
     let options = RunOptions { seed: Some(seed), trace: false };
-    let run = if has_graph { scenario.run_with_graph(&options) } else { scenario.run(&options) };
+    let mut run = if detail == Detail::None { scenario.run(&options) } else { scenario.run_with_graph(&options) };
+    if detail == Detail::Causes && run.graph().is_some_and(|graph| graph.faults.len() > 1) {
+        scenario.check_causes(&mut run);
+    }
     let holds = unmet(&run).next().is_none();
     let is_too_quiet = setting.key.is_none() && value < setting.start && run.stats.invoked < FEWEST;
     (run.end != End::Finished || !is_too_quiet).then_some((holds, run)).ok_or(None)

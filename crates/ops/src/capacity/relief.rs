@@ -4,7 +4,7 @@
 //! used most, until a run meets the objective. Then it takes back each change that the run can do without.
 
 use super::answer::{Answer, Trial};
-use super::question::objective;
+use super::question::{Detail, objective};
 use super::search::rounded;
 use super::setting::{self, Setting, Unit};
 use crate::changes::{self, entries, get, merged};
@@ -77,7 +77,8 @@ fn is_short_of_something(trial: &Trial) -> bool {
 /// Searches the changes with which the objective holds at this value.
 fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Relief {
     let run = |changes: &[String]| {
-        let (holds, report) = objective(&subject.with(changes).ok()?, setting, value, failed.report.seed, true).ok()?;
+        let (holds, report) =
+            objective(&subject.with(changes).ok()?, setting, value, failed.report.seed, Detail::Graph).ok()?;
         (report.end == End::Finished).then_some(Trial { value, report, relief: None, holds })
     };
     let varied = setting.key.as_deref();

@@ -3,12 +3,15 @@
 use super::search::rounded;
 use super::situation::FAULTS;
 use crate::changes::{self, get};
-use crate::what_if::{Subject, key_of};
+use crate::what_if::{Scaled, Subject, key_of};
 use crate::{Error, Result};
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_scenario::{Limit, RunReport};
 use toml::Value;
+
+/// So many instances take a run noticeably longer.
+const LARGE: u64 = 100;
 
 /// What a number counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,15 +174,39 @@ impl Setting {
     pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<String>> {
         let mut changes = self.changes(subject, value)?;
         let settling = self.settling(subject);
-        if !settling.is_empty()
-            && let Ok(changed) = subject.with(&changes)
-        {
-            // The file's own faults come as a surprise.
-            let changed = if self.is_after_loss { changed } else { changed.without(FAULTS) };
-            let scaled = changed.scaled(None).into_iter().filter(|service| settling.contains(&&*service.name));
+        if !settling.is_empty() {
+            let scaled = self.scaled(subject, value).into_iter().filter(|service| settling.contains(&&*service.name));
             changes.extend(scaled.flat_map(|service| service.changes));
         }
         Some(changes)
+    }
+
+    /// The autoscalers once they have settled with this value.
+    fn scaled(&self, subject: &Subject, value: u64) -> Vec<Scaled> {
+        let changed = self.changes(subject, value).and_then(|changes| subject.with(&changes).ok());
+        // The file's own faults come as a surprise.
+        let changed = changed.map(|changed| if self.is_after_loss { changed } else { changed.without(FAULTS) });
+        changed.map_or(Vec::new(), |changed| changed.scaled(None))
+    }
+
+    /// How many instances a service keeps under a steady load, if it has an autoscaler and this is the `setting` of that service.
+    fn kept(&self, setting: &str, subject: &Subject, value: u64) -> Option<u64> {
+        let is_varied = |name: &str| self.key == Some(key_of(name, setting));
+        subject
+            .services()
+            .find(|(name, it)| is_varied(name) && it.contains_key("scale") && subject.curve().is_empty())?;
+        Some(self.scaled(subject, value).into_iter().find(|service| is_varied(&service.name))?.instances as u64)
+    }
+
+    /// If this is a number of instances that an autoscaler changes: what becomes of it.
+    pub(super) fn final_instances(&self, subject: &Subject, value: u64) -> Option<u64> {
+        self.kept("instances", subject, value).filter(|kept| *kept != value)
+    }
+
+    /// If this is an autoscaler's maximum far beyond any need: how many instances it keeps. A higher one only makes runs slow.
+    pub(super) fn unused_maximum(&self, subject: &Subject, value: u64) -> Option<u64> {
+        let kept = (value > self.start.max(LARGE)).then(|| self.kept("scale.max", subject, value))??;
+        (kept * 8 < value).then_some(kept)
     }
 
     /// The changes that give it this value; `None` if its unit has no such value.

@@ -234,7 +234,7 @@ fn least_success(subject: &Subject, rate: &Setting) -> Result<Share> {
     let mut percent = 0;
     for value in [rate.start, rate.start / 8, rate.start / 64] {
         let stats = subject.run(&rate.changes(subject, value.max(1)).unwrap_or_default(), None)?.stats;
-        let failed = stats.failed + stats.unknown + stats.stuck();
+        let failed = stats.unsuccessful();
         // Other seeds have up to three standard deviations more.
         let lost = ((failed + 3 * failed.isqrt()) * 100).div_ceil(stats.invoked.max(1));
         percent = percent.max(100_u64.saturating_sub(lost));

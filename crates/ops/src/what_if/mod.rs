@@ -10,6 +10,7 @@ mod scaled;
 
 pub(super) use normal::{Count, Normal, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
+pub(super) use scaled::Scaled;
 
 use crate::changes::{self, get};
 use crate::{Cancellation, Error, Loaded, Result, load_table};

@@ -5,7 +5,7 @@
 
 use super::health::mostly;
 use super::numbers::lower_quartile;
-use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, blocking, sentence};
+use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, background, blocking, sentence};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
@@ -19,6 +19,8 @@ const LASTING: Span = Span::from_secs(3);
 const MINOR: u64 = 20;
 /// A trouble that is so many times shorter than the worst of its service only leads into it, or out of it.
 const BRIEF: usize = 5;
+/// A short episode that no user feels matters if so many calls fail.
+const FEW: u64 = 10;
 
 /// A service whose own trouble mattered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +32,8 @@ pub struct Cause {
     pub phases: Vec<Phase>,
     /// What came of them.
     pub effect: Effect,
-    /// The nodes from the users to the service along which most of the effect went. Empty if there was none.
+    /// The nodes from the users to the service along which most of the effect went. Empty if there was none. If a batch job had the
+    /// effect, that comes right after the users.
     pub path: Vec<usize>,
     /// All of this in a sentence.
     pub text: String,
@@ -55,6 +58,8 @@ pub struct Phase {
 pub enum Effect {
     /// No request of users failed because of it.
     None,
+    /// Work failed for which no user waits: deliveries of a queue, or requests of a batch job.
+    Background,
     /// Messages piled up in a queue.
     Backlog,
     /// Requests of users took longer.
@@ -109,7 +114,7 @@ pub(super) fn find(graph: &mut CallGraph) {
     let matters = |(failed, cause): &&(u64, Cause)| match cause.effect {
         // Requests that hang in silence may fail later, and for another reason.
         Effect::Failed => failed.saturating_mul(MINOR) >= most || cause.phases.iter().any(|it| it.health.is_silent()),
-        Effect::Slowed => true,
+        Effect::Slowed | Effect::Background => true,
         // A queue or a consumer that was away has a trouble of its own, whatever happened behind it.
         Effect::Backlog => !is_explained(cause) || cause.phases.iter().any(|it| it.health.is_absence()),
         Effect::None => worst == Effect::None,
@@ -163,10 +168,15 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let lasts = is_fault
         || is_chronic && health.delays()
         || troubled >= graph.slices_in(LASTING).min(graph.slices().div_ceil(3));
-    if users.errors.sum() == 0 && !lasts {
-        return None;
-    }
     let episode = |effect, failed, path| Some(Episode { health, slices: slices.clone(), effect, failed, path });
+    let in_background = || {
+        let (failed, path) = background::failures(graph, service, &slices)?;
+        let is_notable = own_failures(failed, health, &own, false) >= if lasts { 1 } else { FEW };
+        episode(Effect::Background, 0, path).filter(|_| is_notable)
+    };
+    if users.errors.sum() == 0 && !lasts {
+        return in_background();
+    }
     let numbers = |call: &Call| CallNumbers::over(&call.slices[window.clone()]);
     let is_awaited = |call: &Call| graph.nodes[call.from].kind != Kind::Queue;
 
@@ -224,7 +234,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Failed, if is_aside { 0 } else { failed }, waiting);
     }
     if !lasts {
-        return None;
+        return in_background();
     }
     if delayed > 0 && were_slowed(graph, &window, &users) {
         return episode(Effect::Slowed, 0, waiting);
@@ -240,18 +250,22 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     if !(is_behind && is_replaced) && path.last().into_iter().chain(nearest).any(has_backlog) {
         return episode(Effect::Backlog, 0, path);
     }
-    episode(Effect::None, 0, Vec::new())
+    in_background().or_else(|| episode(Effect::None, 0, Vec::new()))
 }
 
 /// If a trouble made a caller run out of memory: the requests of users that failed through that caller, and their path.
 fn lost_for_memory(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<(u64, Vec<usize>)> {
     let caller = blocking::killed_caller(graph, service, slices)?;
-    let awaited = |call: &Call| match graph.nodes[call.from].kind {
+    let (failed, _) = widest_path(graph, caller, |call| if_awaited(graph, call).failed_calls);
+    (failed > 0).then(|| (failed, widest_path(graph, service, |call| if_awaited(graph, call).calls).1))
+}
+
+/// The numbers of a call in the whole run. Those of a queue do not count, because no caller waits for its deliveries.
+pub(super) fn if_awaited(graph: &CallGraph, call: &Call) -> CallNumbers {
+    match graph.nodes[call.from].kind {
         Kind::Queue => CallNumbers::default(),
         _ => CallNumbers::over(&call.slices),
-    };
-    let (failed, _) = widest_path(graph, caller, |call| awaited(call).failed_calls);
-    (failed > 0).then(|| (failed, widest_path(graph, service, |call| awaited(call).calls).1))
+    }
 }
 
 /// Whether errors on a path are retried, and users spend much of their wait on that. So even those of an optional call do harm.

@@ -1,10 +1,10 @@
 //! Corrects the causes of a run by its control runs.
 //!
-//! The causes are read from the run that has only the major faults, where no coincidence misleads. What such a fault struck comes before
-//! the troubles that followed. The sentences have the numbers of the run itself.
+//! The causes are read from the run that has only the major faults, where no coincidence misleads. The target of such a fault comes before
+//! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
-use super::causes::widest_path;
-use super::{Call, CallGraph, CallNumbers, Cause, Effect, Health, Kind, Phase, Strike, sentence};
+use super::causes::{if_awaited, widest_path};
+use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, sentence};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
@@ -28,19 +28,21 @@ pub(super) struct Suspect<'a> {
     /// How many bad requests it explains.
     pub(super) harm: u64,
     pub(super) is_major: bool,
+    /// Whether the run misses a bound of `[expect]` because of it.
+    pub(super) breaks_a_bound: bool,
     /// The causes of the run that has no other fault.
     pub(super) alone: Vec<Cause>,
 }
 
 impl Suspect<'_> {
-    /// Each time that it struck.
-    fn strikes<'g>(&'g self, graph: &'g CallGraph) -> impl Iterator<Item = (&'g Interval, &'g Strike)> {
-        let own = graph.faults.iter().zip(&graph.strikes).filter(|((words, _), _)| words == self.words);
-        own.map(|((_, during), strike)| (during, strike))
+    /// Each time that it happened.
+    fn targets<'g>(&'g self, graph: &'g CallGraph) -> impl Iterator<Item = (&'g Interval, &'g FaultTarget)> {
+        let own = graph.faults.iter().zip(&graph.targets).filter(|((words, _), _)| words == self.words);
+        own.map(|((_, during), target)| (during, target))
     }
 
-    fn has_struck(&self, graph: &CallGraph, cause: &Cause) -> bool {
-        self.strikes(graph).any(|(_, strike)| strike.services.contains(&cause.service))
+    fn is_aimed_at(&self, graph: &CallGraph, cause: &Cause) -> bool {
+        self.targets(graph).any(|(_, target)| target.services.contains(&cause.service))
     }
 }
 
@@ -49,8 +51,8 @@ struct Ranked {
     cause: Cause,
     /// The bad requests that it stands for.
     harm: u64,
-    /// Whether a fault struck its service. Otherwise it follows from another trouble, or is there anyway.
-    is_struck: bool,
+    /// Whether its service is the target of a fault. Otherwise it follows from another trouble, or is there anyway.
+    is_target: bool,
     is_doubtful: bool,
 }
 
@@ -58,24 +60,35 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     let mut all = of_major_faults(graph, evidence);
     for suspect in &evidence.suspects {
         // A major fault needs this only if another has hidden it.
-        let is_own = |cause: &&Cause| cause.effect != Effect::None && suspect.has_struck(graph, cause);
+        let is_own = |cause: &&Cause| {
+            (cause.effect != Effect::None || suspect.breaks_a_bound) && suspect.is_aimed_at(graph, cause)
+        };
         for cause in suspect.alone.iter().filter(is_own) {
-            let is_doubtful = suspect.harm == 0 && evidence.effect == Effect::Failed;
-            add(&mut all, Ranked { cause: cause.clone(), harm: suspect.harm, is_struck: true, is_doubtful });
+            let is_doubtful = suspect.harm == 0 && evidence.effect == Effect::Failed && !suspect.breaks_a_bound;
+            add(&mut all, Ranked { cause: cause.clone(), harm: suspect.harm, is_target: true, is_doubtful });
         }
-        let is_named = all.iter().any(|it| it.cause.effect >= evidence.effect && suspect.has_struck(graph, &it.cause));
+        let is_named = all.iter().any(|it| it.cause.effect >= evidence.effect && suspect.is_aimed_at(graph, &it.cause));
         if let Some(cause) = from_fault(graph, suspect, evidence.effect).filter(|_| suspect.is_major && !is_named) {
-            add(&mut all, Ranked { cause, harm: suspect.harm, is_struck: true, is_doubtful: false });
+            add(&mut all, Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful: false });
         }
     }
     // The control runs say nothing about effects that they did not count.
-    let is_unchecked = |cause: &&Cause| cause.effect == Effect::Backlog || cause.effect > evidence.effect;
+    let is_unchecked =
+        |cause: &&Cause| matches!(cause.effect, Effect::Background | Effect::Backlog) || cause.effect > evidence.effect;
     for cause in graph.causes.iter().filter(is_unchecked) {
-        add(&mut all, Ranked { cause: cause.clone(), harm: 0, is_struck: false, is_doubtful: false });
+        add(&mut all, Ranked { cause: cause.clone(), harm: 0, is_target: false, is_doubtful: false });
     }
     let has_effect = all.iter().any(|it| it.cause.effect != Effect::None);
-    all.retain(|it| it.cause.effect != Effect::None || !has_effect);
-    all.order_by_key(|it| Reverse((it.cause.effect.min(evidence.effect), it.harm, it.is_struck)));
+    let comes_from = |cause: &Cause, breaks_a_bound: bool| {
+        let mut suspects = evidence.suspects.iter().filter(|it| it.breaks_a_bound == breaks_a_bound);
+        suspects.any(|it| it.is_aimed_at(graph, cause) || it.alone.iter().any(|own| own.service == cause.service))
+    };
+    all.retain(|it| it.cause.effect != Effect::None || !has_effect || it.is_target && comes_from(&it.cause, true));
+    let is_any_broken = evidence.suspects.iter().any(|it| it.breaks_a_bound);
+    all.order_by_key(|Ranked { cause, harm, is_target, .. }| {
+        let is_aside = is_any_broken && comes_from(cause, false) && !comes_from(cause, true);
+        (is_aside, Reverse((cause.effect.min(evidence.effect), *harm, *is_target)))
+    });
     for Ranked { cause, .. } in &mut all {
         take_phases(graph, cause);
     }
@@ -101,37 +114,33 @@ fn of_major_faults(graph: &CallGraph, evidence: &Evidence) -> Vec<Ranked> {
     let harmful = || evidence.suspects.iter().filter(|suspect| suspect.harm > 0);
     let rank = |cause: &Cause| {
         let is_like = |other: &Cause| other.service == cause.service && other.effect >= cause.effect;
-        let struck = harmful().filter(|it| it.has_struck(graph, cause)).map(|it| it.harm).max();
+        let aimed = harmful().filter(|it| it.is_aimed_at(graph, cause)).map(|it| it.harm).max();
         let usual = evidence.healthy.causes.iter().any(is_like).then_some(evidence.usual);
-        // What follows from the faults comes after all that they struck. A surge strikes no service, so there it stands for the fault.
+        // What follows from the faults comes after all their targets. A surge has none, so there it stands for the fault.
         let follows = harmful().filter(|it| it.is_major).map(|it| it.harm).min();
-        let surges = harmful().filter(|it| it.strikes(graph).all(|(_, strike)| strike.services.is_empty()));
+        let surges = harmful().filter(|it| it.targets(graph).all(|(_, target)| target.services.is_empty()));
         let surge = surges.filter(|it| it.alone.iter().any(is_like)).map(|it| it.harm).max();
         Ranked {
             cause: cause.clone(),
-            harm: struck.max(usual).max(surge).or(follows).unwrap_or(0),
-            is_struck: struck.is_some(),
-            is_doubtful: struck.is_none() && sentence::is_dispensable(graph, cause.service),
+            harm: aimed.max(usual).max(surge).or(follows).unwrap_or(0),
+            is_target: aimed.is_some(),
+            is_doubtful: aimed.is_none() && sentence::is_dispensable(graph, cause.service),
         }
     };
     evidence.major.causes.iter().map(rank).collect()
 }
 
-/// The cause that a fault was, if it struck one service, or the link to one, for which users wait.
+/// The cause that a fault was, if its target is one service, or the link to one, for which users wait.
 fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Cause> {
-    let (_, strike) = suspect.strikes(graph).next()?;
-    let health = strike.health?;
-    let service = match strike.services[..] {
+    let (_, target) = suspect.targets(graph).next()?;
+    let health = target.health?;
+    let service = match target.services[..] {
         [service] => service,
         [_, callee] if health == Health::Network => callee,
         _ => return None,
     };
-    let awaited = |call: &Call| match graph.nodes[call.from].kind {
-        Kind::Queue => 0,
-        _ => CallNumbers::over(&call.slices).calls,
-    };
-    let (calls, path) = widest_path(graph, service, awaited);
-    let times = || suspect.strikes(graph).map(|(during, _)| during);
+    let (calls, path) = widest_path(graph, service, |call| if_awaited(graph, call).calls);
+    let times = || suspect.targets(graph).map(|(during, _)| during);
     let first = (times().map(|it| it.from).min()?.as_nanos() / graph.slice.as_nanos()) as usize;
     let slices = first..graph.slices_in(times().map(|it| it.to).max()?.since(Time::ZERO));
     let is_seen = calls > 0 && !slices.is_empty();

@@ -44,11 +44,29 @@ pub struct FaultControl {
     pub without: u64,
     /// With no other fault.
     pub alone: u64,
+    /// The bounds of `[expect]` that are missed because of it: with it alone, or only together with it.
+    pub breaks: Vec<String>,
 }
 
 impl Controls {
     /// The numbers in words.
     pub fn text(&self) -> String {
+        let is_any_broken = self.faults.iter().any(|it| !it.breaks.is_empty());
+        let counts = (self.bad >= FEWEST).then(|| self.counts());
+        // The counts of an only fault say enough.
+        let bounds = (is_any_broken && (counts.is_none() || self.faults.len() > 1)).then(|| self.bounds());
+        Vec::from_iter(counts.into_iter().chain(bounds)).join(" ")
+    }
+
+    fn bounds(&self) -> String {
+        let breaks = |FaultControl { fault, breaks, .. }: &FaultControl| match breaks.is_empty() {
+            true => format!("`{fault}` breaks no bound"),
+            false => format!("`{fault}` breaks {}", breaks.join(" and ")),
+        };
+        format!("Runs without each fault show that {}.", Vec::from_iter(self.faults.iter().map(breaks)).join("; "))
+    }
+
+    fn counts(&self) -> String {
         let what = match self.late_after_ns {
             None => "failed or hung".to_owned(),
             Some(time) => format!("took longer than {}", short(Span::from_nanos(time))),
@@ -59,7 +77,7 @@ impl Controls {
         };
         let usual = thousands(self.without_faults);
         let mut text = format!("{} {what}, and {usual} in a run without {removed}.", count(self.bad, "request"));
-        for FaultControl { fault, without, alone } in self.faults.iter().filter(|_| self.faults.len() > 1) {
+        for FaultControl { fault, without, alone, .. } in self.faults.iter().filter(|_| self.faults.len() > 1) {
             text += &format!(" With `{fault}` alone: {}", thousands(*alone));
             // Of two faults, the one alone is the run without the other.
             if self.faults.len() > 2 {
@@ -84,7 +102,7 @@ fn excess(more: u64, fewer: u64) -> u64 {
 
 fn bad_requests(run: &Stats, late_after: Option<Span>) -> u64 {
     match late_after {
-        None => run.failed + run.unknown + run.stuck(),
+        None => run.unsuccessful(),
         Some(time) => run.latency.buckets().filter(|(latency, _)| *latency > time).map(|(_, count)| count).sum(),
     }
 }
@@ -98,6 +116,9 @@ fn late_after(run: &Stats, healthy: &Stats) -> Option<Span> {
 /// Repeats a run without the faults that have these numbers. `None` if it does not come to its end.
 type Repeat<'a> = &'a dyn Fn(&[usize]) -> Option<Stats>;
 
+/// The names of the bounds that a run misses.
+type Missed<'a> = &'a dyn Fn(&Stats) -> Vec<String>;
+
 /// The runs so far, by the faults that each lacks.
 struct Runs<'a> {
     graph: &'a CallGraph,
@@ -108,8 +129,8 @@ struct Runs<'a> {
 impl Runs<'_> {
     /// The run that keeps these faults.
     fn with(&mut self, is_kept: impl Fn(&str) -> bool) -> Option<Stats> {
-        let removed = self.graph.faults.iter().zip(&self.graph.strikes).filter(|((words, _), _)| !is_kept(words));
-        let removed = removed.map(|(_, strike)| strike.fault).collect();
+        let removed = self.graph.faults.iter().zip(&self.graph.targets).filter(|((words, _), _)| !is_kept(words));
+        let removed = removed.map(|(_, target)| target.fault).collect();
         self.done.entry(removed).or_insert_with_key(|removed| (self.repeat)(removed)).clone()
     }
 }
@@ -117,8 +138,8 @@ impl Runs<'_> {
 impl CallGraph {
     /// This graph of `run`, with causes that control runs have checked. `None` if there is nothing to check.
     #[doc(hidden)]
-    pub fn checked(&self, run: &Stats, repeat: Repeat) -> Option<Self> {
-        if self.strikes.is_empty() {
+    pub fn checked(&self, run: &Stats, repeat: Repeat, missed: Missed) -> Option<Self> {
+        if self.targets.is_empty() {
             return None;
         }
         let mut runs = Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some(run.clone()))]) };
@@ -128,7 +149,10 @@ impl CallGraph {
         let fails_anyway = bad_requests(run, None) >= FEWEST.max(run.invoked / 100);
         let late_after = late_after(run, &healthy).filter(|_| !adds_failures && !fails_anyway);
         let bad = |run: &Stats| bad_requests(run, late_after);
-        if bad(run) < FEWEST {
+        let mut broken = missed(run);
+        broken.retain(|bound| !missed(&healthy).contains(bound));
+        let is_counted = bad(run) >= FEWEST;
+        if !is_counted && (broken.is_empty() || self.faults_to_try(run.events).is_empty()) {
             return None;
         }
         let mut controls = Controls {
@@ -140,16 +164,20 @@ impl CallGraph {
         let mut suspects = Vec::new();
         for words in self.faults_to_try(run.events) {
             let alone = runs.with(|other| other == words)?;
-            let without = bad(&runs.with(|other| other != words)?);
-            let control = FaultControl { fault: words.to_owned(), without, alone: bad(&alone) };
+            let without = runs.with(|other| other != words)?;
+            let mut breaks = broken.clone();
+            breaks.retain(|bound| missed(&alone).contains(bound) || !missed(&without).contains(bound));
+            let breaks_a_bound = !breaks.is_empty();
+            let control = FaultControl { fault: words.to_owned(), without: bad(&without), alone: bad(&alone), breaks };
             let harm = controls.harm(&control);
             let alone = alone.attached::<Self>()?.causes.clone();
-            suspects.push(Suspect { words, harm, is_major: harm * MINOR >= controls.bad, alone });
+            let is_major = is_counted && harm * MINOR >= controls.bad;
+            suspects.push(Suspect { words, harm, is_major, breaks_a_bound, alone });
             controls.faults.push(control);
         }
         let major = runs.with(|words| suspects.iter().all(|it| it.words != words || it.is_major))?;
         // Several minor faults may do much harm together.
-        let major = if bad(&major) * 3 >= controls.bad * 2 { major.attached()? } else { self };
+        let major = if is_counted && bad(&major) * 3 >= controls.bad * 2 { major.attached()? } else { self };
         let evidence = Evidence {
             effect: if late_after.is_some() { Effect::Slowed } else { Effect::Failed },
             healthy: healthy.attached()?,
@@ -157,6 +185,10 @@ impl CallGraph {
             major,
             suspects,
         };
+        // Bounds that only several faults break, any of which can be spared, leave nothing to say.
+        if controls.text().is_empty() {
+            return None;
+        }
         let mut graph = Self { controls: Some(controls), ..self.clone() };
         if !evidence.suspects.is_empty() {
             confirm::correct(&mut graph, &evidence);

@@ -4,6 +4,7 @@
 //! `health` says how each service was in each slice, and `causes` follows each trouble up the calls to the users.
 //! If the caller can repeat the run, `controls` and `confirm` check those causes.
 
+mod background;
 mod blocking;
 mod bottleneck;
 mod causes;
@@ -49,13 +50,13 @@ pub struct CallGraph {
     pub controls: Option<Controls>,
     /// One for each of the faults, if the pattern tells.
     #[doc(hidden)]
-    pub strikes: Vec<Strike>,
+    pub targets: Vec<FaultTarget>,
 }
 
-/// What a fault struck.
+/// The services that a fault was aimed at.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Strike {
+pub struct FaultTarget {
     /// The number of the fault in its run.
     pub fault: usize,
     /// The places of the services, in order.
@@ -135,7 +136,7 @@ impl CallGraph {
     /// Finds health and causes from the numbers. All nodes and calls have the same slices, and at least one.
     pub fn new(slice: Span, end: Time, nodes: Vec<Service>, calls: Vec<Call>, faults: Vec<(String, Interval)>) -> Self {
         let mut graph =
-            Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, strikes: Vec::new() };
+            Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, targets: Vec::new() };
         health::judge(&mut graph);
         causes::find(&mut graph);
         graph

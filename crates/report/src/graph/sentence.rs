@@ -1,7 +1,7 @@
 //! A cause in words.
 
 use super::health::{awaited, is_rest_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects};
-use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS, network};
+use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 
@@ -18,6 +18,7 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String 
         Effect::Failed => format!("so requests failed along {path}"),
         Effect::Slowed => format!("so requests took longer along {path}"),
         Effect::Backlog => backlog(graph, cause),
+        Effect::Background => background::in_words(graph, &cause.path),
         // The numbers show no way from here to the failures, which does not prove that there is none.
         Effect::None if is_unexplained => "and it is not clear whether that is why requests failed".to_owned(),
         Effect::None => "but no request of users failed because of it".to_owned(),
@@ -75,7 +76,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
 
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
 fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterator<Item = &'g str> {
-    let is_job = |node: &usize| graph.calls.iter().all(|call| call.to != *node);
+    let is_job = |node: &usize| background::is_job(graph, *node);
     let has_sent = move |job: &usize| {
         let calls = graph.calls.iter().filter(|call| call.from == *job);
         let mut towards = calls.filter(|call| call.to == service || awaited(graph, call.to).contains(&service));

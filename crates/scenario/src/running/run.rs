@@ -139,7 +139,11 @@ pub(crate) fn check_causes(file: &Common, settings: &dyn AnyConfigured, report: 
     };
     let has_trouble = |graph: &&CallGraph| !graph.causes.is_empty() || report.verdict != Verdict::Pass;
     let graph = report.graph().filter(has_trouble).filter(|_| report.end == End::Finished && file.schedule.is_none());
-    let checked = graph.and_then(|graph| graph.checked(&report.stats, &repeat));
+    let missed = |stats: &Stats| {
+        let bounds = bounds(file, &settings.about(), stats, End::Finished).into_iter();
+        bounds.filter(|bound| bound.status == Status::Unmet).map(|bound| bound.name).collect()
+    };
+    let checked = graph.and_then(|graph| graph.checked(&report.stats, &repeat, &missed));
     report.stats.attach(checked.map(Attachment::new));
 }
 

@@ -4,7 +4,7 @@ use crate::message::Msg;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
-use faultlab_report::graph::{Health, Strike, USERS};
+use faultlab_report::graph::{FaultTarget, Health, USERS};
 use faultlab_report::timeline::Interval;
 use std::collections::BTreeSet;
 
@@ -33,19 +33,19 @@ pub(super) fn in_words(world: &World<Msg>, began: &[Option<Time>]) -> Vec<(Strin
     faults
 }
 
-/// Which services the same faults struck.
-pub(super) fn strikes(world: &World<Msg>, began: &[Option<Time>], service_of: &[Option<usize>]) -> Vec<Strike> {
+/// The services that the same faults were aimed at.
+pub(super) fn targets(world: &World<Msg>, began: &[Option<Time>], service_of: &[Option<usize>]) -> Vec<FaultTarget> {
     let services_of =
         |group: &Vec<NodeId>| -> BTreeSet<usize> { group.iter().filter_map(|node| service_of[node.index()]).collect() };
-    let strike = |fault: usize| {
+    let target = |fault: usize| {
         // One side of a partition or a link is often all the rest.
         let sides = || world.fault_targets(fault).iter().map(services_of);
         let fewest = sides().map(|side| side.len()).min();
-        let struck: BTreeSet<usize> = sides().filter(|side| Some(side.len()) == fewest).flatten().collect();
-        let services = struck.into_iter().filter(|service| *service != USERS).collect();
-        Strike { fault, services, health: trouble(&world.faults()[fault].action) }
+        let all: BTreeSet<usize> = sides().filter(|side| Some(side.len()) == fewest).flatten().collect();
+        let services = all.into_iter().filter(|service| *service != USERS).collect();
+        FaultTarget { fault, services, health: trouble(&world.faults()[fault].action) }
     };
-    (0..began.len()).filter(|fault| began[*fault].is_some()).map(strike).collect()
+    (0..began.len()).filter(|fault| began[*fault].is_some()).map(target).collect()
 }
 
 fn trouble(action: &Action) -> Option<Health> {

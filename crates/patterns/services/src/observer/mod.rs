@@ -242,7 +242,7 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
         let Self { slice, services, calls, faults_began, service_of, .. } = *self;
         let services = services.into_iter().map(whole).collect();
         let mut graph = CallGraph::new(slice, world.now(), services, calls, faults::in_words(world, &faults_began));
-        graph.strikes = faults::strikes(world, &faults_began, &service_of);
+        graph.targets = faults::targets(world, &faults_began, &service_of);
         graph
     }
 }

@@ -1,0 +1,39 @@
+//! Failures for which no user waits: the deliveries of queues, and the requests of batch jobs.
+
+use super::causes::widest_path;
+use super::{Call, CallGraph, CallNumbers, Kind, USERS};
+use std::ops::Range;
+
+/// Whether a node begins its requests by itself.
+pub(super) fn is_job(graph: &CallGraph, node: usize) -> bool {
+    node != USERS && graph.calls.iter().all(|call| call.to != node)
+}
+
+/// How many calls failed in these slices all the way from a service up to a queue or a job, and the path of a cause through these.
+pub(super) fn failures(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<(u64, Vec<usize>)> {
+    let failed = |call: &Call| CallNumbers::over(&call.slices[slices.clone()]).failed_calls;
+    let mut upwards = Vec::new();
+    let mut fewest = u64::MAX;
+    let mut node = service;
+    while upwards.is_empty() || graph.nodes[node].kind != Kind::Queue && !is_job(graph, node) {
+        upwards.push(node);
+        // Calls may form a cycle.
+        let callers = graph.calls.iter().filter(|call| call.to == node && !upwards.contains(&call.from));
+        let call = callers.max_by_key(|call| failed(call)).filter(|call| failed(call) > 0)?;
+        fewest = fewest.min(failed(call));
+        node = call.from;
+    }
+    let (calls, path) = widest_path(graph, node, |call| CallNumbers::over(&call.slices).calls);
+    let mut path = if calls > 0 { path } else { vec![USERS, node] };
+    path.extend(upwards.into_iter().rev());
+    Some((fewest, path))
+}
+
+/// What failed along such a path, in words.
+pub(super) fn in_words(graph: &CallGraph, path: &[usize]) -> String {
+    // The service itself may be a queue, to which a job sends.
+    let queue = path[..path.len() - 1].iter().rposition(|node| graph.nodes[*node].kind == Kind::Queue);
+    let what = if queue.is_some() { "deliveries of messages" } else { "requests of a batch job" };
+    let names: Vec<&str> = path[queue.unwrap_or(1)..].iter().map(|node| graph.nodes[*node].name.as_str()).collect();
+    format!("so {what} failed along {}", names.join(" → "))
+}
