@@ -250,3 +250,27 @@ fn a_change_that_the_import_has_not_read_is_not_called_tested() {
         assert_eq!(out.contains("nothing has tested it"), !is_read, "{out}");
     }
 }
+
+#[test]
+#[ignore = "long"]
+fn an_autoscaler_that_acts_later_is_worse() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '24/s'\n\
+        config.services.app = { instances = 4, cores = 1, time = '100ms', scale = { max = 12 } }";
+    for slower in ["every = '5m'", "lag = '4m'", "up = { instances = 1, per = '10m' }"] {
+        let old = old.replace("24/s", if slower.starts_with("up") { "30/s" } else { "24/s" });
+        let new = old.replace("max = 12", &format!("max = 12, {slower}"));
+        let place = Place::with(&[("old.toml", &old), ("new.toml", &new)]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED).out;
+        assert!(out.contains("the load has a long peak"), "{out}");
+    }
+}
+
+#[test]
+fn a_pass_names_a_changed_time_that_is_longer_than_the_faults() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '20/s'\n\
+        config.services = { api.calls = [{ to = 'db', pool.lifetime = '10m' }], db = {} }";
+    let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace("10m", "5m"))]);
+    let compare = ["impact", "new.toml", "--against", "old.toml", "--no-files", "--markdown"];
+    let out = place.run(&compare).exits(code::PASSED).out;
+    assert!(out.contains("pool.lifetime has changed, and its 600s are longer"), "{out}");
+}

@@ -22,13 +22,19 @@ const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
 pub(super) fn of(experiment: &Experiment, has_growth: bool) -> Vec<(Target, &'static [Fault])> {
     let subject = &experiment.subject;
     let mut events: Vec<_> = rollouts(subject).into_iter().map(|target| (target, &[Fault::Rollout][..])).collect();
-    events.push((Target::new("the load", Scope::Load, Vec::new(), Vec::new()), &[Fault::Peak]));
+    events.push((load(), &[Fault::Peak]));
     for primary in slow_failovers(subject, experiment.lasts) {
         events.extend([(primary.clone(), &[Fault::Failover][..]), (primary, &[Fault::SilentFailover])]);
     }
     events.extend(has_growth.then(|| (grown_load(experiment), &[Fault::Growth][..])));
+    let has_long_peak = has_growth && experiment.length_of(Fault::LongPeak) > experiment.lasts;
+    events.extend(has_long_peak.then(|| (load(), &[Fault::LongPeak][..])));
     events.extend(assumed_places(subject).into_iter().map(|target| (target, LOSSES)));
     events
+}
+
+fn load() -> Target {
+    Target::new("the load", Scope::Load, Vec::new(), Vec::new())
 }
 
 /// A peak is over before new instances have started. This one finds them there, and so shows what autoscalers can do.
@@ -36,7 +42,7 @@ fn grown_load(Experiment { subject, options, lasts, .. }: &Experiment) -> Target
     let grown = subject.with(&[format!("fault=[{{ at = \"0s\", surge = {} }}]", options.peak)]);
     let scaled = grown.into_iter().flat_map(|grown| grown.scaled(Some(lasts.times(2))));
     let setup = scaled.flat_map(|service| service.changes).collect();
-    Target { setup, ..Target::new("the load", Scope::Load, Vec::new(), Vec::new()) }
+    Target { setup, ..load() }
 }
 
 /// The primaries that are back from a fault of this length before a replica takes over.
@@ -121,7 +127,10 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
 }
 
 fn only_zone(subject: &Subject) -> Target {
-    let nodes = || subject.nodes.iter().filter(|node| !node.client).map(|node| node.name.as_str());
+    let nodes = || {
+        let names = subject.nodes.iter().filter(|node| !node.client).map(|node| node.name.as_str());
+        names.filter(|name| !subject.is_replicated(name))
+    };
     let services = targets::services(&subject.complete, &nodes().collect()).into_iter().map(|it| it.affected).collect();
     let target = Target::new("zone 1", Scope::Zone, services, nodes().map(str::to_owned).collect());
     Target { assumed: Some("all instances lie in one, because the file has `zones = 1`".to_owned()), ..target }

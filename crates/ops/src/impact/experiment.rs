@@ -29,6 +29,9 @@ const WATCHED: u64 = 6;
 /// How long a run may become while a queue has a backlog, in lengths of the fault.
 const DRAINING: u64 = 40;
 
+/// How long a long peak is: so many lengths of a fault, and at most so long.
+const LONG_PEAK: (u64, Span) = (30, Span::from_secs(300));
+
 /// How long a run may be, in lengths of the fault. With the first six, a fault begins and ends where a slice of the run does.
 const LENGTHS: [u64; 9] = [2, 4, 5, 8, 20, 40, 100, 400, 2_000];
 
@@ -235,6 +238,12 @@ impl Experiment {
         self.lasts.times(2) / 5
     }
 
+    /// How long a fault lasts, and so the stretch of time that its shares are of.
+    pub(super) fn length_of(&self, fault: Fault) -> Span {
+        let (times, longest) = LONG_PEAK;
+        if fault == Fault::LongPeak { self.lasts.times(times).min(longest) } else { self.lasts }
+    }
+
     /// For how long after the fault a system is watched at least, unless it recovers.
     pub(super) fn watched(&self) -> Span {
         self.lasts.times(WATCHED)
@@ -242,7 +251,7 @@ impl Experiment {
 
     /// The changes that make the file a run with this failure.
     pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<String> {
-        self.changes_for(target, fault, self.lasts, length)
+        self.changes_for(target, fault, self.length_of(fault), length)
     }
 
     /// The same for a fault that `lasts` another time.
@@ -266,7 +275,7 @@ impl Experiment {
             Fault::CutOff => timed(format!("partition = [{who}, \"*\"]")),
             Fault::Failover => outlasting(format!("crash = {who}")),
             Fault::SilentFailover => outlasting(format!("partition = [{who}, \"*\"]")),
-            Fault::Peak | Fault::Growth => timed(format!("surge = {}", self.options.peak)),
+            Fault::Peak | Fault::Growth | Fault::LongPeak => timed(format!("surge = {}", self.options.peak)),
             Fault::Rollout => format!("{}=\"{}\"", key_of(&target.name, "release.at"), self.begins()),
         };
         [&target.setup[..], &[duration(length), failure]].concat()
@@ -282,20 +291,21 @@ impl Experiment {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
             _ if fault.is_failover() => self.failover(target) + self.lasts,
-            _ => self.lasts,
+            _ => self.length_of(fault),
         };
         let until_recovery = match fault {
             Fault::Rollout => away,
             _ if fault.is_failover() => self.failover(target),
-            _ => self.lasts,
+            _ => self.length_of(fault),
         };
         let ended = self.begins() + until_recovery;
         let shortest = self.begins() + away + self.standards.slowest().max((self.lasts + self.standards.slowest()) / 2);
         let longest = self.begins() + away + self.watched().max(self.standards.slowest().times(2));
+        let drained = self.lasts.times(DRAINING).max(self.length_of(fault).times(3));
         let mut loss = self.run_for(target, fault, ended, self.rung(shortest))?;
         loop {
             let is_watched = loss.duration >= longest;
-            let until = if is_watched && loss.has_backlog { self.lasts.times(DRAINING) } else { longest };
+            let until = if is_watched && loss.has_backlog { drained } else { longest };
             let rung = self.rung(loss.duration.times(2).min(until));
             if !loss.is_lasting() && !loss.is_open || self.lasts.times(LENGTHS[rung]) <= loss.duration {
                 return Ok(loss);
@@ -312,7 +322,7 @@ impl Experiment {
     fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let length = self.lasts.times(LENGTHS[rung]);
         let run = self.subject.run(&self.changes(target, fault, length), None)?;
-        Ok(Loss { guessed: guesses::of(self, target, fault), ..self.loss(&run, ended, rung)? })
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..self.loss(&run, fault, ended, rung)? })
     }
 
     /// One run of at least this length, in which the failure does not end.
@@ -321,13 +331,14 @@ impl Experiment {
         let length = self.lasts.times(LENGTHS[rung]);
         let run = self.subject.run(&self.changes_for(target, fault, length, length), None)?;
         // Only its shares have a meaning, and it has nothing to recover from.
-        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&run, self.begins() + self.lasts, rung)? };
+        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&run, fault, self.begins() + self.lasts, rung)? };
         Ok((run, loss))
     }
 
-    fn loss(&self, run: &RunReport, ended: Span, rung: usize) -> Result<Loss> {
+    fn loss(&self, run: &RunReport, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
-        let compared = healthy.map(|healthy| self.standards.compare(outcomes(run), healthy, self.lasts, ended));
+        let compared =
+            healthy.map(|healthy| self.standards.compare(outcomes(run), healthy, self.length_of(fault), ended));
         Ok(Loss {
             p99: run.stats.latency.quantile(990),
             is_complete: compared.is_some(),

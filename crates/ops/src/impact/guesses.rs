@@ -10,7 +10,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<
     // If a whole service is gone, its callers fail whatever they try.
     let has_others = fault == Fault::Rollout || target.services.iter().any(|service| !service.is_whole());
     let makes_wait = fault == Fault::Slow || fault == Fault::CutOff && has_others;
-    let is_about_load = makes_wait || matches!(fault, Fault::Peak | Fault::Growth);
+    let is_about_load = makes_wait || matches!(fault, Fault::Peak | Fault::Growth | Fault::LongPeak);
     let matters = [
         ("calls", is_called),
         ("time", is_about_load),

@@ -93,7 +93,7 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
     Experiment::new(&Subject::of(loaded)?, options)
 }
 
-/// Runs every fault of every target, and the events. Without an autoscaler, slow growth is the same as a peak.
+/// Runs every fault of every target, and the events. Without an autoscaler, slow growth and a long peak show no more than a peak.
 fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Control) -> Result<Ranking> {
     let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
     let mut happenings = events::of(&experiment, has_growth);

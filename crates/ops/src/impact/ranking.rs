@@ -34,6 +34,8 @@ pub struct Ranking {
     pub slow: u32,
     /// How many times the usual load a peak had.
     pub peak_factor: u32,
+    /// How long a [long peak](Fault::LongPeak) lasted.
+    pub long_peak: Span,
     /// After which time an answer counted as lost. The notes name the endpoints that had longer.
     pub late_after: Span,
     /// Whether that time is the file's objective.
@@ -48,7 +50,7 @@ pub struct Ranking {
     pub requests: u64,
     /// The worst comes first.
     pub rows: Vec<Row>,
-    /// Rollouts, a peak, growth, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
+    /// Rollouts, peaks, growth, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,
@@ -130,6 +132,7 @@ impl Ranking {
             watched: experiment.watched(),
             slow: experiment.options.slow,
             peak_factor: experiment.options.peak,
+            long_peak: experiment.length_of(Fault::LongPeak),
             late_after: strictest.map_or(Span::MAX, |standard| standard.late_after),
             has_objective: strictest
                 .is_some_and(|it| it.is_objective && experiment.late_after() == Some(it.late_after)),

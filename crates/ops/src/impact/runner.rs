@@ -176,7 +176,7 @@ impl<'r, 'c> Runner<'r, 'c> {
 fn moved(system: &Experiment, target: &Target, fault: Fault) -> Option<Target> {
     let is_same = |other: &Target| other.is_same(target);
     match fault {
-        Fault::Peak | Fault::Growth => Some(target.clone()),
+        Fault::Peak | Fault::Growth | Fault::LongPeak => Some(target.clone()),
         // What was assumed about it must not undo a cure that says how instances stop.
         Fault::Rollout => {
             let rollout = events::rollouts(&system.subject).into_iter().find(is_same)?;

@@ -33,6 +33,8 @@ pub enum Fault {
     Peak,
     /// The same, after autoscalers have added their instances for it.
     Growth,
+    /// A peak that lasts so long that autoscalers can act.
+    LongPeak,
     /// The primary of a database is down until a replica has taken over, and for the length of a fault more.
     Failover,
     /// The same with a primary that is cut off.
@@ -55,6 +57,7 @@ impl Fault {
             Self::Failover => "failover",
             Self::SilentFailover => "silent failover",
             Self::Growth => "growth",
+            Self::LongPeak => "long peak",
         }
     }
 
@@ -74,6 +77,7 @@ impl Fault {
             Self::Failover => "crashes and fails over",
             Self::SilentFailover => "is cut off and fails over",
             Self::Growth => "grows slowly",
+            Self::LongPeak => "has a long peak",
         }
     }
 }
@@ -234,7 +238,7 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
     let mut targets = Vec::new();
     for Service { affected, nodes } in &services {
         let Affected { name, running, is_database, .. } = affected;
-        if get(&subject.complete, &["config", "queues", name, "replicated"]) == Some(&true.into()) {
+        if subject.is_replicated(name) {
             targets.push(Target::new(name, Scope::Service { of: 1 }, vec![affected.clone()], nodes.clone()));
             continue;
         }

@@ -47,6 +47,11 @@ impl Subject {
         kind == "zone" && self.has_one_zone() || (1..=count.unwrap_or(0)).any(has_all)
     }
 
+    /// Whether this is a queue that lies in no zone which can fail.
+    pub(crate) fn is_replicated(&self, name: &str) -> bool {
+        get(&self.complete, &["config", "queues", name, "replicated"]) == Some(&true.into())
+    }
+
     /// Whether both have the same instances in the same zones and on the same machines.
     pub(crate) fn is_placed_like(&self, other: &Self) -> bool {
         let placement = |subject: &Self| {

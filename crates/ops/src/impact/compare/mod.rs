@@ -1,12 +1,13 @@
 //! What a change of an architecture has made worse, and what better.
 
+mod notes;
 mod pairs;
 mod renames;
 mod suspects;
 
 use super::experiment::Experiment;
 use super::loss::{is_clearly_more, is_notably_more, share};
-use super::{Fault, Options, Ranking, Scope, Target, experiment_of, rank};
+use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::changes::{get, keyed_calls};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
@@ -99,7 +100,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let [after, before] = experiments(new, old, &renamed, options)?;
     let has_growth = after.subject.has_autoscaler() || before.subject.has_autoscaler();
     let mut comparison = Comparison {
-        notes: notes(&after, &before.subject, &renamed),
+        notes: notes::of_files(&after, &before, &renamed),
         title: new.scenario().title().to_owned(),
         ranking: None,
         without_faults: decline(&after, &before, &renamed),
@@ -109,7 +110,6 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
         renamed,
         is_complete: true,
     };
-    comparison.notes.extend(looser_objective(&after, &before));
     match (after.check_health(), before.check_health()) {
         (Err(error), Err(_)) => return Err(error),
         (Err(error), Ok(())) => {
@@ -126,8 +126,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let before = rank(old.scenario().title(), before, has_growth, control)?;
     let after = rank(&comparison.title, after, has_growth, control)?;
     comparison.is_complete = before.is_complete() && after.is_complete();
-    comparison.notes.extend(more_single_points(&after, &before));
-    comparison.notes.extend(new_single_points(&after, &before, &comparison.renamed));
+    comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
@@ -140,6 +139,9 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
             difference.cause = after.experiment.cause(&difference.target, difference.fault, loss)?;
         }
         if is_worse { &mut comparison.worse } else { &mut comparison.better }.push(difference);
+    }
+    if comparison.verdict() == Verdict::Pass {
+        comparison.notes.extend(notes::long_times(&after.experiment, &before.experiment));
     }
     Ok(Comparison { ranking: Some(after), ..comparison })
 }
@@ -233,89 +235,4 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
             .or_else(|| new.more_failures(old))?,
         cause.unwrap_or_default()
     ))
-}
-
-fn notes(new: &Experiment, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {
-    let is_gone = |name: &&str| new.subject.services().all(|(own, _)| old_name(own, renamed) != *name);
-    let gone = old.services().map(|(name, _)| name).filter(is_gone);
-    let mut notes: Vec<String> =
-        gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
-    let is_dropped =
-        |places: &&str| old.count(places) > Some(1) && get(&new.subject.written, &["config", places]).is_none();
-    let dropped = ["zones", "machines"].into_iter().filter(is_dropped);
-    notes.extend(
-        dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
-    );
-    notes.extend(crowded_zone(&new.subject, old));
-    notes.extend(unread_change(&new.subject, old));
-    let is_idle = |name: &str| {
-        let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
-        services.any(|service| service.name == name && service.total.requests == 0)
-    };
-    for (name, settings) in new.subject.services() {
-        match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
-            None if is_idle(name) && !settings.contains_key("load") => {
-                notes.push(format!("{name} is new, and no request reaches it. Check who calls it."))
-            }
-            Some((_, before))
-                if before.get("cpu_limit") != settings.get("cpu_limit") && new.subject.has_guessed("time") =>
-            {
-                notes.push(format!(
-                    "The CPU limit of {name} has changed, but the import guesses so little CPU time that a limit suffices. Correct \
-                     its `time` and `wait` to see the effect."
-                ));
-            }
-            _ => {}
-        }
-    }
-    notes
-}
-
-/// A change that an import does not read would pass in silence.
-fn unread_change(new: &Subject, old: &Subject) -> Option<String> {
-    let is_imported = new.services().any(|(_, settings)| settings.contains_key("origin"));
-    let is_same = ["config", "workload"].iter().all(|table| new.complete.get(*table) == old.complete.get(*table));
-    let text = "Both versions have the same services and load. If the imported files differ, the import has not read that change, and \
-                nothing has tested it.";
-    (is_imported && is_same).then(|| text.to_owned())
-}
-
-/// A change cannot pass by moving the measure.
-fn looser_objective(new: &Experiment, old: &Experiment) -> Option<String> {
-    let before = old.late_after().filter(|before| new.late_after().is_none_or(|now| now > *before))?;
-    Some(format!("The old version's objective on latency is stricter, so its {before} count for both."))
-}
-
-/// A service that few requests need loses too little to count as worse.
-fn new_single_points(new: &Ranking, old: &Ranking, renamed: &[(String, String)]) -> Option<String> {
-    let had_several = |name: &&str| old.experiment.subject.instances(&old_name(name, renamed)) > Some(1);
-    let alone = new.rows.iter().filter(|row| row.target.scope == Scope::Instance { of: 1 } && row.is_single_point());
-    let names: Vec<&str> = alone.map(|row| row.target.services[0].name.as_str()).filter(had_several).collect();
-    (!names.is_empty())
-        .then(|| format!("Only one instance is left of {}, which is a single point of failure.", names.join(", ")))
-}
-
-/// The worst zone or machine hides a second one that has become as bad.
-fn more_single_points(new: &Ranking, old: &Ranking) -> Option<String> {
-    let [now, before] = [new, old].map(|ranking| {
-        let places = ranking.rows.iter().filter(|row| row.target.scope.is_place() && row.is_single_point());
-        places.map(|row| row.target.name.as_str()).collect::<Vec<_>>()
-    });
-    (now.len() > before.len() && !before.is_empty()).then(|| {
-        format!("More places are single points of failure: {}, and before only {}.", now.join(", "), before.join(", "))
-    })
-}
-
-/// A further instance can make the loss of a zone worse, which few expect.
-fn crowded_zone(new: &Subject, old: &Subject) -> Option<String> {
-    let zones = new.count("zones").filter(|zones| *zones > 1 && old.count("zones") == Some(*zones))?;
-    new.services().find_map(|(name, _)| {
-        let (now, before) = (new.instances(name)?, old.instances(name)?);
-        let [most, most_before] = [now, before].map(|instances| instances.div_ceil(zones));
-        (now > before && most * before > most_before * now).then(|| {
-            format!(
-                "One zone now has {most} of the {now} instances of {name}, and before it had {most_before} of {before}."
-            )
-        })
-    })
 }

@@ -1,0 +1,152 @@
+//! The changes whose effect a comparison may not show.
+
+use super::renames::old_name;
+use crate::changes::get;
+use crate::impact::experiment::Experiment;
+use crate::impact::{Ranking, Scope};
+use crate::what_if::Subject;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::ordered::OrderedSet;
+use toml::{Table, Value};
+
+/// The settings for whose times a run waits, however long they are. And those in which "500m" is half a core.
+const NO_CONCERN: [&str; 7] = ["startup", "failover", "pre_stop", "grace", "release.at", "cores", "cpu_limit"];
+
+/// What the two files show.
+pub(super) fn of_files(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> Vec<String> {
+    let looser = looser_objective(new, old);
+    let old = &old.subject;
+    let is_gone = |name: &&str| new.subject.services().all(|(own, _)| old_name(own, renamed) != *name);
+    let gone = old.services().map(|(name, _)| name).filter(is_gone);
+    let mut notes: Vec<String> =
+        gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
+    let is_dropped =
+        |places: &&str| old.count(places) > Some(1) && get(&new.subject.written, &["config", places]).is_none();
+    let dropped = ["zones", "machines"].into_iter().filter(is_dropped);
+    notes.extend(
+        dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
+    );
+    notes.extend(crowded_zone(&new.subject, old));
+    notes.extend(unread_change(&new.subject, old));
+    notes.extend(looser);
+    let is_idle = |name: &str| {
+        let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
+        services.any(|service| service.name == name && service.total.requests == 0)
+    };
+    for (name, settings) in new.subject.services() {
+        match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
+            None if is_idle(name) && !settings.contains_key("load") => {
+                notes.push(format!("{name} is new, and no request reaches it. Check who calls it."))
+            }
+            Some((_, before))
+                if before.get("cpu_limit") != settings.get("cpu_limit") && new.subject.has_guessed("time") =>
+            {
+                notes.push(format!(
+                    "The CPU limit of {name} has changed, but the import guesses so little CPU time that a limit suffices. Correct \
+                     its `time` and `wait` to see the effect."
+                ));
+            }
+            _ => {}
+        }
+    }
+    notes
+}
+
+/// What the two rankings show.
+pub(super) fn of_rankings(new: &Ranking, old: &Ranking, renamed: &[(String, String)]) -> Vec<String> {
+    [more_single_points(new, old), new_single_points(new, old, renamed), stopped_event(new, old)]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+fn stopped_event(new: &Ranking, old: &Ranking) -> Option<String> {
+    let row = new.events.iter().chain(&old.events).find(|row| !row.worst().1.is_complete)?;
+    Some(format!(
+        "It is not compared what happens if {} {}, because a run reached its limit of events. Raise it with --set \
+         limits.events=100000000.",
+        row.target.name,
+        row.worst().0.verb()
+    ))
+}
+
+/// A change of a time that is longer than the faults may have no effect within them.
+pub(super) fn long_times(new: &Experiment, old: &Experiment) -> Option<String> {
+    let mut changed = Vec::new();
+    changed_times("config", [new, old].map(|version| version.subject.complete.get("config")), &mut changed);
+    changed.retain(|(key, time)| *time > new.lasts && !NO_CONCERN.iter().any(|end| key.ends_with(end)));
+    let (key, time) = changed.into_iter().max_by_key(|(_, time)| *time)?;
+    Some(format!(
+        "{key} has changed, and its {time} are longer than the faults of {}. A longer --for may show an effect.",
+        new.lasts
+    ))
+}
+
+/// Collects the keys below this one whose times differ between two versions, each with the longer time.
+fn changed_times(key: &str, versions: [Option<&Value>; 2], changed: &mut Vec<(String, Span)>) {
+    if versions[0] == versions[1] {
+        return;
+    }
+    let present = || versions.into_iter().flatten();
+    changed.extend(present().filter_map(|it| it.as_str()?.parse().ok()).max().map(|time| (key.to_owned(), time)));
+    // All that belongs to a new service or call would count as changed.
+    if versions.contains(&None) {
+        return;
+    }
+    let names: OrderedSet<&String> = present().filter_map(Value::as_table).flat_map(Table::keys).collect();
+    for name in names.iter() {
+        changed_times(&format!("{key}.{name}"), versions.map(|it| it?.get(name.as_str())), changed);
+    }
+    for index in 0..present().filter_map(Value::as_array).map(Vec::len).max().unwrap_or(0) {
+        changed_times(&format!("{key}.{index}"), versions.map(|it| it?.get(index)), changed);
+    }
+}
+
+/// A change that an import does not read would pass in silence.
+fn unread_change(new: &Subject, old: &Subject) -> Option<String> {
+    let is_imported = new.services().any(|(_, settings)| settings.contains_key("origin"));
+    let is_same = ["config", "workload"].iter().all(|table| new.complete.get(*table) == old.complete.get(*table));
+    let text = "Both versions have the same services and load. If the imported files differ, the import has not read that change, and \
+                nothing has tested it.";
+    (is_imported && is_same).then(|| text.to_owned())
+}
+
+/// A change cannot pass by moving the measure.
+fn looser_objective(new: &Experiment, old: &Experiment) -> Option<String> {
+    let before = old.late_after().filter(|before| new.late_after().is_none_or(|now| now > *before))?;
+    Some(format!("The old version's objective on latency is stricter, so its {before} count for both."))
+}
+
+/// A service that few requests need loses too little to count as worse.
+fn new_single_points(new: &Ranking, old: &Ranking, renamed: &[(String, String)]) -> Option<String> {
+    let had_several = |name: &&str| old.experiment.subject.instances(&old_name(name, renamed)) > Some(1);
+    let alone = new.rows.iter().filter(|row| row.target.scope == Scope::Instance { of: 1 } && row.is_single_point());
+    let names: Vec<&str> = alone.map(|row| row.target.services[0].name.as_str()).filter(had_several).collect();
+    (!names.is_empty())
+        .then(|| format!("Only one instance is left of {}, which is a single point of failure.", names.join(", ")))
+}
+
+/// The worst zone or machine hides a second one that has become as bad.
+fn more_single_points(new: &Ranking, old: &Ranking) -> Option<String> {
+    let [now, before] = [new, old].map(|ranking| {
+        let places = ranking.rows.iter().filter(|row| row.target.scope.is_place() && row.is_single_point());
+        places.map(|row| row.target.name.as_str()).collect::<Vec<_>>()
+    });
+    (now.len() > before.len() && !before.is_empty()).then(|| {
+        format!("More places are single points of failure: {}, and before only {}.", now.join(", "), before.join(", "))
+    })
+}
+
+/// A further instance can make the loss of a zone worse, which few expect.
+fn crowded_zone(new: &Subject, old: &Subject) -> Option<String> {
+    let zones = new.count("zones").filter(|zones| *zones > 1 && old.count("zones") == Some(*zones))?;
+    new.services().find_map(|(name, _)| {
+        let (now, before) = (new.instances(name)?, old.instances(name)?);
+        let [most, most_before] = [now, before].map(|instances| instances.div_ceil(zones));
+        (now > before && most * before > most_before * now).then(|| {
+            format!(
+                "One zone now has {most} of the {now} instances of {name}, and before it had {most_before} of {before}."
+            )
+        })
+    })
+}
