@@ -476,3 +476,14 @@ fn a_lost_machine_shows_the_fault_that_loses_most_requests() {
     // The start takes 35 s longer than a cut lasts.
     assert!(out.lines().any(|line| line.starts_with("a machine is lost") && line.contains(" 35")), "{out}");
 }
+
+#[test]
+fn clients_that_wait_lose_requests_only_if_an_answer_is_bad() {
+    let place = system(
+        "workload = { clients = 20, pace.think = '200ms', call.timeout = '30s' }\nexpect.latency_p99 = '<= 1s'\n\
+         config.services.app = { workers = 50, time = '10ms' }",
+    );
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    // Answers take 200 ms, so half as many are asked for. In a cut, each client waits for one answer and asks no more.
+    assert!(share(&result, "app", "slow") == 0.0 && share(&result, "app", "cut off") > 0.9, "{result}");
+}

@@ -12,7 +12,7 @@ use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_report::graph::Effect;
 use faultlab_report::outcomes::Outcomes;
-use faultlab_scenario::RunReport;
+use faultlab_scenario::{RunOptions, RunReport};
 use std::sync::OnceLock;
 use toml::{Table, Value};
 
@@ -337,8 +337,9 @@ impl Experiment {
 
     fn loss(&self, run: &RunReport, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
-        let compared =
-            healthy.map(|healthy| self.standards.compare(outcomes(run), healthy, self.length_of(fault), ended));
+        let clients = self.subject.nodes.iter().filter(|node| node.client).count() as u64;
+        let compared = healthy
+            .map(|healthy| self.standards.compare(outcomes(run), healthy, clients, self.length_of(fault), ended));
         Ok(Loss {
             p99: run.stats.latency.quantile(990),
             is_complete: compared.is_some(),
@@ -350,7 +351,9 @@ impl Experiment {
 
     /// What a run with this failure names as its cause.
     pub(super) fn cause(&self, target: &Target, fault: Fault, loss: &Loss) -> Result<Option<String>> {
-        let run = self.subject.run_with_graph(&self.changes(target, fault, loss.duration))?;
+        let scenario = self.subject.read(&self.changes(target, fault, loss.duration))?;
+        let mut run = scenario.run_with_graph(&RunOptions::default());
+        scenario.check_causes(&mut run);
         let causes =
             run.graph().into_iter().flat_map(|graph| &graph.causes).filter(|cause| cause.effect != Effect::None);
         // In a zone or on a machine several services fail, and the worst need not be the one that has changed.

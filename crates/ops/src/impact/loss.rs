@@ -233,13 +233,13 @@ impl Standards {
         last.bad * 2 > last.all && last.bad > 10 || (before.bad + last.bad) * 2 > before.all + last.all
     }
 
-    /// What a run lost, in which a fault of this length ended at this moment.
-    pub(super) fn compare(&self, run: &Outcomes, healthy: &Outcomes, lasts: Span, ended: Span) -> Loss {
+    /// What a run with so many clients lost, in which a fault of this length ended at this moment.
+    pub(super) fn compare(&self, run: &Outcomes, healthy: &Outcomes, clients: u64, lasts: Span, ended: Span) -> Loss {
         let mut loss = Loss { recovery: Some(Span::ZERO), ..Loss::default() };
         let Some(width) = healthy.endpoints.first().map(|(_, series)| series.width()) else { return loss };
         let window = (lasts.as_nanos() / width.as_nanos()).max(1) as usize;
         let first = ((ended.as_nanos() / width.as_nanos()) as usize).saturating_sub(window);
-        let [mut all_lost, mut all_failed, mut all_slow] = [(); 3].map(|()| Pair::default());
+        let [mut all_lost, mut all_failed, mut all_slow] = [(); 3].map(|()| Pair { clients, ..Pair::default() });
         // A few late answers of the healthy run must not make chance of as few errors.
         let worst = |lost: &Pair, failed: &Pair| match lost.worst(window, first) {
             Worst { lost: 0, .. } => failed.worst(window, first),
@@ -248,8 +248,12 @@ impl Standards {
         let mut recoveries = Vec::new();
         for ((name, series, is_queue), (_, usual, _)) in parts(run).zip(parts(healthy)) {
             let standard = self.0[name];
-            let pair =
-                |count: &dyn Fn(&Series) -> Vec<Count>| Pair { run: count(series), healthy: count(usual), is_queue };
+            let pair = |count: &dyn Fn(&Series) -> Vec<Count>| Pair {
+                run: count(series),
+                healthy: count(usual),
+                is_queue,
+                clients,
+            };
             let mut lost = pair(&|series| standard.lost(series));
             let mut failed = pair(&|series| standard.decided(series, Span::MAX));
             let slow = pair(&|series| standard.decided(series, standard.slow_after));
@@ -350,6 +354,7 @@ struct Pair {
     healthy: Vec<Count>,
     /// A message that was never sent is not lost in its queue. Its request has failed.
     is_queue: bool,
+    clients: u64,
 }
 
 /// The stretch of time in which most was lost.
@@ -387,10 +392,12 @@ impl Pair {
         let window = window.min(self.run.len()).max(1);
         let loss = |(run, healthy): (&[Count], &[Count])| {
             let [run, healthy]: [Count; 2] = [run, healthy].map(|slices| slices.iter().sum());
-            // Clients that wait for each answer ask less often during an outage, and those requests are lost too.
-            let fewer = healthy.all.saturating_sub(run.all);
-            let not_asked = if !self.is_queue && fewer > chance(healthy.all * 2) { fewer } else { 0 };
             let usual = healthy.bad.max(whole.bad * run.all / whole.all.max(1));
+            // A client that waits for a bad request makes no others meanwhile, and those are lost too. One that only asks less often,
+            // and gets each answer in time, loses none.
+            let fewer = healthy.all.saturating_sub(run.all);
+            let held_up = run.bad.saturating_sub(usual) * healthy.all / self.clients.max(1);
+            let not_asked = if !self.is_queue && fewer > chance(healthy.all * 2) { fewer.min(held_up) } else { 0 };
             let lost = (run.bad + not_asked).saturating_sub(usual);
             let is_clear = lost > chance(usual.max(whole.bad.min(1)));
             // A queue that is down takes few messages. The share is of those that it would have got.
