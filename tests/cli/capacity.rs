@@ -476,3 +476,18 @@ fn a_search_ends_at_a_maximum_that_no_autoscaler_would_use() {
     let ran = Place::with(&[("s.toml", &text)]).run(&["capacity", "s.toml", "--no-files", "--vary", "api.scale.max"]);
     assert!(ran.exits(code::VIOLATED).out.contains("from 1 to 100"));
 }
+
+#[test]
+fn the_backlog_of_a_batch_job_must_be_gone_before_its_next_round() {
+    // The consumer finishes 120 messages a second, and the job sends 67 on average.
+    for from in [0, 2, 7, 10, 13] {
+        let text = format!(
+            "title = 's'\npattern = 'services'\nduration = '24s'\nworkload = {{ pace.rate = '20/s', ask.api = 1 }}\n\
+             expect.success_rate = '>= 99.9%'\nconfig.queues.jobs.consumer = 'work'\n[config.services]\n\
+             api.calls = ['jobs']\nwork = {{ instances = 3, workers = 4, time = '100ms' }}\n\
+             job = {{ load = {{ rate = '100/s', from = '{from}s', for = '6s', every = '9s' }}, calls = ['jobs'] }}"
+        );
+        let limit = per_second(&capacity(&text, &["--seeds", "1"])["without_faults"]);
+        assert!((45.0..62.0).contains(&limit), "{limit} from {from}s");
+    }
+}

@@ -142,3 +142,13 @@ fn the_fault_that_breaks_a_bound_comes_before_one_that_users_feel_more() {
         );
     }
 }
+
+#[test]
+fn a_consumer_that_fails_comes_before_the_queue_that_it_fills() {
+    let place = system(
+        "fault = [{ at = '2s', for = '6s', errors.who = 'mail' }]\n[config]\nservices = { api.calls = ['jobs'], mail = {} }\n\
+         queues.jobs = { consumer = 'mail', capacity = 200, deliveries = 99 }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       mail failed"), "{out}");
+}

@@ -201,9 +201,9 @@ fn relief(trial: &Trial, unit: Unit) -> Vec<String> {
     [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).collect()
 }
 
-/// A warning if the bottleneck had so few requests that chance moves its load by 5%.
+/// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
 fn few_requests(trial: &Trial) -> Option<String> {
-    let service = trial.bottleneck().filter(|service| (1..1_600).contains(&service.total.requests))?;
+    let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
     let requests = service.total.requests;
     Some(format!(
         "{} got only {} in that run, so the limit may be off by {}%. A longer duration narrows that.",

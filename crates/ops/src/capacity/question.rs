@@ -277,6 +277,11 @@ impl Overload {
         })
     }
 
+    /// Whether this rate would show that a system stays broken. Among very few requests, none may meet what is broken.
+    pub(super) fn has_enough_requests(&self, millihertz: u64) -> bool {
+        setting::rate(millihertz).interval().times(FEWEST) <= self.watched
+    }
+
     /// Whether the system recovers if the load falls to this rate.
     pub(super) fn recovers(&self, millihertz: u64, seed: u64) -> Attempt {
         let rate = setting::rate(millihertz);

@@ -9,7 +9,7 @@ use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_report::graph::Service;
 use faultlab_scenario::RunReport;
-use toml::Value;
+use toml::{Table, Value};
 
 /// The tables of a file that disturb the system.
 pub(super) const FAULTS: &[&str] = &["fault", "nemesis"];
@@ -25,6 +25,9 @@ const ROUNDS: u64 = 50;
 
 /// For the sake of a release, a run is made half as long again at most so many times.
 const MOST_EXTENSIONS: usize = 7;
+
+/// For the sake of a batch job, a run is made at most so many times as long.
+const MOST_FOR_JOBS: u64 = 10;
 
 /// The file as a search runs it.
 #[derive(Clone, Debug)]
@@ -69,7 +72,7 @@ impl Situation {
         Ok(Self { subject, changes, notes, places })
     }
 
-    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases.
+    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases, and two rounds of each batch job.
     /// This makes it so, unless the file's own faults or its curve depend on its length. Returns the run without faults.
     pub(super) fn lengthen(&mut self, options: &Options) -> Result<RunReport> {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
@@ -98,6 +101,17 @@ impl Situation {
         }
         if written.duration > first {
             self.notes.push(format!("Runs last {}, because the work on a request takes long.", written.duration));
+        }
+        if let Some((name, needed)) = time_for_jobs(&self.subject).filter(|(_, needed)| *needed > written.duration) {
+            let rounds = format!("two rounds of the load of {name} show whether a backlog is gone before the next");
+            if is_fixed || needed > written.duration.times(MOST_FOR_JOBS) {
+                self.notes
+                    .push(format!("The limit may be far too high, because only {rounds}. Try a duration of {needed}."));
+            } else {
+                self.notes.push(format!("Runs last {needed}, because {rounds}."));
+                self.set_duration(needed)?;
+                written = run(self)?;
+            }
         }
         if !is_fixed && let Some(duration) = self.time_for_releases(&written)? {
             self.set_duration(duration)?;
@@ -296,6 +310,15 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
     }
     notes.push(format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."));
     Some(format!("duration={end}"))
+}
+
+/// The batch job that repeats and is the last to have done two rounds, with the time for that.
+fn time_for_jobs(file: &Subject) -> Option<(String, Span)> {
+    let two_rounds = |(name, settings): (&str, &Table)| {
+        let every: Span = parsed(settings, &["load", "every"])?;
+        Some((name.to_owned(), every.times(2) + parsed(settings, &["load", "from"]).unwrap_or_default()))
+    };
+    file.services().filter_map(two_rounds).max_by_key(|(_, time)| *time)
 }
 
 /// The changes that make each batch job begin at once if the run would end before it has done much.

@@ -87,7 +87,9 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     let is_any_broken = evidence.suspects.iter().any(|it| it.breaks_a_bound);
     all.order_by_key(|Ranked { cause, harm, is_target, .. }| {
         let is_aside = is_any_broken && comes_from(cause, false) && !comes_from(cause, true);
-        (is_aside, Reverse((cause.effect.min(evidence.effect), *harm, *is_target)))
+        // The numbers of a target may show less than its fault has done, as when a backlog fills a queue that then fails users.
+        let effect = if *is_target && *harm > 0 { evidence.effect } else { cause.effect.min(evidence.effect) };
+        (is_aside, Reverse((effect, *harm, *is_target)))
     });
     for Ranked { cause, .. } in &mut all {
         take_phases(graph, cause);

@@ -48,12 +48,14 @@ pub(crate) struct Nodes {
 impl Nodes {
     /// Watches a graph, whose load may follow a curve.
     pub(crate) fn new(topology: &Topology, has_curve: bool) -> Self {
-        let mut nodes = Self { tally: Tally::new(topology), piles: Piles::new(has_curve), ..Self::default() };
+        let mut nodes = Self { tally: Tally::new(topology), ..Self::default() };
         for same in topology.tables().chunk_by(|one, other| std::ptr::eq(one.1, other.1)) {
             nodes.service_of.resize(same[0].0.index() + same.len(), nodes.services.len());
             nodes.services.push(same[0].1.clone());
         }
         nodes.recovery = Recovery::new(&nodes.services);
+        let period = nodes.services.iter().filter_map(|service| service.load.as_ref()?.0.every).max();
+        nodes.piles = Piles::new(has_curve, period);
         nodes
     }
 

@@ -43,10 +43,17 @@ pub(super) struct Piles {
     at_marks: Vec<Vec<Level>>,
     /// Whether the load follows a curve.
     has_curve: bool,
+    /// The longest time after which a batch job begins again.
+    period: Option<Span>,
+    /// The moments of [`MARKS`]. They need the length of the run, so the first step works them out.
+    marks: Option<[Time; MARKS.len()]>,
 }
 
-fn mark(world: &World<Msg>, index: usize) -> Time {
-    Time::from_nanos(world.until().as_nanos() / 100 * MARKS[index])
+/// Levels rise and fall with a batch job, so they are compared only with those a whole number of its periods before the end.
+fn marks(end: Time, period: Option<Span>) -> [Time; MARKS.len()] {
+    let end = end.as_nanos();
+    let period = period.map(Span::as_nanos).filter(|period| (1..=end / 2).contains(period)).unwrap_or(1);
+    MARKS.map(|percent| Time::from_nanos(end - (end - end / 100 * percent).next_multiple_of(period)))
 }
 
 /// The time between two deliveries, if the node is a queue in which most messages wait for their next.
@@ -55,8 +62,8 @@ fn redelivery(world: &World<Msg>, node: NodeId) -> Option<Span> {
 }
 
 impl Piles {
-    pub(super) fn new(has_curve: bool) -> Self {
-        Self { has_curve, ..Self::default() }
+    pub(super) fn new(has_curve: bool, period: Option<Span>) -> Self {
+        Self { has_curve, period, ..Self::default() }
     }
 
     /// An instance has taken a step.
@@ -74,7 +81,8 @@ impl Piles {
     #[inline]
     fn catch_up(&mut self, world: &World<Msg>) {
         self.now.resize(world.len(), Level::default());
-        while self.at_marks.len() < MARKS.len() && world.now() >= mark(world, self.at_marks.len()) {
+        let marks = self.marks.get_or_insert_with(|| marks(world.until(), self.period));
+        while marks.get(self.at_marks.len()).is_some_and(|mark| world.now() >= *mark) {
             self.at_marks.push(self.now.clone());
         }
     }
@@ -83,6 +91,7 @@ impl Piles {
     pub(super) fn highest(&mut self, world: &World<Msg>, disturbed: Option<Time>) -> Option<Pile> {
         self.catch_up(world);
         let [half, three_quarters, nine_tenths] = &self.at_marks[..] else { return None };
+        let [_, last_quarter, _] = self.marks?;
         let is_disturbed_late = disturbed.is_some_and(|time| time.as_nanos() > world.until().as_nanos() / 20);
         let is_pile = |node: &NodeId| {
             let Level { waiting, came, was_empty } = self.now[node.index()];
@@ -99,7 +108,7 @@ impl Piles {
             let drains = is_disturbed_late && waiting + (came - lately.came).isqrt() < lately.waiting;
             // A curve may end in a quiet time. What that does not work off would be there when the next peak comes.
             let is_left = self.has_curve && scatter == 0 && waiting * 50 > came;
-            world.is_up(*node) && was_empty < mark(world, 1) && is_long && (has_grown || is_left) && !drains
+            world.is_up(*node) && was_empty < last_quarter && is_long && (has_grown || is_left) && !drains
         };
         let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
         let Level { waiting, was_empty, .. } = self.now[node.index()];
