@@ -491,3 +491,18 @@ fn the_backlog_of_a_batch_job_must_be_gone_before_its_next_round() {
         assert!((45.0..62.0).contains(&limit), "{limit} from {from}s");
     }
 }
+
+#[test]
+fn an_autoscaler_on_cpu_adds_nothing_while_few_workers_or_connections_keep_the_cores_idle() {
+    // A request computes for 10 ms and waits for 90. Six at a time use 60 % of a core, and serve 60 a second at most.
+    for (workers, pool, is_stuck) in [(6, 50, true), (50, 5, true), (50, 50, false)] {
+        let text = format!(
+            "title = 's'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '150/s'\n\
+             expect.success_rate = '>= 99%'\n[config.services]\ndb = {{ workers = 999, time = '90ms' }}\n\
+             api = {{ cores = 1, time = '10ms', workers = {workers}, calls = [{{ to = 'db', pool = {pool} }}], \
+             scale = {{ max = 4, target = '70%' }} }}"
+        );
+        let limit = per_second(&capacity(&text, &["--seeds", "1"])["without_faults"]);
+        assert!(if is_stuck { limit < 65.0 } else { limit > 300.0 }, "{limit} with {workers} and {pool}");
+    }
+}

@@ -31,14 +31,16 @@ impl Subject {
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
     pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
         let scaled = || self.services().filter_map(|(name, it)| Some((name, it, count(it, &["scale", "max"])?)));
+        let sized = |(name, settings, most), halvings| {
+            let size = sampled(settings, most, halvings);
+            self.sized(name, settings, size, size)
+        };
+        let length = length.map(|length| format!("duration={length}"));
+        let with_sizes =
+            |halvings| scaled().flat_map(|it| sized(it, halvings)).chain(length.clone()).collect::<Vec<_>>();
         let sample = |halvings: u32| {
-            let sized = |(name, settings, most)| {
-                let size = sampled(settings, most, halvings);
-                self.sized(name, settings, size, size)
-            };
-            let length = length.map(|length| format!("duration={length}"));
             // Other settings, such as a list of machines, may allow no other number of instances.
-            Some((halvings, self.run_with_graph(&scaled().flat_map(sized).chain(length).collect::<Vec<_>>()).ok()?))
+            Some((halvings, self.run_with_graph(&with_sizes(halvings)).ok()?))
         };
         let Some(largest) = self.has_autoscaler().then(|| sample(0)).flatten() else { return Vec::new() };
         let any = |(_, run): &(u32, RunReport), holds: &dyn Fn(&Service) -> bool| {
@@ -49,14 +51,35 @@ impl Subject {
         let is_distorted = any(&largest, &|it| rejects(it) && !it.is_full());
         let mut smaller = (1..=5).chain([32]).filter(|_| is_distorted).filter_map(sample);
         let (halvings, run) = smaller.find(|sample| !any(sample, &|it| rejects(it) || it.is_full())).unwrap_or(largest);
+        let ample = with_sizes(halvings);
         let settle = |(name, settings, most): (&str, &Table, u64)| {
-            let service = run.graph()?.services().iter().find(|service| service.name == name)?;
-            let least = count(settings, &["scale", "min"]).or(count(settings, &["instances"])).unwrap_or(1);
-            let kept = kept(settings, service, sampled(settings, most, halvings)).max(least).min(most);
+            let service = service_in(&run, name)?;
+            let first = count(settings, &["instances"]).unwrap_or(1);
+            let least = count(settings, &["scale", "min"]).unwrap_or(first);
+            let size = sampled(settings, most, halvings);
+            let mut kept = kept(settings, service, size).max(least).min(most);
+            if kept > first.max(least) && self.is_stuck(name, settings, demand(settings, service, size), &ample) {
+                kept = first.max(least);
+            }
             let changes = self.sized(name, settings, kept, least);
             Some(Scaled { name: name.to_owned(), instances: kept as usize, changes })
         };
         scaled().filter_map(settle).collect()
+    }
+
+    /// Whether the instances of a service never look busy enough for its autoscaler to add any. Too few workers or a small pool may
+    /// keep their cores idle however great the demand is. The changes give the other services `ample` instances.
+    fn is_stuck(&self, name: &str, settings: &Table, demand: u64, ample: &[String]) -> bool {
+        let Some(threshold) = threshold(settings) else { return false };
+        // So few instances that each should be clearly beyond the threshold, as a growing load would make it.
+        let few = (demand / (threshold + 100_000)).max(1);
+        let scale = format!("{}.max={few}", key_of(name, "scale"));
+        let run = self.run_with_graph(&[ample, &self.sized(name, settings, few, few), &[scale]].concat());
+        let Some(service) = run.as_ref().ok().and_then(|run| service_in(run, name)) else { return false };
+        let seen = u64::from(measured(settings, service).as_ppm());
+        // Instances that break down under this sudden load would have been relieved in time under a growing one.
+        let is_broken = service.total.oom_kills > 0 || service.total.errors.refused > 0;
+        !is_broken && seen <= threshold && seen * few * 20 < demand * 19
     }
 
     /// What a reader must know if an autoscaler acts late, or never.
@@ -108,16 +131,34 @@ fn threshold(settings: &Table) -> Option<u64> {
     (settings.contains_key("scale") && !sees_what_waits(settings)).then_some(target + target * tolerance / 1_000_000)
 }
 
-/// How many instances meet the autoscaler's target, if the service fared so with this `size`.
-fn kept(settings: &Table, service: &Service, size: u64) -> u64 {
+fn service_in<'r>(run: &'r RunReport, name: &str) -> Option<&'r Service> {
+    run.graph()?.services().iter().find(|service| service.name == name)
+}
+
+/// How busy the instances of a service looked to its autoscaler.
+fn measured(settings: &Table, service: &Service) -> Share {
     let is_on_workers = get(settings, &["scale", "on"]).and_then(Value::as_str) == Some("workers");
     let counts_requests = is_on_workers || sees_what_waits(settings);
     let has_cores = ["cores", "cpu_limit"].iter().any(|key| settings.contains_key(*key));
-    let used = if has_cores && !counts_requests { service.total.computing } else { service.total.occupied };
+    if has_cores && !counts_requests { service.total.computing } else { service.total.occupied }
+}
+
+/// How many of the instances of a service with this `size` served.
+fn serving(service: &Service, size: u64) -> u64 {
+    service.slices.last().map_or(size, |last| last.instances.into()).clamp(1, size.max(1))
+}
+
+/// How many instances its load keeps fully busy, in millionths.
+fn demand(settings: &Table, service: &Service, size: u64) -> u64 {
+    serving(service, size) * u64::from(measured(settings, service).as_ppm())
+}
+
+/// How many instances meet the autoscaler's target, if the service fared so with this `size`.
+fn kept(settings: &Table, service: &Service, size: u64) -> u64 {
     let (target, tolerance) = target(settings);
-    let serving = service.slices.last().map_or(size, |last| last.instances.into()).clamp(1, size.max(1));
+    let serving = serving(service, size);
     // In millionths of an instance.
-    let needed = serving * u64::from(used.as_ppm()) * 1_000_000 / target.max(1);
+    let needed = demand(settings, service, size) * 1_000_000 / target.max(1);
     let first = count(settings, &["instances"]).unwrap_or(1);
     let is_tolerated = needed.abs_diff(first * 1_000_000) <= first * tolerance;
     match sees_what_waits(settings) && serving < size {
