@@ -274,3 +274,31 @@ fn a_pass_names_a_changed_time_that_is_longer_than_the_faults() {
     let out = place.run(&compare).exits(code::PASSED).out;
     assert!(out.contains("pool.lifetime has changed, and its 600s are longer"), "{out}");
 }
+
+#[test]
+#[ignore = "long"]
+fn a_queue_does_not_hide_that_the_database_behind_it_has_lost_its_failover() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '20/s'\n[config]\n\
+        queues.jobs = { consumer = 'work', deliveries = 20, replicated = true }\n[config.services]\n\
+        api = { instances = 2, calls = ['jobs'] }\nwork = { instances = 2, calls = ['db'] }\n\
+        db = { instances = 2, database.failover = '5s' }";
+    for (change, is_single_point) in [("'5s'", false), ("'none'", true), ("'2m'", true)] {
+        let place = Place::with(&[("old.toml", old), ("s.toml", &old.replace("'5s'", change))]);
+        let ran = place.run(&["impact", "s.toml", "--against", "old.toml", "--no-files", "--json"]);
+        let result: Value = serde_json::from_str(&ran.out).unwrap();
+        assert_eq!(result["against"]["worse"].to_string().contains("long crash"), is_single_point, "{result}");
+        assert_eq!(result["single_points_of_failure"].to_string().contains("db-1"), is_single_point, "{result}");
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn faults_outlast_a_probe_that_has_changed() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '40/s'\n[config.services]\n\
+        web = { instances = 2, workers = 100, calls = ['cart'] }\ndb = {}\n\
+        cart = { instances = 3, platform = 'kubernetes', startup = '20s', calls = ['db'], probe = { every = '5s' } }";
+    for probe in [", probe = { every = '5s', deep = true, restart = true }", ""] {
+        let place = Place::with(&[("old.toml", old), ("new.toml", &old.replace(", probe = { every = '5s' }", probe))]);
+        place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
+    }
+}

@@ -126,7 +126,8 @@ pub(super) fn happening(target: &Target, fault: Fault) -> String {
 pub(super) fn event(ranking: &Ranking, row: &Row) -> String {
     match row.worst().0 {
         Fault::Peak => format!("the load is {} times as high", ranking.peak_factor),
-        Fault::LongPeak => format!("the load is {} times as high for {}", ranking.peak_factor, ranking.long_peak),
+        Fault::LongPeak => format!("the load is {} times as high for {}", ranking.peak_factor, ranking.long_lasts),
+        Fault::LongCrash => format!("{} stays down for {}", row.target.name, ranking.long_lasts),
         Fault::Growth => format!("the load grows slowly to {} times", ranking.peak_factor),
         fault => happening(&row.target, fault),
     }

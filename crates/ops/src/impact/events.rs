@@ -1,12 +1,14 @@
-//! What happens in an ordinary week: rollouts, a peak, failovers, and the loss of a machine or a zone.
+//! What happens in an ordinary week: rollouts, peaks, failovers, long crashes, and the loss of a machine or a zone.
 //!
 //! Few files say enough for these. What is missing is assumed, and each target says what.
 
 use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
-use crate::changes::{get, parsed};
+use crate::changes::{entries, get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span};
+use faultlab_report::graph::Kind;
 use toml::Table;
 
 /// How long callers are assumed to go on asking an instance that stops.
@@ -27,8 +29,10 @@ pub(super) fn of(experiment: &Experiment, has_growth: bool) -> Vec<(Target, &'st
         events.extend([(primary.clone(), &[Fault::Failover][..]), (primary, &[Fault::SilentFailover])]);
     }
     events.extend(has_growth.then(|| (grown_load(experiment), &[Fault::Growth][..])));
-    let has_long_peak = has_growth && experiment.length_of(Fault::LongPeak) > experiment.lasts;
-    events.extend(has_long_peak.then(|| (load(), &[Fault::LongPeak][..])));
+    if experiment.length_of(Fault::LongPeak) > experiment.lasts {
+        events.extend(has_growth.then(|| (load(), &[Fault::LongPeak][..])));
+        events.extend(stores_behind_queues(experiment).map(|store| (store, &[Fault::LongCrash][..])));
+    }
     events.extend(assumed_places(subject).into_iter().map(|target| (target, LOSSES)));
     events
 }
@@ -51,6 +55,20 @@ fn slow_failovers(subject: &Subject, lasts: Span) -> impl Iterator<Item = Target
     let is_slow = move |time| (lasts..=lasts.times(SLOWEST_FAILOVER)).contains(&time);
     let primaries = targets::of(subject, false).into_iter().filter(is_primary);
     primaries.filter(move |primary| subject.failover(&primary.services[0].name).is_some_and(is_slow))
+}
+
+/// The primaries and only instances of the stores for which consumers wait. Their messages are delivered again after a short fault, so
+/// that looks the same with and without a replica.
+fn stores_behind_queues(experiment: &Experiment) -> impl Iterator<Item = Target> {
+    let queues = entries(get(&experiment.subject.complete, &["config", "queues"]));
+    let consumers = queues.filter_map(|(_, queue)| queue.get("consumer")?.as_str()?.split('/').next());
+    let awaited = consumers.filter_map(|consumer| Some(experiment.healthy.graph()?.awaited_by(consumer)));
+    let awaited: OrderedSet<&str> = awaited.flatten().filter(|it| it.kind != Kind::Queue).map(|it| &*it.name).collect();
+    targets::of(&experiment.subject, false).into_iter().filter(move |target| {
+        let (Scope::Instance { of }, [store]) = (target.scope, &target.services[..]) else { return false };
+        let has_all_data = store.is_stateful && (store.is_database || of == 1);
+        has_all_data && target.index == 0 && awaited.contains(&store.name.as_str())
+    })
 }
 
 pub(super) fn rollouts(subject: &Subject) -> Vec<Target> {

@@ -29,8 +29,8 @@ const WATCHED: u64 = 6;
 /// How long a run may become while a queue has a backlog, in lengths of the fault.
 const DRAINING: u64 = 40;
 
-/// How long a long peak is: so many lengths of a fault, and at most so long.
-const LONG_PEAK: (u64, Span) = (30, Span::from_secs(300));
+/// How long a long peak or crash is: so many lengths of a fault, and at most so long.
+const LONG: (u64, Span) = (30, Span::from_secs(300));
 
 /// How long a run may be, in lengths of the fault. With the first six, a fault begins and ends where a slice of the run does.
 const LENGTHS: [u64; 9] = [2, 4, 5, 8, 20, 40, 100, 400, 2_000];
@@ -240,8 +240,11 @@ impl Experiment {
 
     /// How long a fault lasts, and so the stretch of time that its shares are of.
     pub(super) fn length_of(&self, fault: Fault) -> Span {
-        let (times, longest) = LONG_PEAK;
-        if fault == Fault::LongPeak { self.lasts.times(times).min(longest) } else { self.lasts }
+        let (times, longest) = LONG;
+        match fault {
+            Fault::LongPeak | Fault::LongCrash => self.lasts.times(times).min(longest).max(self.lasts),
+            _ => self.lasts,
+        }
     }
 
     /// For how long after the fault a system is watched at least, unless it recovers.
@@ -268,7 +271,7 @@ impl Experiment {
         let failure = match fault {
             Fault::Slow => timed(format!("slow = {{ who = {who}, work = {} }}", self.options.slow)),
             Fault::Errors => timed(format!("errors = {{ who = {who} }}")),
-            Fault::Crash => {
+            Fault::Crash | Fault::LongCrash => {
                 format!("fault=[{}]", Vec::from_iter(target.by_startup().into_iter().map(crash)).join(", "))
             }
             // "rest" would leave clients connected.

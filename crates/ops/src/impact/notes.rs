@@ -71,6 +71,11 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "The probes of {} take longer to act than a fault lasts. A longer --for shows what they mend or break.";
     note(patient.map(|(name, _)| name.to_owned()).collect(), text);
 
+    let is_set = |settings: &Table, name| get(settings, &["probe", name]) == Some(&true.into());
+    let deep = subject.services().filter(|(_, settings)| is_set(settings, "deep") && is_set(settings, "restart"));
+    let text = "The probes of {} restart all instances if what they call fails. What that costs depends on when the fault ends, so try several values of --for.";
+    note(deep.map(|(name, _)| name.to_owned()).collect(), text);
+
     let ageing = subject.services().filter(|(_, settings)| settings.contains_key("breaks"));
     let text =
         "The instances of {} break after some time, and these runs may end before that. `faultlab run` shows it.";
@@ -98,7 +103,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     notes
 }
 
-fn time_to_fail_probes(service: &Table) -> Option<Span> {
+pub(super) fn time_to_fail_probes(service: &Table) -> Option<Span> {
     let failures = get(service, &["probe", "failures"]).and_then(Value::as_integer).unwrap_or(3);
     Some(parsed::<Span>(service, &["probe", "every"])?.times(failures.unsigned_abs()))
 }

@@ -34,8 +34,8 @@ pub struct Ranking {
     pub slow: u32,
     /// How many times the usual load a peak had.
     pub peak_factor: u32,
-    /// How long a [long peak](Fault::LongPeak) lasted.
-    pub long_peak: Span,
+    /// How long a [long peak](Fault::LongPeak) and a [long crash](Fault::LongCrash) lasted.
+    pub long_lasts: Span,
     /// After which time an answer counted as lost. The notes name the endpoints that had longer.
     pub late_after: Span,
     /// Whether that time is the file's objective.
@@ -50,7 +50,8 @@ pub struct Ranking {
     pub requests: u64,
     /// The worst comes first.
     pub rows: Vec<Row>,
-    /// Rollouts, peaks, growth, slow failovers, and a lost machine and zone if the file has none: each with one fault. Only failovers count for a verdict.
+    /// Rollouts, peaks, growth, slow failovers, long crashes, and a lost machine and zone if the file has none: each with one fault.
+    /// Only failovers and long crashes count for a verdict.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<String>,
@@ -132,7 +133,7 @@ impl Ranking {
             watched: experiment.watched(),
             slow: experiment.options.slow,
             peak_factor: experiment.options.peak,
-            long_peak: experiment.length_of(Fault::LongPeak),
+            long_lasts: experiment.length_of(Fault::LongPeak),
             late_after: strictest.map_or(Span::MAX, |standard| standard.late_after),
             has_objective: strictest
                 .is_some_and(|it| it.is_objective && experiment.late_after() == Some(it.late_after)),
@@ -160,11 +161,11 @@ impl Ranking {
         self.judged(Row::is_single_point)
     }
 
-    /// The rows and failovers for which something holds, and only the first of each target.
+    /// The rows, failovers and long crashes for which something holds, and only the first of each target.
     fn judged(&self, holds: impl Fn(&Row) -> bool) -> impl Iterator<Item = &Row> {
-        let failovers = self.events.iter().filter(|row| row.worst().0.is_failover());
+        let absences = self.events.iter().filter(|row| row.worst().0.is_long_absence());
         let mut seen = OrderedSet::new();
-        self.rows.iter().chain(failovers).filter(move |row| holds(row) && seen.insert(&row.target.name))
+        self.rows.iter().chain(absences).filter(move |row| holds(row) && seen.insert(&row.target.name))
     }
 
     /// Whether all runs came to their end, and none reached its limit of events.

@@ -39,6 +39,8 @@ pub enum Fault {
     Failover,
     /// The same with a primary that is cut off.
     SilentFailover,
+    /// The primary or the only instance of a store is down for so long that a queue in front of it cannot hide that.
+    LongCrash,
 }
 
 impl Fault {
@@ -58,11 +60,17 @@ impl Fault {
             Self::SilentFailover => "silent failover",
             Self::Growth => "growth",
             Self::LongPeak => "long peak",
+            Self::LongCrash => "long crash",
         }
     }
 
     pub(super) fn is_failover(self) -> bool {
         matches!(self, Self::Failover | Self::SilentFailover)
+    }
+
+    /// Whether it is an event that only prolongs the fault of a row, and so counts as that does.
+    pub(super) fn is_long_absence(self) -> bool {
+        self.is_failover() || self == Self::LongCrash
     }
 
     /// What happens to a target, to follow its name.
@@ -78,6 +86,7 @@ impl Fault {
             Self::SilentFailover => "is cut off and fails over",
             Self::Growth => "grows slowly",
             Self::LongPeak => "has a long peak",
+            Self::LongCrash => "stays down",
         }
     }
 }

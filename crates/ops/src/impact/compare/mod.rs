@@ -7,6 +7,7 @@ mod suspects;
 
 use super::experiment::Experiment;
 use super::loss::{is_clearly_more, is_notably_more, share};
+use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::changes::{get, keyed_calls};
 use crate::what_if::Subject;
@@ -180,8 +181,15 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
         let [new, old] = [Failover::of(&after.subject, name), Failover::of(&before.subject, &old_name(name, renamed))];
         new.takes.into_iter().chain(old.takes).min().filter(|_| new != old)
     });
-    let lasts =
-        options.lasts.unwrap_or(changed.map(|time| time.times(2)).fold(after.lasts.max(before.lasts), Span::max));
+    // The same goes for a probe. A restart costs most if the fault ends soon after it.
+    let probes = after.subject.services().filter_map(|(name, new)| {
+        let (_, old) = before.subject.services().find(|(own, _)| *own == old_name(name, renamed))?;
+        let time = [new, old].into_iter().filter_map(time_to_fail_probes).max()?;
+        (new.get("probe") != old.get("probe"))
+            .then(|| Span::from_secs((time + time / 5).as_nanos().div_ceil(1_000_000_000)))
+    });
+    let needed = changed.map(|time| time.times(2)).chain(probes);
+    let lasts = options.lasts.unwrap_or(needed.fold(after.lasts.max(before.lasts), Span::max));
     if [after.lasts, before.lasts] != [lasts; 2] {
         options.lasts = Some(lasts);
         after = experiment_of(new, &options)?;

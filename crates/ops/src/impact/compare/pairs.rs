@@ -30,7 +30,7 @@ pub(super) fn of<'r>(
         pairs.extend(rows.iter().filter(|row| !row.target.scope.is_place()).map(|row| single(row, old_rows)));
     }
     // A slow failover is no new danger if there was none before, and the row of the primary shows if there was a quick one.
-    pairs.retain(|pair| !pair.old.is_empty() || !pair.new[0].worst().0.is_failover());
+    pairs.retain(|pair| !pair.old.is_empty() || !pair.new[0].worst().0.is_long_absence());
     let has_moved = !after.experiment.subject.is_placed_like(&before.experiment.subject);
     for scope in [Scope::Zone, Scope::Machine] {
         let [new, old] = [after, before].map(|ranking| {
