@@ -112,7 +112,9 @@ fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
     let stopping = [&["release", "drain"][..], &["shutdown", "pre_stop"]].map(time).into_iter().max();
     let step = service.startup + stopping.unwrap_or_default() + KNOWN_AFTER;
     let checks = parsed(settings, &["release", "step"]).map_or(1, |step: Share| 1_000_000 / step.as_ppm().max(1));
-    step.times(instances.div_ceil(at_once.max(1))) + time(&["release", "canary"]).times(checks.into())
+    // Callers may learn of the last step much later.
+    let until_known = time(&["known_after"]).max(KNOWN_AFTER) - KNOWN_AFTER;
+    step.times(instances.div_ceil(at_once.max(1))) + time(&["release", "canary"]).times(checks.into()) + until_known
 }
 
 /// The zones and the machines that may cost most, as far as the file has none.

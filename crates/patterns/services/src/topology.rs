@@ -296,7 +296,7 @@ impl<'c> Topology<'c> {
         let release = table.release.as_ref().map(|release| ReleasePlan {
             at: release.0.at,
             errors: (release.0.errors > Share::NEVER).then_some(release.0.errors),
-            drain: if release.0.drain.is_zero() { pre_stop.unwrap_or_default() } else { release.0.drain },
+            drain: table.drain(),
             canary: release.0.canary,
             tolerates: release.0.tolerates,
             requests: release.0.requests,
@@ -375,6 +375,7 @@ impl<'c> Topology<'c> {
             pre_stop,
             rests_after_timeout,
             supervises: table.is_supervised(),
+            takes_fresh_places: table.needs_fresh_places(),
         };
         let controller = Controller::new(plan, scaler, calls).with(habits, failover);
         match scale.and_then(|scale| scale.backlog) {

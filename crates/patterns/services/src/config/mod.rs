@@ -295,6 +295,7 @@ impl Service {
         let most = self.healing.as_ref().map_or(most, |healing| healing.most().max(most));
         let surge = |release: &Brief<Release>| match release.0.step {
             Some(_) => most,
+            None if self.needs_fresh_places() => most,
             // The successors of those that may be missing start while these still drain.
             None => part(most, release.0.surge.max(release.0.missing)).max(1),
         };

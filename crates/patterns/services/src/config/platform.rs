@@ -3,7 +3,7 @@
 use super::brief::brief_settings;
 use super::operations::Probe;
 use super::{ProbeProfile, Service};
-use faultlab_core::engine::{Bytes, Rate, Span};
+use faultlab_core::engine::{Bytes, Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -152,6 +152,20 @@ impl Service {
     /// How its instances stop, if the file or the platform says so. What a release says comes first.
     pub(crate) fn stopping(&self) -> Option<Shutdown> {
         self.shutdown.map(|shutdown| shutdown.0).or(self.platform.map(|_| Shutdown::default()))
+    }
+
+    /// How long an instance still serves when a release stops it.
+    pub(crate) fn drain(&self) -> Span {
+        let of_release = self.release.as_ref().map(|release| release.0.drain).filter(|drain| !drain.is_zero());
+        of_release.or(self.stopping().map(|shutdown| shutdown.pre_stop)).unwrap_or_default()
+    }
+
+    /// Whether a release could fill a place again before callers know that its instance has gone. They would reach the new one at once,
+    /// although it has another address.
+    pub(crate) fn needs_fresh_places(&self) -> bool {
+        let Some(release) = self.release.as_ref().filter(|release| release.0.step.is_none()) else { return false };
+        let is_in_place = release.0.surge == Share::NEVER && self.platform.is_none();
+        !is_in_place && self.known_after > self.drain() + self.startup.min
     }
 
     /// Whether the replicas of a database answer an endpoint, where 0 is the service itself.

@@ -154,6 +154,8 @@ pub(crate) struct Habits {
     pub(crate) rests_after_timeout: bool,
     /// Whether it learns at once that processes have ended, so that its list may change several times in a moment.
     pub(crate) supervises: bool,
+    /// Whether a release takes the last free places, which no old instance has had.
+    pub(crate) takes_fresh_places: bool,
 }
 
 /// A controller.

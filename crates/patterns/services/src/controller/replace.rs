@@ -62,7 +62,9 @@ impl Controller {
             let place = match self.next_step(pending) {
                 Step::Start => {
                     let free = (0..self.known.len()).filter(|place| self.is_free(self.known[*place]));
-                    let Some(place) = free.min_by_key(|place| self.avoided.contains(place)) else {
+                    let from_the_end = self.habits.takes_fresh_places && self.stage != Stage::Before;
+                    let order = |place: &usize| if from_the_end { self.known.len() - place } else { *place };
+                    let Some(place) = free.min_by_key(|place| (self.avoided.contains(place), order(place))) else {
                         // Instances that drain still have their places. That must not spare the old ones which may go.
                         pending += 1;
                         if self.stage == Stage::Rolling && pending <= self.wanted as usize {
