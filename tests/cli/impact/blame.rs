@@ -152,3 +152,14 @@ fn a_consumer_that_fails_comes_before_the_queue_that_it_fills() {
     let out = place.run(&["run", "s.toml", "--no-files"]).out;
     assert!(out.contains("Cause       mail failed"), "{out}");
 }
+
+#[test]
+fn a_bad_network_behind_a_consumer_comes_before_the_catching_up() {
+    let place = system(
+        "fault = [{ at = '4s', for = '12s', degrade = { from = 'work', to = 'db', latency = '300ms' } }]\n\
+         workload.pace.rate = '25/s'\nexpect.backlog_age = '<= 3s'\nconfig.queues.jobs.consumer = 'work'\n[config.services]\n\
+         api.calls = ['db', 'jobs']\nwork = { workers = 4, wait = '50ms', calls = [{ to = 'db', times = 3 }] }\ndb = {}",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=40s"]).out;
+    assert!(out.contains("Cause       db had messages lost or delayed"), "{out}");
+}

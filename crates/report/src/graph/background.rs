@@ -1,7 +1,8 @@
-//! Failures for which no user waits: the deliveries of queues, and the requests of batch jobs.
+//! Work for which no user waits: the deliveries of queues, and the requests of batch jobs.
 
 use super::causes::widest_path;
-use super::{Call, CallGraph, CallNumbers, Kind, USERS};
+use super::health::awaited;
+use super::{Call, CallGraph, CallNumbers, Health, Kind, USERS};
 use std::ops::Range;
 
 /// Whether a node begins its requests by itself.
@@ -23,10 +24,25 @@ pub(super) fn failures(graph: &CallGraph, service: usize, slices: &Range<usize>)
         fewest = fewest.min(failed(call));
         node = call.from;
     }
+    Some((fewest, path_to(graph, node).into_iter().chain(upwards.into_iter().rev()).collect()))
+}
+
+/// The path to a service through the queue with the oldest backlog whose deliveries wait for it.
+pub(super) fn path_through_backlog(graph: &CallGraph, service: usize) -> Option<Vec<usize>> {
+    let needs_it = |delivery: &&Call| {
+        let has_backlog = graph.nodes[delivery.from].health.contains(&Health::Backlog);
+        has_backlog && (delivery.to == service || awaited(graph, delivery.to).contains(&service))
+    };
+    let delivery = graph.calls.iter().filter(needs_it).max_by_key(|call| graph.nodes[call.from].total.oldest)?;
+    let mut path = [path_to(graph, delivery.from), vec![delivery.to, service]].concat();
+    path.dedup();
+    Some(path)
+}
+
+/// The way of most requests to a queue or a job. What no user calls comes right after the users.
+fn path_to(graph: &CallGraph, node: usize) -> Vec<usize> {
     let (calls, path) = widest_path(graph, node, |call| CallNumbers::over(&call.slices).calls);
-    let mut path = if calls > 0 { path } else { vec![USERS, node] };
-    path.extend(upwards.into_iter().rev());
-    Some((fewest, path))
+    if calls > 0 { path } else { vec![USERS, node] }
 }
 
 /// What failed along such a path, in words.

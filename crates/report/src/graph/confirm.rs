@@ -4,7 +4,7 @@
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
 use super::causes::{if_awaited, widest_path};
-use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, sentence};
+use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, sentence};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
@@ -71,6 +71,12 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         if let Some(cause) = from_fault(graph, suspect, evidence.effect).filter(|_| suspect.is_major && !is_named) {
             add(&mut all, Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful: false });
         }
+        // The catching up after a fault may be all that the numbers show of it.
+        let is_unnamed =
+            suspect.breaks_a_bound && !all.iter().any(|it| it.is_target && suspect.is_aimed_at(graph, &it.cause));
+        if let Some(cause) = from_fault(graph, suspect, Effect::Backlog).filter(|_| is_unnamed) {
+            add(&mut all, Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful: false });
+        }
     }
     // The control runs say nothing about effects that they did not count.
     let is_unchecked =
@@ -132,7 +138,7 @@ fn of_major_faults(graph: &CallGraph, evidence: &Evidence) -> Vec<Ranked> {
     evidence.major.causes.iter().map(rank).collect()
 }
 
-/// The cause that a fault was, if its target is one service, or the link to one, for which users wait.
+/// The cause that a fault was, if its target is one service, or the link to one, for which users or a backlog wait.
 fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Cause> {
     let (_, target) = suspect.targets(graph).next()?;
     let health = target.health?;
@@ -141,11 +147,14 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
         [_, callee] if health == Health::Network => callee,
         _ => return None,
     };
-    let (calls, path) = widest_path(graph, service, |call| if_awaited(graph, call).calls);
+    let path = match effect {
+        Effect::Backlog => background::path_through_backlog(graph, service)?,
+        _ => widest_path(graph, service, |call| if_awaited(graph, call).calls).1,
+    };
     let times = || suspect.targets(graph).map(|(during, _)| during);
     let first = (times().map(|it| it.from).min()?.as_nanos() / graph.slice.as_nanos()) as usize;
     let slices = first..graph.slices_in(times().map(|it| it.to).max()?.since(Time::ZERO));
-    let is_seen = calls > 0 && !slices.is_empty();
+    let is_seen = !path.is_empty() && !slices.is_empty();
     let phases = vec![Phase { health, slices, is_intermittent: times().count() > 1 }];
     is_seen.then_some(Cause { service, phases, effect, path, text: String::new() })
 }

@@ -37,8 +37,12 @@ fn backlog(graph: &CallGraph, cause: &Cause) -> String {
     let mut nodes = nodes.rev();
     let nearest = [nodes.next(), nodes.find(|node| node.kind == Kind::Queue)].into_iter().flatten();
     let queue = nearest.max_by_key(|node| node.total.oldest).expect("the path leads through a queue");
-    let messages = count(queue.total.queue, "message");
-    format!("so up to {messages} waited in {}, the oldest for {}", queue.name, short(queue.total.oldest))
+    // Messages that are being delivered, or wait for another delivery, are not in that number.
+    let messages = match queue.total.queue {
+        0 => "messages".to_owned(),
+        most => format!("up to {}", count(most, "message")),
+    };
+    format!("so {messages} waited in {}, the oldest for {}", queue.name, short(queue.total.oldest))
 }
 
 /// What the service did or was, when, and what else a reader should know.
