@@ -487,3 +487,31 @@ fn clients_that_wait_lose_requests_only_if_an_answer_is_bad() {
     // Answers take 200 ms, so half as many are asked for. In a cut, each client waits for one answer and asks no more.
     assert!(share(&result, "app", "slow") == 0.0 && share(&result, "app", "cut off") > 0.9, "{result}");
 }
+
+#[test]
+fn callers_do_not_reach_new_pods_at_the_addresses_of_the_old_ones() {
+    let place = system(
+        "workload = { pace.rate = '20/s', call = { retries = 2, retry_elsewhere = true } }\n[config.services]\n\
+         app = { instances = 3, platform = 'kubernetes', startup = '2s', shutdown = '1s', known_after = '20s' }",
+    );
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    let rollout = result["events"].as_array().unwrap().iter().find(|event| event["worst"] == "rollout").unwrap();
+    // The last old pod is gone after about 7 s, and callers learn of the first new one after 22 s.
+    assert!((220..380).contains(&rollout["faults"]["rollout"]["lost"].as_u64().unwrap()), "{rollout}");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_slow_consumer_does_not_set_the_timeout_of_a_cure_for_its_zone() {
+    let place = system(
+        "workload.pace.rate = '30/s'\n[config]\nzones = 3\ncalls.timeout = '300ms'\n\
+         queues.jobs = { consumer = 'work', replicated = true, prefetch = 50 }\n[config.services]\n\
+         web = { instances = 3, calls = ['jobs'] }\nwork = { instances = 3, workers = 50, time = '2s' }",
+    );
+    let result: Value = serde_json::from_str(&place.run(&["impact", "s.toml", "--json", "--no-files"]).out).unwrap();
+    let cures = row(&result, "zone 2")["cures"].as_array().unwrap();
+    assert!(
+        cures.iter().any(|cure| cure["helps"] == true && cure["changes"].to_string().contains("00ms")),
+        "{cures:?}"
+    );
+}

@@ -69,8 +69,8 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
         Cure { name, changes: calls(file, target, &settings), calls: settings, ..Cure::default() }
     };
     let elsewhere = with_calls("a retry on another instance", &retry_elsewhere(file, target, attempt));
-    // A shorter timeout can turn a slow service into an outage, and a crash needs none.
-    let patient = present_timeout(file, target).filter(|present| *present > attempt).map(|present| {
+    // A shorter timeout can turn a slow service into an outage, and a crash needs none. A longer one can make every retry late.
+    let as_now = present_timeout(file, target).filter(|present| *present != attempt).map(|present| {
         let settings = [vec![("timeout", present.to_string().into())], retry_elsewhere(file, target, present)].concat();
         let name = "a retry on another instance, with the present timeout";
         Cure { name, changes: calls(file, target, &settings), calls: settings, ..Cure::default() }
@@ -86,7 +86,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
             }
             cures.push(with_calls("a breaker", &[("breaker", 5.into())]));
             cures.push(more_deliveries(experiment, loss));
-            cures.extend(redundancy(experiment, target, elsewhere, patient));
+            cures.extend(redundancy(experiment, target, elsewhere, as_now));
             // A caller that can do without the answer has no reason to wait longer than it does now.
             let brief = present_timeout(file, target).map_or(attempt, |present| present.min(attempt));
             cures.extend(optional(file, target, ("timeout", brief.to_string().into())));
@@ -110,7 +110,7 @@ fn more_deliveries(experiment: &Experiment, loss: &Loss) -> Cure {
 }
 
 /// The cures in which another instance does the work of the one that has failed.
-fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, patient: Option<Cure>) -> Vec<Cure> {
+fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now: Option<Cure>) -> Vec<Cure> {
     let file = &experiment.subject.written;
     let more = more_instances(experiment, target);
     if target.is_service() {
@@ -143,7 +143,7 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, patient
         |service: &Affected| !service.is_whole() && (!service.is_stateful || service.is_database && target.index > 0);
     if target.services.iter().any(has_others) {
         cures.push(elsewhere.clone());
-        cures.extend(patient);
+        cures.extend(as_now);
     }
     if let [Affected { name, running, is_database: true, .. }] = &target.services[..]
         && target.index > 0

@@ -222,6 +222,11 @@ impl Experiment {
         Err(self.unhealthy(&message))
     }
 
+    /// Whether it breaks down by itself in a run of this length, or of the longest that a backlog is watched.
+    pub(super) fn collapses_within(&self, length: Span) -> bool {
+        self.baseline(self.rung(length.min(self.lasts.times(DRAINING)))).is_err()
+    }
+
     fn unhealthy(&self, what: &str) -> Error {
         let help = "mend that first: `faultlab run` names the service that fails, and `faultlab capacity` the load that it takes";
         let help = self.notes.iter().fold(help.to_owned(), |help, note| format!("{help}\n{note}"));

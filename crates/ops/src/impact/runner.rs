@@ -62,6 +62,7 @@ impl<'r, 'c> Runner<'r, 'c> {
 
     /// Tries cures for some of `all` rows, and puts the best one first in each.
     pub(super) fn cure(&mut self, experiment: &Experiment, rows: &mut [&mut Row], all: &[Row]) -> Result<()> {
+        let longest = all.iter().flat_map(Row::losses).map(|loss| loss.duration).max().unwrap_or_default();
         for row in rows {
             let mut candidates = self.against_the_worst(experiment, row)?;
             self.against_the_others(row, &mut candidates)?;
@@ -75,7 +76,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
                 let is_worse =
                     || system.newly_missed(experiment).or_else(|| system.more_failures(experiment)).is_some();
-                if system.check_health().is_err() || is_worse() {
+                if system.check_health().is_err() || is_worse() || system.collapses_within(longest) {
                     tried.helps = false;
                     continue;
                 }

@@ -4,6 +4,7 @@ use super::experiment::Experiment;
 use super::targets::Target;
 use crate::changes::{self, entries, get, parsed};
 use faultlab_core::engine::Span;
+use faultlab_report::graph::Kind;
 use faultlab_scenario::Latency;
 use std::collections::BTreeMap;
 use toml::{Table, Value};
@@ -11,7 +12,11 @@ use toml::{Table, Value};
 /// A round time that healthy calls to the target hardly ever need: at least twice their 99th percentile, and twice its slowest kind of
 /// request. A tight timeout turns any overload into an outage, so it is longer if two attempts still end in time.
 pub(super) fn of(experiment: &Experiment, target: &Target) -> Span {
-    let services = experiment.healthy.graph().into_iter().flat_map(|graph| graph.services());
+    // A queue has a timeout of its own for its consumer.
+    let services = experiment.healthy.graph().into_iter().flat_map(|graph| {
+        let calls = graph.calls.iter().filter(|call| graph.nodes[call.from].kind != Kind::Queue);
+        calls.map(|call| &graph.nodes[call.to])
+    });
     let affected = services.filter(|service| target.services.iter().any(|own| own.name == service.name));
     let mut paths = Paths { file: &experiment.subject.complete, known: BTreeMap::new() };
     let times = affected.map(|service| service.total.p99.unwrap_or_default().max(paths.slowest(&service.name)));
