@@ -205,8 +205,8 @@ fn consumers_that_scale_on_their_backlog_take_what_the_most_of_them_can() {
         ));
         let result = capacity(&text, &["--seeds", "1", "--set", "duration=60s"]);
         assert!((39.0..41.5).contains(&per_second(&result["without_faults"])), "{result}");
-        // 15 s of 80 a second leave 600 messages, which must be gone after 45 s.
-        assert!((24.0..30.0).contains(&per_second(&result["recovery"])), "{result}");
+        // 15 s of 80 a second leave 600 messages, which must be gone after 85 s: the rest of the run, two looks and a start.
+        assert!((30.0..36.0).contains(&per_second(&result["recovery"])), "{result}");
     }
 }
 
@@ -504,5 +504,31 @@ fn an_autoscaler_on_cpu_adds_nothing_while_few_workers_or_connections_keep_the_c
         );
         let limit = per_second(&capacity(&text, &["--seeds", "1"])["without_faults"]);
         assert!(if is_stuck { limit < 65.0 } else { limit > 300.0 }, "{limit} with {workers} and {pool}");
+    }
+}
+
+#[test]
+fn recovery_is_watched_until_the_instances_for_an_overload_have_started() {
+    // The database has connections for three instances, and the overload calls for more.
+    let text = "title = 's'\npattern = 'services'\nduration = '60s'\nworkload.pace.rate = '10/s'\n\
+        expect.success_rate = '>= 99.9%'\n[config.services]\ndb.connections = { most = 30, each = 10 }\n\
+        api = { startup = '45s', cores = 1, time = '50ms', calls = ['db'], scale = { max = 9, target = '50%' } }";
+    let result = capacity(text, &["--seeds", "1"]);
+    assert_eq!(result["recovery"]["result"], "never", "{result}");
+}
+
+#[test]
+fn a_batch_job_that_begins_earlier_still_meets_the_other() {
+    // The database answers 100 requests a second, and each job sends 30.
+    for late in ["from = '14s', for = '8s'", "from = '21s', for = '8s'"] {
+        let text = format!(
+            "title = 's'\npattern = 'services'\nduration = '20s'\nworkload = {{ pace.rate = '10/s', ask.db = 1 }}\n\
+             expect = {{ success_rate = '>= 99.9%', latency_p99 = '<= 300ms' }}\n[config.services]\n\
+             db = {{ workers = 1, time = '10ms' }}\n\
+             report = {{ workers = 99, calls = ['db'], load = {{ rate = '30/s', from = '13s', for = '6s' }} }}\n\
+             export = {{ workers = 99, calls = ['db'], load = {{ rate = '30/s', {late} }} }}"
+        );
+        let limit = per_second(&capacity(&text, &["--seeds", "1"])["without_faults"]);
+        assert!((25.0..50.0).contains(&limit), "{limit} with {late}");
     }
 }

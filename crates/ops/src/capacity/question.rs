@@ -266,14 +266,16 @@ impl Overload {
             let run = subject.without(&["expect"]).run(&changes, None);
             run.is_ok_and(|run| run.end == End::Finished && !is_normal(&run, *peak))
         })?;
+        // The instances that an overload calls for may do harm of their own, as when they exhaust a database.
+        let watched = at_capacity.duration - lasts + subject.time_to_scale();
         Some(Self {
-            subject,
+            subject: subject.with(&[format!("duration={}", lasts + watched)]).ok()?,
             normal,
             slow,
             messages: messages_left(at_capacity),
             peak,
             lasts,
-            watched: at_capacity.duration - lasts,
+            watched,
         })
     }
 

@@ -321,22 +321,32 @@ fn time_for_jobs(file: &Subject) -> Option<(String, Span)> {
     file.services().filter_map(two_rounds).max_by_key(|(_, time)| *time)
 }
 
-/// The changes that make each batch job begin at once if the run would end before it has done much.
+/// The changes that make each batch job begin earlier if the run would end before it has done much. It must still meet the jobs and the
+/// faults that it would have met.
 fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
     let duration: Span = parsed(&file.complete, &["duration"]).unwrap_or_default();
+    let schedule =
+        |settings| Some((parsed::<Span>(settings, &["load", "from"])?, parsed::<Span>(settings, &["load", "for"])));
+    let jobs: Vec<_> = file.services().filter_map(|(name, settings)| Some((name, schedule(settings)?))).collect();
+    // A job that begins within the run is moved just so far that it is whole.
+    let within = |(from, lasts): (Span, Option<Span>)| match lasts {
+        _ if from >= duration => None,
+        Some(lasts) => Some(from.min(duration - lasts.min(duration))),
+        None => Some(if from.times(2) > duration { Span::ZERO } else { from }),
+    };
+    let latest = jobs.iter().filter_map(|(_, schedule)| within(*schedule)).max().unwrap_or_default();
     let mut changes = Vec::new();
-    for (name, settings) in file.services() {
-        let Some(from) = parsed::<Span>(settings, &["load", "from"]).filter(|from| !from.is_zero()) else { continue };
-        if from + parsed(settings, &["load", "for"]).unwrap_or(from) > duration {
-            changes.push(format!("{}=0s", key_of(name, "load.from")));
-            notes
-                .push(format!("The load of {name} begins at once, because a run of {duration} would miss much of it."));
+    for (name, (from, lasts)) in &jobs {
+        // A later one joins the last of those.
+        let start = within((*from, *lasts)).or(within((latest, Some(lasts.unwrap_or(duration))))).unwrap_or_default();
+        if start < *from {
+            changes.push(format!("{}={start}", key_of(name, "load.from")));
+            let when = if start.is_zero() { "at once".to_owned() } else { format!("after {start}") };
+            notes.push(format!("The load of {name} begins {when}, because a run of {duration} would miss much of it."));
         }
     }
-    notes.extend(
-        (changes.len() > 1)
-            .then(|| "So these loads overlap. If they never do, choose a duration that has them all.".to_owned()),
-    );
+    let text = "So the loads of batch jobs may overlap. If they never do, choose a duration that has them all.";
+    notes.extend((!changes.is_empty() && jobs.len() > 1).then(|| text.to_owned()));
     changes
 }
 

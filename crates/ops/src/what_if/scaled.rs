@@ -4,10 +4,13 @@
 
 use super::{Subject, key_of};
 use crate::changes::{get, merged, parsed};
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_report::graph::Service;
 use faultlab_scenario::RunReport;
 use toml::{Table, Value};
+
+/// How often an autoscaler looks whose settings do not say it.
+const LOOKS_EVERY: Span = Span::from_secs(15);
 
 /// Kubernetes reads whole percents, so no instance is seen to be busier than this unless it is overloaded already.
 const BUSIEST: u64 = 990_000;
@@ -26,6 +29,17 @@ pub(crate) struct Scaled {
 impl Subject {
     pub(crate) fn has_autoscaler(&self) -> bool {
         self.services().any(|(_, settings)| settings.contains_key("scale"))
+    }
+
+    /// How long the slowest autoscaler takes to see a load, to decide, and to have new instances ready. Zero if there is none.
+    pub(crate) fn time_to_scale(&self) -> Span {
+        let time = |(_, settings): (&str, &Table)| {
+            settings.get("scale")?;
+            let every = parsed(settings, &["scale", "every"]).unwrap_or(LOOKS_EVERY);
+            let startup = parsed(settings, &["startup"]).map_or(Span::ZERO, |startup: SpanRange| startup.max);
+            Some(every.times(2) + parsed(settings, &["scale", "lag"]).unwrap_or_default() + startup)
+        };
+        self.services().filter_map(time).max().unwrap_or_default()
     }
 
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
