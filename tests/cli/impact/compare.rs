@@ -302,3 +302,19 @@ fn faults_outlast_a_probe_that_has_changed() {
         place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files"]).exits(code::VIOLATED);
     }
 }
+
+#[test]
+#[ignore = "long"]
+fn the_chance_of_a_rare_slow_endpoint_is_no_change_and_no_overload() {
+    for seed in 1..=8 {
+        let old = format!(
+            "title = 's'\npattern = 'services'\nduration = '10s'\nseed = {seed}\nexpect.latency_p99 = '<= 500ms'\n\
+             workload = {{ pace.rate = '80/s', call.timeout = '5s', ask = {{ api = 199, 'api/label' = 1 }} }}\n\
+             [config.services]\n\
+             api = {{ instances = 3, workers = 50, endpoints.label.time = {{ median = '350ms', p99 = '1s' }} }}"
+        );
+        let place = Place::with(&[("old.toml", &old), ("new.toml", &old.replace("instances = 3", "instances = 6"))]);
+        let out = place.run(&["impact", "new.toml", "--against", "old.toml", "--no-files", "--markdown"]).out;
+        assert!(!out.contains("**Even without a fault:**") && !out.contains("the loss reaches"), "{out}");
+    }
+}

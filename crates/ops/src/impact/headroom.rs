@@ -4,6 +4,7 @@
 //! longer run.
 
 use super::experiment::Experiment;
+use super::loss::is_notably_more;
 use super::targets::{Affected, Fault, Target};
 use super::{Loss, Row};
 use crate::Result;
@@ -20,6 +21,9 @@ const COMFORTABLE: Share = Share::from_ppm(700_000);
 
 /// A greater loss is plain enough, however long its fault lasts.
 const PLAIN: Share = Share::from_ppm(500_000);
+
+/// With fewer requests to an endpoint in a stretch of time, some stretch of a long run looks bad by chance.
+const ENOUGH: u64 = 50;
 
 /// For how many lengths of a fault the longer run goes on.
 const PROLONGED: u64 = 8;
@@ -65,12 +69,19 @@ pub(super) fn suspects<'r>(experiment: &Experiment, rows: &'r [Row]) -> Vec<(&'r
     all.filter(is_suspect).collect()
 }
 
+/// The share by which a loss is judged and of how many that is, unless that is the chance of a rare endpoint.
+fn reliable_share(loss: &Loss) -> (Share, u64) {
+    let part = loss.leading_part().filter(|part| part.sample >= ENOUGH);
+    part.map_or((loss.of_all, loss.sample), |part| (part.share, part.sample))
+}
+
 /// In words, if a failure does more harm the longer it lasts.
 pub(super) fn growing(experiment: &Experiment, target: &Target, fault: Fault, brief: &Loss) -> Result<Option<String>> {
     let (run, loss) = experiment.run_to_the_end(target, fault, experiment.lasts.times(PROLONGED))?;
     // The worst of many stretches of time is worse than one, by chance alone.
-    let has_grown = loss.is_notably_worse_than(brief) && loss.share().as_ppm() >= brief.share().as_ppm() * 2;
-    let share = has_grown.then(|| format!("the loss reaches {}%", loss.share().as_ppm() / 10_000));
+    let [long, short] = [&loss, brief].map(reliable_share);
+    let has_grown = is_notably_more(long, short, 4) && long.0.as_ppm() >= short.0.as_ppm() * 2;
+    let share = has_grown.then(|| format!("the loss reaches {}%", long.0.as_ppm() / 10_000));
     let happening = match target.assumed.is_some() {
         true => format!("a {} is lost", target.scope.name()),
         false => format!("{} {}", target.name, fault.verb()),

@@ -425,7 +425,13 @@ pub(super) fn is_clearly_more(own: (Share, u64), other: (Share, u64)) -> bool {
     exceeds(own, other, 4)
 }
 
-/// The same by so many standard deviations, and by enough to be news.
+/// The same if both shares are of unrelated runs, so that the other may be low by chance too.
+pub(super) fn is_more_in_another_run(own: (Share, u64), other: (Share, u64)) -> bool {
+    let [more, fewer] = [own, other].map(|(share, _)| u64::from(share.as_ppm()) * own.1.min(other.1) / 1_000_000);
+    is_clearly_more(own, other) && more > fewer + (9 * (more + fewer)).isqrt()
+}
+
+/// The same as [`is_clearly_more`] by so many standard deviations, and by enough to be news.
 pub(super) fn is_notably_more(own: (Share, u64), other: (Share, u64), deviations: u64) -> bool {
     own.0.as_ppm() >= other.0.as_ppm() + NOTABLE && exceeds(own, other, deviations)
 }

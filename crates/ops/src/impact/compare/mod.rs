@@ -6,7 +6,7 @@ mod renames;
 mod suspects;
 
 use super::experiment::Experiment;
-use super::loss::{is_clearly_more, is_notably_more, share};
+use super::loss::{is_clearly_more, is_more_in_another_run, is_notably_more, share};
 use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::changes::{get, keyed_calls};
@@ -205,7 +205,7 @@ fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> 
     let [new_share, old_share] = [new, old].map(Experiment::usual_loss);
     let percent = |(share, _): (Share, u64)| Share::from_ppm(share.as_ppm().next_multiple_of(1_000));
     let cause = new.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
-    let more = is_clearly_more(new_share, old_share).then(|| {
+    let more = is_more_in_another_run(new_share, old_share).then(|| {
         format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
     });
     let more_of_one = new.usual_losses().find_map(|(name, now)| {
