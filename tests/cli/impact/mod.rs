@@ -515,3 +515,15 @@ fn a_slow_consumer_does_not_set_the_timeout_of_a_cure_for_its_zone() {
         "{cures:?}"
     );
 }
+
+#[test]
+fn the_worst_zone_and_machine_are_those_of_the_instance_with_most_weight() {
+    let place = system(
+        "config.calls.balancer = 'weighted-round-robin'\nconfig.services.api = { instances = 3, weights = [1, 1, 8] }",
+    );
+    let result = impact(&place, &["--no-files", "--cures", "0"]);
+    for kind in ["zone", "machine"] {
+        let event = result["events"].as_array().unwrap().iter().find(|event| event["kind"] == kind).unwrap();
+        assert!(event["faults"][event["worst"].as_str().unwrap()]["share_ppm"].as_u64() > Some(700_000), "{event}");
+    }
+}

@@ -17,6 +17,9 @@ const KNOWN_AFTER: Span = Span::from_secs(1);
 /// A failover that takes more lengths of a fault would need too long a run.
 const SLOWEST_FAILOVER: u64 = 30;
 
+/// So many zones or machines are all tried. Of more, one stands for those that have the same services.
+const FEW_PLACES: usize = 6;
+
 /// A machine that is lost may refuse requests, or answer nothing at all.
 const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
 
@@ -128,8 +131,9 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let mut assume = |scope: Scope, count: usize| {
         let setup = vec![format!("config.{}s={count}", scope.name())];
         let Ok(spread) = subject.with(&setup) else { return };
-        let unlike = spread.unlike_places(scope.name());
-        let all = unlike.into_iter().filter_map(|number| targets::place(&spread, scope, number));
+        // Places with the same services can still differ, as in which of their instances a pool or a retry reaches first.
+        let numbers = if count <= FEW_PLACES { (1..=count).collect() } else { spread.unlike_places(scope.name()) };
+        let all = numbers.into_iter().filter_map(|number| targets::place(&spread, scope, number));
         let assumed = Some(format!(
             "the instances of each service are spread over {count} {}s, and the one that loses most requests is shown",
             scope.name()

@@ -18,10 +18,12 @@ impl Subject {
         let balancers = all_named(&self.complete, "balancer");
         let is_hashed =
             balancers.iter().any(|(_, balancer)| HASHES.iter().any(|hash| balancer.to_string().contains(hash)));
+        let has_weights = !all_named(&self.written, "weights").is_empty();
+        let are_unequal = is_hashed || has_weights;
         let content = |number: &usize| -> Vec<(&str, &str)> {
             let region = format!("{kind}-{number}");
             let nodes = self.nodes.iter().filter(|node| !node.client && node.lies_in(&region));
-            nodes.map(|node| if is_hashed { (node.name.as_str(), "") } else { self.role(&node.name) }).collect()
+            nodes.map(|node| if are_unequal { (node.name.as_str(), "") } else { self.role(&node.name) }).collect()
         };
         let mut seen = OrderedSet::from_iter([Vec::new()]);
         (1..=self.count(&format!("{kind}s")).unwrap_or(1)).filter(|number| seen.insert(content(number))).collect()
