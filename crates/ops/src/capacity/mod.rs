@@ -232,7 +232,8 @@ fn recovery(healthy: &Subject, answer: &Answer, searcher: &mut Searcher) -> Resu
     let Some((capacity, search)) = answer.median() else { return Ok(None) };
     let overload = search.trial_at(capacity).and_then(|trial| Overload::new(healthy, capacity, &trial.report));
     let Some(overload) = overload else { return Ok(None) };
-    let is_judged = |rate| rate == capacity || rate < capacity && overload.has_enough_requests(rate);
+    // A short run has few requests at any rate, and the search must still come well below the capacity.
+    let is_judged = |rate| rate <= capacity && (rate >= capacity / 8 || overload.has_enough_requests(rate));
     let recovers = |rate, seed, _| if is_judged(rate) { overload.recovers(rate, seed) } else { Err(None) };
     let answer = searcher
         .answer(&[Question { start: capacity, guess: None, side: Some(Side::Below), attempt: &recovers }])?

@@ -72,8 +72,9 @@ impl Situation {
         Ok(Self { subject, changes, notes, places })
     }
 
-    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases, and two rounds of each batch job.
-    /// This makes it so, unless the file's own faults or its curve depend on its length. Returns the run without faults.
+    /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases,
+    /// and two rounds of each batch job. This makes it so, unless the file's own faults or its curve depend on its length.
+    /// Returns the run without faults.
     pub(super) fn lengthen(&mut self, options: &Options) -> Result<RunReport> {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
