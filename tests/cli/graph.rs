@@ -142,3 +142,13 @@ fn charts_cover_the_whole_run_although_the_trace_is_cut() {
     let out = place.run(&["run", "s.toml", "--no-page", "--set", all]).exits(code::PASSED).out;
     assert!(!out.contains("keeps all of it"), "{out}");
 }
+
+#[test]
+fn the_path_of_a_cause_goes_through_the_caller_that_gives_up() {
+    let text = "title = 's'\npattern = 'services'\nduration = '12s'\n\
+        workload = { pace.rate = '100/s', ask = { 'gw/browse' = 7, 'gw/buy' = 3 } }\n[config.services]\n\
+        gw = { blocking = false, endpoints = { browse.calls = ['catalog'], buy.calls = [{ to = 'orders', timeout = '50ms' }] } }\n\
+        catalog = { workers = 50, calls = ['db'] }\norders = { workers = 50, calls = ['db'] }\ndb = { workers = 50, time = '5ms' }\n";
+    let summary = summary(&(text.to_owned() + &fault("slow = { who = 'db', work = 20 }")));
+    assert_eq!(summary["causes"][0]["path"], json!(["gw", "orders", "db"]), "{}", summary["causes"]);
+}

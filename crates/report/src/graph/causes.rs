@@ -180,9 +180,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     let numbers = |call: &Call| CallNumbers::over(&call.slices[window.clone()]);
     let is_awaited = |call: &Call| graph.nodes[call.from].kind != Kind::Queue;
 
-    // A failure travels up through calls that fail.
-    let failing_path = |node| widest_path(graph, node, |call| u64::from(is_awaited(call)) * numbers(call).failed_calls);
-    let (failed, failing) = failing_path(service);
+    let (failed, failing) = failing_path(graph, service, &window);
     let is_held_up = health == Health::Down && blocking::is_held_up(graph, service, &slices);
     let failed = own_failures(failed, health, &own, is_held_up);
     // A delay travels up through calls that may all succeed, until a user gives up.
@@ -213,7 +211,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         let is_victim = blocked.contains(node) || graph.nodes[*node].health[window.clone()].contains(&Health::Affected);
         let errors = numbers.errors;
         // What fails behind an optional call does not reach users.
-        u64::from(is_victim && failing_path(*node).0 > 0)
+        u64::from(is_victim && failing_path(graph, *node, &window).0 > 0)
             * (errors.timeout + errors.overloaded.saturating_sub(numbers.limited) + errors.reset + numbers.held_back)
     };
     let on_the_way = waiting.iter().filter(|node| ![USERS, service].contains(node)).map(given_up).max().unwrap_or(0);
@@ -231,7 +229,8 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         let is_quick = health == Health::Saturated && blocked.is_empty() && own.p99.map(|p99| p99.times(4)) < users.p99;
         let is_aside = is_quick && users.errors.sum() * 50 < users.ended();
         let failed = if lasts { timed_out } else { 1 };
-        return episode(Effect::Failed, if is_aside { 0 } else { failed }, waiting);
+        let path = through_failing_caller(graph, waiting, &window);
+        return episode(Effect::Failed, if is_aside { 0 } else { failed }, path);
     }
     if !lasts {
         return in_background();
@@ -251,6 +250,27 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return episode(Effect::Backlog, 0, path);
     }
     in_background().or_else(|| episode(Effect::None, 0, Vec::new()))
+}
+
+/// The path along which most calls to a service failed in these slices, and how many did. A failure travels up through calls that fail.
+fn failing_path(graph: &CallGraph, service: usize, window: &Range<usize>) -> (u64, Vec<usize>) {
+    widest_path(graph, service, |call| match graph.nodes[call.from].kind {
+        Kind::Queue => 0,
+        _ => CallNumbers::over(&call.slices[window.clone()]).failed_calls,
+    })
+}
+
+/// Most calls to a slow service may come from a caller that has the time to wait. Then requests fail on the path through another.
+pub(super) fn through_failing_caller(graph: &CallGraph, busiest: Vec<usize>, window: &Range<usize>) -> Vec<usize> {
+    let [.., caller, service] = busiest[..] else { return busiest };
+    let is_other = |call: &&Call| {
+        call.to == service && !busiest.contains(&call.from) && CallNumbers::over(&call.slices[window.clone()]).calls > 0
+    };
+    let others = graph.calls.iter().filter(is_other).map(|call| failing_path(graph, call.from, window));
+    match others.max_by_key(|(failed, _)| *failed) {
+        Some((FEW.., path)) if failing_path(graph, caller, window).0 == 0 => [path, vec![service]].concat(),
+        _ => busiest,
+    }
 }
 
 /// If a trouble made a caller run out of memory: the requests of users that failed through that caller, and their path.

@@ -3,7 +3,7 @@
 //! The causes are read from the run that has only the major faults, where no coincidence misleads. The target of such a fault comes before
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
-use super::causes::{if_awaited, widest_path};
+use super::causes::{if_awaited, through_failing_caller, widest_path};
 use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, sentence};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
@@ -59,24 +59,7 @@ struct Ranked {
 pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     let mut all = of_major_faults(graph, evidence);
     for suspect in &evidence.suspects {
-        // A major fault needs this only if another has hidden it.
-        let is_own = |cause: &&Cause| {
-            (cause.effect != Effect::None || suspect.breaks_a_bound) && suspect.is_aimed_at(graph, cause)
-        };
-        for cause in suspect.alone.iter().filter(is_own) {
-            let is_doubtful = suspect.harm == 0 && evidence.effect == Effect::Failed && !suspect.breaks_a_bound;
-            add(&mut all, Ranked { cause: cause.clone(), harm: suspect.harm, is_target: true, is_doubtful });
-        }
-        let is_named = all.iter().any(|it| it.cause.effect >= evidence.effect && suspect.is_aimed_at(graph, &it.cause));
-        if let Some(cause) = from_fault(graph, suspect, evidence.effect).filter(|_| suspect.is_major && !is_named) {
-            add(&mut all, Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful: false });
-        }
-        // The catching up after a fault may be all that the numbers show of it.
-        let is_unnamed =
-            suspect.breaks_a_bound && !all.iter().any(|it| it.is_target && suspect.is_aimed_at(graph, &it.cause));
-        if let Some(cause) = from_fault(graph, suspect, Effect::Backlog).filter(|_| is_unnamed) {
-            add(&mut all, Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful: false });
-        }
+        add_target(&mut all, graph, suspect, evidence.effect);
     }
     // The control runs say nothing about effects that they did not count.
     let is_unchecked =
@@ -84,6 +67,39 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     for cause in graph.causes.iter().filter(is_unchecked) {
         add(&mut all, Ranked { cause: cause.clone(), harm: 0, is_target: false, is_doubtful: false });
     }
+    rank(&mut all, graph, evidence);
+    for Ranked { cause, .. } in &mut all {
+        take_phases(graph, cause);
+    }
+    let worded = |(rank, it): (usize, Ranked)| Cause {
+        text: sentence::of(graph, &it.cause, rank > 0 && it.is_doubtful),
+        ..it.cause
+    };
+    graph.causes = all.into_iter().enumerate().map(worded).collect();
+}
+
+/// Adds the target of a fault, as its own run shows it or else as the fault describes it. The control runs have `counted` one effect.
+fn add_target(all: &mut Vec<Ranked>, graph: &CallGraph, suspect: &Suspect, counted: Effect) {
+    let ranked = |cause, is_doubtful| Ranked { cause, harm: suspect.harm, is_target: true, is_doubtful };
+    // A major fault needs this only if another has hidden it.
+    let is_own =
+        |cause: &&Cause| (cause.effect != Effect::None || suspect.breaks_a_bound) && suspect.is_aimed_at(graph, cause);
+    for cause in suspect.alone.iter().filter(is_own) {
+        add(all, ranked(cause.clone(), suspect.harm == 0 && counted == Effect::Failed && !suspect.breaks_a_bound));
+    }
+    let is_named = all.iter().any(|it| it.cause.effect >= counted && suspect.is_aimed_at(graph, &it.cause));
+    if let Some(cause) = from_fault(graph, suspect, counted).filter(|_| suspect.is_major && !is_named) {
+        add(all, ranked(cause, false));
+    }
+    // The catching up after a fault may be all that the numbers show of it.
+    let is_named = all.iter().any(|it| it.is_target && suspect.is_aimed_at(graph, &it.cause));
+    if let Some(cause) = from_fault(graph, suspect, Effect::Backlog).filter(|_| suspect.breaks_a_bound && !is_named) {
+        add(all, ranked(cause, false));
+    }
+}
+
+/// Puts the worst cause first, and leaves out those that came to nothing.
+fn rank(all: &mut Vec<Ranked>, graph: &CallGraph, evidence: &Evidence) {
     let has_effect = all.iter().any(|it| it.cause.effect != Effect::None);
     let comes_from = |cause: &Cause, breaks_a_bound: bool| {
         let mut suspects = evidence.suspects.iter().filter(|it| it.breaks_a_bound == breaks_a_bound);
@@ -97,14 +113,6 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         let effect = if *is_target && *harm > 0 { evidence.effect } else { cause.effect.min(evidence.effect) };
         (is_aside, Reverse((effect, *harm, *is_target)))
     });
-    for Ranked { cause, .. } in &mut all {
-        take_phases(graph, cause);
-    }
-    let worded = |(rank, it): (usize, Ranked)| Cause {
-        text: sentence::of(graph, &it.cause, rank > 0 && it.is_doubtful),
-        ..it.cause
-    };
-    graph.causes = all.into_iter().enumerate().map(worded).collect();
 }
 
 /// A service is named once, with its worst effect.
@@ -147,13 +155,15 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
         [_, callee] if health == Health::Network => callee,
         _ => return None,
     };
-    let path = match effect {
-        Effect::Backlog => background::path_through_backlog(graph, service)?,
-        _ => widest_path(graph, service, |call| if_awaited(graph, call).calls).1,
-    };
     let times = || suspect.targets(graph).map(|(during, _)| during);
     let first = (times().map(|it| it.from).min()?.as_nanos() / graph.slice.as_nanos()) as usize;
     let slices = first..graph.slices_in(times().map(|it| it.to).max()?.since(Time::ZERO));
+    let busiest = || widest_path(graph, service, |call| if_awaited(graph, call).calls).1;
+    let path = match effect {
+        Effect::Backlog => background::path_through_backlog(graph, service)?,
+        Effect::Failed if !slices.is_empty() => through_failing_caller(graph, busiest(), &slices),
+        _ => busiest(),
+    };
     let is_seen = !path.is_empty() && !slices.is_empty();
     let phases = vec![Phase { health, slices, is_intermittent: times().count() > 1 }];
     is_seen.then_some(Cause { service, phases, effect, path, text: String::new() })

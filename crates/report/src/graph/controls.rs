@@ -149,8 +149,9 @@ impl CallGraph {
         let fails_anyway = bad_requests(run, None) >= FEWEST.max(run.invoked / 100);
         let late_after = late_after(run, &healthy).filter(|_| !adds_failures && !fails_anyway);
         let bad = |run: &Stats| bad_requests(run, late_after);
+        let missed_anyway = missed(&healthy);
         let mut broken = missed(run);
-        broken.retain(|bound| !missed(&healthy).contains(bound));
+        broken.retain(|bound| !missed_anyway.contains(bound));
         let is_counted = bad(run) >= FEWEST;
         if !is_counted && (broken.is_empty() || self.faults_to_try(run.events).is_empty()) {
             return None;
@@ -165,8 +166,9 @@ impl CallGraph {
         for words in self.faults_to_try(run.events) {
             let alone = runs.with(|other| other == words)?;
             let without = runs.with(|other| other != words)?;
+            let [missed_alone, missed_without] = [&alone, &without].map(missed);
             let mut breaks = broken.clone();
-            breaks.retain(|bound| missed(&alone).contains(bound) || !missed(&without).contains(bound));
+            breaks.retain(|bound| missed_alone.contains(bound) || !missed_without.contains(bound));
             let breaks_a_bound = !breaks.is_empty();
             let control = FaultControl { fault: words.to_owned(), without: bad(&without), alone: bad(&alone), breaks };
             let harm = controls.harm(&control);
@@ -174,6 +176,10 @@ impl CallGraph {
             let is_major = is_counted && harm * MINOR >= controls.bad;
             suspects.push(Suspect { words, harm, is_major, breaks_a_bound, alone });
             controls.faults.push(control);
+        }
+        // Bounds that only several faults break, any of which can be spared, leave nothing to say.
+        if !is_counted && !suspects.iter().any(|it| it.breaks_a_bound) {
+            return None;
         }
         let major = runs.with(|words| suspects.iter().all(|it| it.words != words || it.is_major))?;
         // Several minor faults may do much harm together.
@@ -185,10 +191,6 @@ impl CallGraph {
             major,
             suspects,
         };
-        // Bounds that only several faults break, any of which can be spared, leave nothing to say.
-        if controls.text().is_empty() {
-            return None;
-        }
         let mut graph = Self { controls: Some(controls), ..self.clone() };
         if !evidence.suspects.is_empty() {
             confirm::correct(&mut graph, &evidence);

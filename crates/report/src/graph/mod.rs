@@ -152,6 +152,11 @@ impl CallGraph {
         &self.nodes[USERS + 1..]
     }
 
+    /// The one with this name.
+    pub fn service(&self, name: &str) -> Option<&Service> {
+        self.services().iter().find(|service| service.name == name)
+    }
+
     /// How many slices there are.
     pub fn slices(&self) -> usize {
         self.users().slices.len()
