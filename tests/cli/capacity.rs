@@ -255,7 +255,11 @@ fn autoscalers_have_settled_before_a_limit_is_measured_and_named() {
 #[test]
 fn the_burst_of_a_rate_limit_is_no_capacity() {
     let limit = "limit = { rate = '20/s', burst = 600 }";
-    for services in [format!("api = {{ {limit} }}"), format!("api.calls = [{{ to = 'pay', {limit} }}]\npay = {{}}")] {
+    for services in [
+        format!("api = {{ {limit} }}"),
+        format!("api.calls = [{{ to = 'pay', {limit} }}]\npay = {{}}"),
+        format!("api.calls = ['pay']\npay = {{ {} }}", limit.replace("limit", "limit_per_caller")),
+    ] {
         let result = capacity(&with_services(&services), &["--seeds", "1"]);
         assert!((19.5..21.5).contains(&per_second(&result["without_faults"])), "{result}");
     }

@@ -259,12 +259,16 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
     };
     // Retries to a service that is gone may saturate its callers.
     let gone = graph.causes.iter().find(is_down);
-    match gone.or_else(|| graph.limited().filter(|cause| graph.nodes[cause.service].name == service.name)) {
+    let limited = graph.limited().filter(|cause| graph.nodes[cause.service].name == service.name);
+    match gone.or(limited).or(trial.silent_cause().filter(|_| !service.is_full())) {
         _ if gone.is_none() && graph.saturated().is_some_and(|saturated| saturated.name == service.name) => {}
         Some(cause) => return Some(cause.text.clone()),
         None if service.is_full() => {}
         None if service.total.errors.overloaded > 0 => {
             return Some(format!("{} turns down {}.", service.name, count(service.total.errors.overloaded, "request")));
+        }
+        None if busy < 90 && service.total.pool_waits * 20 > service.total.requests => {
+            return Some(format!("The callers of {} wait for the connections of their pools.", service.name));
         }
         None if busy < 90 => {
             let name = &service.name;

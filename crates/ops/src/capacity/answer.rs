@@ -52,7 +52,7 @@ impl Trial {
         let suspect = self.suspect()?;
         let relieved = self.relief.as_ref().map_or(&[][..], |relief| &relief.services);
         match relieved.first().filter(|_| !relieved.contains(&suspect.name)) {
-            Some(name) => self.report.graph()?.services().iter().find(|service| service.name == *name),
+            Some(name) => self.report.graph()?.service(name),
             None => Some(suspect),
         }
     }
@@ -71,6 +71,17 @@ impl Trial {
             |health| matches!(health, Health::Failing | Health::TimingOut | Health::Network | Health::ClosedIdle);
         let is_judged = self.unmet().any(|name| !name.starts_with("latency") && !is_of_backlogs(name));
         (is_judged && cause.phases.iter().all(|phase| is_other(phase.health))).then_some(cause)
+    }
+
+    /// The same, if it is an instance that is silent. Its callers wait and retry, however much room the others have.
+    pub fn silent_cause(&self) -> Option<&Cause> {
+        self.cause().filter(|cause| cause.phases.iter().any(|it| matches!(it.health, Health::Paused | Health::CutOff)))
+    }
+
+    /// Whether a rate limit turns its requests down. The burst of that limit adds to what a short run gets through.
+    fn is_turned_down(&self) -> bool {
+        self.cause()
+            .is_some_and(|it| it.phases.iter().any(|it| matches!(it.health, Health::Rejecting | Health::HeldBack)))
     }
 
     /// The bottleneck by the numbers of this run alone.
@@ -232,7 +243,7 @@ impl Answer {
                 "The limit does not last: at this load the autoscaler goes to {kept}, and there the objective fails."
             )
         });
-        let is_saturation = self.failing().is_some_and(|trial| trial.unmet().eq([PILES_UP]));
+        let is_saturation = self.failing().is_some_and(|trial| trial.unmet().eq([PILES_UP]) || trial.is_turned_down());
         let is_of_rate = self.edge().and_then(Edge::side) == Some(Side::Below);
         let saturation = (is_saturation && is_of_rate).then(|| {
             "Nothing is to spare at this limit, and a run can overrate it by a few percent. Leave a margin.".to_owned()

@@ -3,6 +3,7 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
+use crate::changes::parsed;
 use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
@@ -17,6 +18,9 @@ const FEWEST: u64 = 100;
 
 /// How often a search in which all values fail halves the gaps between them.
 const HALVINGS: usize = 4;
+
+/// For the sake of redeliveries, a recovery is watched at most so many times as long.
+const MOST_FOR_REDELIVERY: u64 = 10;
 
 /// Another part of every objective: that queues give up no more of their messages than requests may fail.
 pub const GIVES_UP: &str = "gives_up";
@@ -268,6 +272,10 @@ impl Overload {
         })?;
         // The instances that an overload calls for may do harm of their own, as when they exhaust a database.
         let watched = at_capacity.duration - lasts + subject.time_to_scale();
+        // A message that failed during the overload is still in its queue until it is delivered again.
+        let pause = |(queue, _)| parsed::<Span>(&subject.complete, &["config", "queues", queue, "redeliver_after"]);
+        let pause = subject.consumers().filter_map(pause).max().unwrap_or_default();
+        let watched = watched.max(pause.times(2).min(watched.times(MOST_FOR_REDELIVERY)));
         Some(Self {
             subject: subject.with(&[format!("duration={}", lasts + watched)]).ok()?,
             normal,

@@ -142,7 +142,7 @@ fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Sh
         (used_up_if(total.pool_waits * 20 > total.requests), of_calls(file, name, "pool")),
         (holds_back, of_calls(file, name, "at_once")),
         (holds_back, of_calls(file, name, "limit")),
-        (used_up_if(has_backlog), prefetches(file, name)),
+        (used_up_if(has_backlog), prefetches(subject, name)),
     ];
     all.into_iter().map(|(used, changes)| (used, Resource { service: name.clone(), changes })).collect()
 }
@@ -171,13 +171,12 @@ fn bulkheads(file: &Table, service: &str) -> Vec<String> {
     entries(get(file, &["config", "services", service, "endpoints"])).filter_map(double).collect()
 }
 
-fn prefetches(file: &Table, service: &str) -> Vec<String> {
-    let double = |(name, queue): (&String, &Value)| {
-        let prefetch = twice("prefetch", queue.get("prefetch")?)?;
-        let is_consumer = changes::belongs(queue.get("consumer")?.as_str()?, service);
-        is_consumer.then(|| format!("config.queues.{}.prefetch={prefetch}", Document::key(name)))
+fn prefetches(subject: &Subject, service: &str) -> Vec<String> {
+    let double = |(queue, _)| {
+        let prefetch = twice("prefetch", get(&subject.complete, &["config", "queues", queue, "prefetch"])?)?;
+        Some(format!("config.queues.{}.prefetch={prefetch}", Document::key(queue)))
     };
-    entries(get(file, &["config", "queues"])).filter_map(double).collect()
+    subject.consumers().filter(|(_, consumer)| *consumer == service).filter_map(double).collect()
 }
 
 fn mesh_workers(subject: &Subject) -> Vec<String> {

@@ -357,7 +357,8 @@ fn spent_bursts(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
         let left = (parsed::<Rate>(limit.as_table()?, &["rate"])?.as_millihertz() / 1_000).max(10);
         (limit.get("burst")?.as_integer()?.unsigned_abs() > left).then(|| format!("{key}.burst={left}"))
     };
-    let changes: Vec<String> = all_named(&file.written, "limit").into_iter().filter_map(spent).collect();
+    let limits = ["limit", "limit_per_caller"].into_iter().flat_map(|name| all_named(&file.written, name));
+    let changes: Vec<String> = limits.filter_map(spent).collect();
     if !changes.is_empty() {
         notes.push(format!("A steady load uses up the bursts of rate limits, so runs have {}.", changes.join(", ")));
     }

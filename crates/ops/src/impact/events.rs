@@ -4,7 +4,7 @@
 
 use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
-use crate::changes::{entries, get, parsed};
+use crate::changes::{get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span};
@@ -16,9 +16,6 @@ const KNOWN_AFTER: Span = Span::from_secs(1);
 
 /// A failover that takes more lengths of a fault would need too long a run.
 const SLOWEST_FAILOVER: u64 = 30;
-
-/// So many zones or machines are all tried. Of more, one stands for those that have the same services.
-const FEW_PLACES: usize = 6;
 
 /// A machine that is lost may refuse requests, or answer nothing at all.
 const LOSSES: &[Fault] = &[Fault::Crash, Fault::CutOff];
@@ -63,9 +60,8 @@ fn slow_failovers(subject: &Subject, lasts: Span) -> impl Iterator<Item = Target
 /// The primaries and only instances of the stores for which consumers wait. Their messages are delivered again after a short fault, so
 /// that looks the same with and without a replica.
 fn stores_behind_queues(experiment: &Experiment) -> impl Iterator<Item = Target> {
-    let queues = entries(get(&experiment.subject.complete, &["config", "queues"]));
-    let consumers = queues.filter_map(|(_, queue)| queue.get("consumer")?.as_str()?.split('/').next());
-    let awaited = consumers.filter_map(|consumer| Some(experiment.healthy.graph()?.awaited_by(consumer)));
+    let consumers = experiment.subject.consumers();
+    let awaited = consumers.filter_map(|(_, consumer)| Some(experiment.healthy.graph()?.awaited_by(consumer)));
     let awaited: OrderedSet<&str> = awaited.flatten().filter(|it| it.kind != Kind::Queue).map(|it| &*it.name).collect();
     targets::of(&experiment.subject, false).into_iter().filter(move |target| {
         let (Scope::Instance { of }, [store]) = (target.scope, &target.services[..]) else { return false };
@@ -131,8 +127,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let mut assume = |scope: Scope, count: usize| {
         let setup = vec![format!("config.{}s={count}", scope.name())];
         let Ok(spread) = subject.with(&setup) else { return };
-        // Places with the same services can still differ, as in which of their instances a pool or a retry reaches first.
-        let numbers = if count <= FEW_PLACES { (1..=count).collect() } else { spread.unlike_places(scope.name()) };
+        let numbers = spread.unlike_places(scope.name());
         let all = numbers.into_iter().filter_map(|number| targets::place(&spread, scope, number));
         let assumed = Some(format!(
             "the instances of each service are spread over {count} {}s, and the one that loses most requests is shown",

@@ -101,6 +101,12 @@ impl Subject {
         services.filter_map(|(name, settings)| Some((name.as_str(), settings.as_table()?)))
     }
 
+    /// The queues, each with the service that consumes its messages.
+    pub(super) fn consumers(&self) -> impl Iterator<Item = (&str, &str)> {
+        let queues = changes::entries(get(&self.complete, &["config", "queues"]));
+        queues.filter_map(|(name, queue)| Some((name.as_str(), queue.get("consumer")?.as_str()?.split('/').next()?)))
+    }
+
     /// Whether the user has written this setting of a service.
     pub(super) fn says(&self, service: &str, setting: &str) -> bool {
         get(&self.written, &["config", "services", service, setting]).is_some()

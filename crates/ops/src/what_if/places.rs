@@ -8,8 +8,11 @@ use faultlab_core::sim::names;
 /// Words in the names of the balancers that choose an instance by the key.
 const HASHES: [&str; 2] = ["hash", "maglev"];
 
+/// So many places are all tried. Those with the same services can still differ, as in which instance a pool or a retry reaches first.
+const FEW: usize = 6;
+
 impl Subject {
-    /// The numbers of the zones or machines that have instances, without those that have the same as an earlier one.
+    /// The numbers of the zones or machines that have instances. If there are many, one stands for those that have the same.
     ///
     /// The one with most instances need not be the worst. It may take a batch job with it, or a caller that the others can do without,
     /// and so relieve what those call.
@@ -19,14 +22,15 @@ impl Subject {
         let is_hashed =
             balancers.iter().any(|(_, balancer)| HASHES.iter().any(|hash| balancer.to_string().contains(hash)));
         let has_weights = !all_named(&self.written, "weights").is_empty();
-        let are_unequal = is_hashed || has_weights;
+        let count = self.count(&format!("{kind}s")).unwrap_or(1);
+        let are_unequal = count <= FEW || is_hashed || has_weights;
         let content = |number: &usize| -> Vec<(&str, &str)> {
             let region = format!("{kind}-{number}");
             let nodes = self.nodes.iter().filter(|node| !node.client && node.lies_in(&region));
             nodes.map(|node| if are_unequal { (node.name.as_str(), "") } else { self.role(&node.name) }).collect()
         };
         let mut seen = OrderedSet::from_iter([Vec::new()]);
-        (1..=self.count(&format!("{kind}s")).unwrap_or(1)).filter(|number| seen.insert(content(number))).collect()
+        (1..=count).filter(|number| seen.insert(content(number))).collect()
     }
 
     /// The service of a node, with its name if it is unlike the other instances. The first is there whatever their number, and the

@@ -67,7 +67,7 @@ impl Subject {
         let (halvings, run) = smaller.find(|sample| !any(sample, &|it| rejects(it) || it.is_full())).unwrap_or(largest);
         let ample = with_sizes(halvings);
         let settle = |(name, settings, most): (&str, &Table, u64)| {
-            let service = service_in(&run, name)?;
+            let service = run.graph()?.service(name)?;
             let first = count(settings, &["instances"]).unwrap_or(1);
             let least = count(settings, &["scale", "min"]).unwrap_or(first);
             let size = sampled(settings, most, halvings);
@@ -89,7 +89,7 @@ impl Subject {
         let few = (demand / (threshold + 100_000)).max(1);
         let scale = format!("{}.max={few}", key_of(name, "scale"));
         let run = self.run_with_graph(&[ample, &self.sized(name, settings, few, few), &[scale]].concat());
-        let Some(service) = run.as_ref().ok().and_then(|run| service_in(run, name)) else { return false };
+        let Some(service) = run.as_ref().ok().and_then(|run| run.graph()?.service(name)) else { return false };
         let seen = u64::from(measured(settings, service).as_ppm());
         // Instances that break down under this sudden load would have been relieved in time under a growing one.
         let is_broken = service.total.oom_kills > 0 || service.total.errors.refused > 0;
@@ -143,10 +143,6 @@ fn target(settings: &Table) -> (u64, u64) {
 fn threshold(settings: &Table) -> Option<u64> {
     let (target, tolerance) = target(settings);
     (settings.contains_key("scale") && !sees_what_waits(settings)).then_some(target + target * tolerance / 1_000_000)
-}
-
-fn service_in<'r>(run: &'r RunReport, name: &str) -> Option<&'r Service> {
-    run.graph()?.services().iter().find(|service| service.name == name)
 }
 
 /// How busy the instances of a service looked to its autoscaler.
