@@ -37,3 +37,35 @@ fn an_only_consumer_that_stays_down_gets_a_note() {
     let notes = impact(&place, &["--no-files", "--cures", "0"])["notes"].to_string();
     assert!(notes.contains("If work crashes") && notes.contains("messages pile up at jobs"), "{notes}");
 }
+
+#[test]
+fn a_long_crash_that_reaches_the_limit_of_events_is_no_pass() {
+    let place = system(
+        "config.queues.jobs = { consumer = 'work', replicated = true }\nconfig.services = { web = { instances = 2, calls = ['jobs'] }, \
+         work = { instances = 2, calls = ['db'] }, db = { instances = 2, database.failover = '1s' } }",
+    );
+    let tolerating = ["impact", "s.toml", "--for", "2s", "--cures", "0", "--no-files", "--tolerate", "100%"];
+    place.run(&tolerating).exits(code::PASSED);
+    let ran = place.run(&[&tolerating[..], &["--set", "limits.events=100000"]].concat()).exits(code::UNKNOWN);
+    assert_eq!(
+        ran.out.lines().filter(|line| line.contains(" ? ")).count(),
+        2,
+        "only that row and its note: {}",
+        ran.out
+    );
+}
+
+#[test]
+fn a_rollout_that_kills_long_work_is_cured_by_time_to_finish() {
+    let place = system(
+        "workload = { pace.rate = '20/s', call.timeout = '20s' }\nexpect.success_rate = '>= 99%'\n\
+         config.services.app = { instances = 2, workers = 200, time = '4s', shutdown = { pre_stop = '2s', grace = '3s' } }",
+    );
+    let result: Value = serde_json::from_str(&place.run(&["impact", "s.toml", "--json"]).out).unwrap();
+    let rollout = result["events"].as_array().unwrap().iter().find(|it| it["target"] == "app").unwrap();
+    let cure = &rollout["cures"][0];
+    assert_eq!((&cure["cure"], &cure["helps"]), (&"time to finish before an instance stops".into(), &true.into()));
+    // The scenario of the row has the file's objective.
+    let ran = place.run(&["run", "out/services/s/impact/rollout-app.toml", "--no-files"]).exits(code::VIOLATED);
+    assert!(ran.out.contains("FAIL    rollout  "), "{}", ran.out);
+}

@@ -2,7 +2,7 @@
 
 use crate::numbers::{count, short, thousands};
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Target, Tried};
+use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Tried};
 
 /// Stands before a number that rests on a guess.
 pub(super) const GUESSED: &str = "~";
@@ -113,30 +113,21 @@ pub(super) fn outcome(loss: &Loss) -> String {
     format!("{lost} {how}{}", if loss.is_lasting() { ", no recovery" } else { "" })
 }
 
-/// What happens to a target: `all of shop is slow`.
-pub(super) fn happening(target: &Target, fault: Fault) -> String {
-    match (target.scope, fault) {
-        (Scope::Service { .. }, _) if fault != Fault::Rollout => format!("all of {} {}", target.name, fault.verb()),
-        (Scope::Zone | Scope::Machine, _) if target.assumed.is_some() => format!("a {} is lost", target.scope.name()),
-        _ => format!("{} {}", target.name, fault.verb()),
-    }
-}
-
-/// The same for an event.
+/// What happens in an event: `the load is 2 times as high`.
 pub(super) fn event(ranking: &Ranking, row: &Row) -> String {
     match row.worst().0 {
         Fault::Peak => format!("the load is {} times as high", ranking.peak_factor),
         Fault::LongPeak => format!("the load is {} times as high for {}", ranking.peak_factor, ranking.long_lasts),
         Fault::LongCrash => format!("{} stays down for {}", row.target.name, ranking.long_lasts),
         Fault::Growth => format!("the load grows slowly to {} times", ranking.peak_factor),
-        fault => happening(&row.target, fault),
+        fault => row.target.happening(fault),
     }
 }
 
 /// The worst failure of a row, as a sentence without its end.
 pub(crate) fn failure(row: &Row) -> String {
     let (fault, loss) = row.worst();
-    format!("If {}: {}", happening(&row.target, fault), outcome(loss))
+    format!("If {}: {}", row.target.happening(fault), outcome(loss))
 }
 
 /// What a cure achieves in its row, what it leaves, and what it makes worse.
@@ -175,7 +166,7 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();
     let what =
-        if is_assumed { format!("one {} {}", target.scope.name(), fault.verb()) } else { happening(target, *fault) };
+        if is_assumed { format!("one {} {}", target.scope.name(), fault.verb()) } else { target.happening(*fault) };
     format!("if {what}, the loss{part} {growth}{lasting}")
 }
 
@@ -254,7 +245,7 @@ pub(super) fn change(Difference { target, fault, is_worst_place, .. }: &Differen
     if *is_worst_place {
         format!("the worst {} {}", target.scope.name(), fault.verb())
     } else {
-        happening(target, *fault)
+        target.happening(*fault)
     }
 }
 

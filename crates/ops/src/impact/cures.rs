@@ -229,11 +229,18 @@ fn pre_stop(experiment: &Experiment, service: &str) -> Cure {
     let time = |keys: &[&str]| parsed(&experiment.subject.complete, &[&["config", "services", service], keys].concat());
     let known_after: Span = time(&["known_after"]).unwrap_or_default();
     let sleep = Span::from_secs(known_after.as_nanos().div_ceil(1_000_000_000).max(1) + 4);
-    // The sleep counts towards the grace period, and requests keep the time that they had to finish.
-    let grace = sleep + time(&["shutdown", "grace"]).unwrap_or(Span::from_secs(30));
+    // The sleep counts towards the grace period, and requests keep the time that they had to finish, or get what they need.
+    let present = time(&["shutdown", "grace"]).unwrap_or(Span::from_secs(30));
+    let slowest = experiment.healthy.graph().and_then(|graph| graph.service(service)?.total.p99).unwrap_or_default();
+    let needed = Span::from_secs(slowest.times(2).as_nanos().div_ceil(1_000_000_000));
+    let grace = sleep + present.max(needed);
     let change = format!("{} = {{ pre_stop = \"{sleep}\", grace = \"{grace}\" }}", key_of(service, "shutdown"));
     Cure {
-        name: "a sleep before an instance stops",
+        name: if needed > present {
+            "time to finish before an instance stops"
+        } else {
+            "a sleep before an instance stops"
+        },
         changes: vec![change],
         shutdown: Some((sleep, grace)),
         ..Cure::default()

@@ -50,7 +50,7 @@ pub(super) struct Experiment {
     /// The queues whose consumers have no time to spare even without a fault.
     pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
-    objective: Table,
+    pub(super) objective: Table,
     /// The outcomes of a healthy run of each length, once one was needed.
     baselines: [OnceLock<Baseline>; LENGTHS.len()],
 }

@@ -8,10 +8,8 @@ use super::loss::is_notably_more;
 use super::targets::{Affected, Fault, Target};
 use super::{Loss, Row};
 use crate::Result;
-use crate::changes::{belongs, entries, get};
 use crate::what_if::backlog;
 use faultlab_core::engine::Share;
-use toml::Value;
 
 /// From this load on, what is left of a service is worth a longer run. A mean hides that some instances get more than others.
 const TIGHT: Share = Share::from_ppm(500_000);
@@ -30,8 +28,8 @@ const PROLONGED: u64 = 8;
 
 /// How many instances of a service are fully used without a fault, in millionths.
 fn demand(experiment: &Experiment, service: &Affected) -> u64 {
-    let mut services = experiment.healthy.graph().into_iter().flat_map(|graph| graph.services());
-    let used = services.find(|it| it.name == service.name).map(|it| it.total.occupied.max(it.total.computing));
+    let numbers = experiment.healthy.graph().and_then(|graph| graph.service(&service.name)).map(|it| &it.total);
+    let used = numbers.map(|total| total.occupied.max(total.computing));
     u64::from(used.unwrap_or_default().as_ppm()) * service.running as u64
 }
 
@@ -49,12 +47,8 @@ pub(super) fn instances_needed(experiment: &Experiment, service: &Affected, plac
 /// The failures that lose little, and may overload a service.
 pub(super) fn suspects<'r>(experiment: &Experiment, rows: &'r [Row]) -> Vec<(&'r Target, Fault, &'r Loss)> {
     // Without its consumer, a queue absorbs everything.
-    let is_consumer = |name: &str| {
-        let mut queues = entries(get(&experiment.subject.complete, &["config", "queues"]));
-        queues.any(|(_, queue)| queue.get("consumer").and_then(Value::as_str).is_some_and(|it| belongs(it, name)))
-    };
     let is_tight = |service: &Affected| match service.is_whole() {
-        true => is_consumer(&service.name),
+        true => experiment.subject.consumers().any(|(_, consumer)| consumer == service.name),
         false => exceeds(TIGHT, demand(experiment, service), service.running - service.failing),
     };
     let is_suspect = |(target, fault, loss): &(&Target, Fault, &Loss)| {
@@ -82,10 +76,7 @@ pub(super) fn growing(experiment: &Experiment, target: &Target, fault: Fault, br
     let [long, short] = [&loss, brief].map(reliable_share);
     let has_grown = is_notably_more(long, short, 4) && long.0.as_ppm() >= short.0.as_ppm() * 2;
     let share = has_grown.then(|| format!("the loss reaches {}%", long.0.as_ppm() / 10_000));
-    let happening = match target.assumed.is_some() {
-        true => format!("a {} is lost", target.scope.name()),
-        false => format!("{} {}", target.name, fault.verb()),
-    };
+    let happening = target.happening(fault);
     let harm = backlog(&run).map(str::to_owned).or(share).filter(|_| loss.is_complete);
     Ok(harm.map(|harm| {
         format!(

@@ -118,7 +118,7 @@ fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Con
     let mut events = Vec::new();
     let mut notes = Vec::new();
     for (target, faults) in happenings {
-        let happening = format!("{} {}", target.name, faults[0].verb());
+        let happening = target.happening(faults[0]);
         match row(target, faults) {
             Ok(row) => events.push(row),
             Err(Error::Changed { problem, .. }) => {

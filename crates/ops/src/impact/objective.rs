@@ -37,6 +37,13 @@ pub(super) fn late_after(file: &Table, is_queue: bool) -> Option<Span> {
     }
 }
 
+/// The file's bounds on the success and the latency of requests, and on the age of messages.
+pub(super) fn bounds(file: &Table) -> Table {
+    let names =
+        ["success_rate", "endpoint_success_rate", "backlog_age"].into_iter().chain(LATENCIES.map(|(name, _)| name));
+    names.filter_map(|name| Some((name.to_owned(), get(file, &["expect", name])?.clone()))).collect()
+}
+
 /// How many requests a run needs to judge the success rate: so many that eight may fail, but at most those for 99.95%.
 pub(super) fn requests_needed(file: &Table) -> u64 {
     let strictest = least(file, "success_rate").max(least(file, "endpoint_success_rate"));

@@ -1,7 +1,7 @@
 //! The result: a row for each target, and the scenarios that repeat its runs.
 
 use super::experiment::{Experiment, duration};
-use super::{Cure, Fault, Loss, Scope, Target, notes};
+use super::{Cure, Fault, Loss, Scope, Target, notes, objective};
 use crate::{Result, changes};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -161,16 +161,20 @@ impl Ranking {
         self.judged(Row::is_single_point)
     }
 
-    /// The rows, failovers and long crashes for which something holds, and only the first of each target.
-    fn judged(&self, holds: impl Fn(&Row) -> bool) -> impl Iterator<Item = &Row> {
-        let absences = self.events.iter().filter(|row| row.worst().0.is_long_absence());
-        let mut seen = OrderedSet::new();
-        self.rows.iter().chain(absences).filter(move |row| holds(row) && seen.insert(&row.target.name))
+    /// What counts for a verdict: the rows, the failovers and the long crashes.
+    fn counted(&self) -> impl Iterator<Item = &Row> {
+        self.rows.iter().chain(self.events.iter().filter(|row| row.worst().0.is_long_absence()))
     }
 
-    /// Whether all runs came to their end, and none reached its limit of events.
+    /// Those of them for which something holds, and only the first of each target.
+    fn judged(&self, holds: impl Fn(&Row) -> bool) -> impl Iterator<Item = &Row> {
+        let mut seen = OrderedSet::new();
+        self.counted().filter(move |row| holds(row) && seen.insert(&row.target.name))
+    }
+
+    /// Whether all runs that count for a verdict came to their end, and none reached its limit of events.
     pub fn is_complete(&self) -> bool {
-        self.rows.iter().flat_map(Row::losses).all(|loss| loss.is_complete)
+        self.counted().flat_map(Row::losses).all(|loss| loss.is_complete)
     }
 
     /// The endpoints that get so few requests that a failure may meet none.
@@ -203,7 +207,7 @@ impl Ranking {
         Ok(Document(self.experiment.subject.table(&changes)?))
     }
 
-    /// The healthy system, with a variant for each fault of a row and for each cure that helps.
+    /// The healthy system and its objective, with a variant for each fault of a row and for each cure that helps.
     ///
     /// # Errors
     /// If the row is one of another ranking.
@@ -225,6 +229,8 @@ impl Ranking {
             _ => format!("{} fails", row.target.label()),
         };
         file.insert("title".into(), format!("{}, if {what}", self.title).into());
+        let bounds = objective::bounds(&experiment.objective);
+        file.extend((!bounds.is_empty()).then(|| ("expect".to_owned(), bounds.into())));
         file.insert("variants".into(), variants.into());
         Ok(Document(file))
     }
@@ -278,9 +284,11 @@ impl Row {
         !self.target.is_service() && self.losses().any(|loss| loss.is_lasting() || loss.share() > tolerated)
     }
 
-    pub(super) fn severity(&self) -> (bool, u32, u64, Option<Span>) {
+    /// A run that was stopped comes before those that are known to lose nothing.
+    pub(super) fn severity(&self) -> (bool, u32, u64, bool, Option<Span>) {
         let shares = self.losses().map(|loss| loss.share().as_ppm()).sum();
         let lost = self.losses().map(|loss| loss.lost).sum();
-        (self.losses().any(Loss::is_lasting), shares, lost, self.losses().filter_map(|loss| loss.p99).max())
+        let is_stopped = self.losses().any(|loss| !loss.is_complete);
+        (self.losses().any(Loss::is_lasting), shares, lost, is_stopped, self.losses().filter_map(|loss| loss.p99).max())
     }
 }

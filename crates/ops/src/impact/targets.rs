@@ -12,8 +12,7 @@ use toml::{Table, Value};
 const SHARED_PROXY: &str = "mesh-proxy";
 
 /// The words by which a name shows that its service keeps data.
-const STORES: &str = "db database sql postgres postgresql pg mysql mariadb mongo mongodb cassandra redis valkey memcached kafka \
-    rabbitmq elasticsearch opensearch clickhouse etcd";
+const STORES: &str = "database postgres pg mongo cassandra redis valkey memcached kafka rabbitmq elasticsearch opensearch clickhouse etcd";
 
 /// How a target fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -208,6 +207,15 @@ impl Target {
         }
     }
 
+    /// What a fault does to it: `all of shop is slow`.
+    pub fn happening(&self, fault: Fault) -> String {
+        match self.scope {
+            Scope::Service { .. } if fault != Fault::Rollout => format!("all of {} {}", self.name, fault.verb()),
+            Scope::Zone | Scope::Machine if self.assumed.is_some() => format!("a {} is lost", self.scope.name()),
+            _ => format!("{} {}", self.name, fault.verb()),
+        }
+    }
+
     /// Its nodes, by the time that they need to start.
     pub(super) fn by_startup(&self) -> BTreeMap<Span, Vec<String>> {
         let mut groups: BTreeMap<Span, Vec<String>> = BTreeMap::new();
@@ -328,13 +336,13 @@ pub(super) fn services(file: &Table, all: &OrderedSet<&str>) -> Vec<Service> {
     named.into_iter().map(service).filter(|service| !service.nodes.is_empty()).collect()
 }
 
-/// `orders-db` and `redis2` keep data. `db-proxy` and `kafka-consumer` only use something that does.
+/// `orders-db`, `userdb`, `mysql` and `redis2` keep data. `db-proxy` and `kafka-consumer` only use something that does.
 fn is_named_store(name: &str) -> bool {
     const USERS: [&str; 9] = ["api", "app", "client", "consumer", "producer", "proxy", "service", "ui", "worker"];
     let name = name.to_lowercase();
     let words = || name.split(|character: char| !character.is_alphabetic());
-    words().any(|word| STORES.split_whitespace().any(|store| store == word))
-        && !words().any(|word| USERS.contains(&word))
+    let is_store = |word: &str| word.ends_with("db") || word.ends_with("sql") || STORES.split(' ').any(|it| it == word);
+    words().any(is_store) && !words().any(|word| USERS.contains(&word))
 }
 
 #[cfg(test)]
@@ -356,7 +364,7 @@ mod tests {
 
     #[test]
     fn a_name_shows_a_store_by_a_whole_word() {
-        assert!(["postgres", "orders-db", "Redis2", "mysql_primary"].into_iter().all(is_named_store));
+        assert!(["postgres", "orders-db", "userdb", "Redis2", "mysql_primary"].into_iter().all(is_named_store));
         assert!(!["feedback", "upgrade", "db-proxy", "kafka-consumer"].into_iter().any(is_named_store));
     }
 }

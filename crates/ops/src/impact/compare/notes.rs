@@ -29,10 +29,7 @@ pub(super) fn of_files(new: &Experiment, old: &Experiment, renamed: &[(String, S
     notes.extend(crowded_zone(&new.subject, old));
     notes.extend(unread_change(&new.subject, old));
     notes.extend(looser);
-    let is_idle = |name: &str| {
-        let mut services = new.healthy.graph().into_iter().flat_map(|graph| graph.services());
-        services.any(|service| service.name == name && service.total.requests == 0)
-    };
+    let is_idle = |name| new.healthy.graph().and_then(|it| it.service(name)).is_some_and(|it| it.total.requests == 0);
     for (name, settings) in new.subject.services() {
         match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
             None if is_idle(name) && !settings.contains_key("load") => {
@@ -63,10 +60,9 @@ pub(super) fn of_rankings(new: &Ranking, old: &Ranking, renamed: &[(String, Stri
 fn stopped_event(new: &Ranking, old: &Ranking) -> Option<String> {
     let row = new.events.iter().chain(&old.events).find(|row| !row.worst().1.is_complete)?;
     Some(format!(
-        "It is not compared what happens if {} {}, because a run reached its limit of events. Raise it with --set \
+        "It is not compared what happens if {}, because a run reached its limit of events. Raise it with --set \
          limits.events=100000000.",
-        row.target.name,
-        row.worst().0.verb()
+        row.target.happening(row.worst().0)
     ))
 }
 
