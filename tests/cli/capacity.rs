@@ -220,6 +220,9 @@ fn a_search_finds_the_values_between_too_few_and_too_many() {
         ["capacity", "s.toml", "--no-files", "--rate", "95/s", "--vary", "api.instances", "--set", "duration=10s"];
     let out = Place::with(&[("s.toml", &text)]).run(&ask).exits(code::PASSED).out;
     assert!(out.contains("at least 5") && out.contains("also fails at 6"), "{out}");
+    let from_above = text.replace("instances = 4", "instances = 12");
+    let out = Place::with(&[("s.toml", &from_above)]).run(&ask).exits(code::PASSED).out;
+    assert!(out.contains("up to 5") && out.contains("also fails at 4"), "{out}");
 }
 
 #[test]
@@ -535,4 +538,15 @@ fn a_batch_job_that_begins_earlier_still_meets_the_other() {
         let limit = per_second(&capacity(&text, &["--seeds", "1"])["without_faults"]);
         assert!((25.0..50.0).contains(&limit), "{limit} with {late}");
     }
+}
+
+#[test]
+fn a_curve_that_ends_at_its_peak_is_held_until_a_backlog_shows() {
+    // An instance does 50 messages a second.
+    let text = "title = 's'\npattern = 'services'\nduration = '60s'\nexpect.success_rate = '>= 99%'\n\
+        workload.curve = { '0s' = '10/s', '60s' = '175/s' }\n[config]\nqueues.jobs.consumer = 'work'\n\
+        services = { web.calls = ['jobs'], work = { instances = 3, workers = 1, time = '20ms' } }";
+    assert_eq!(capacity(text, &["--seeds", "1", "--vary", "work.instances"])["without_faults"]["limit"], 4);
+    let result = capacity(text, &["--seeds", "1"]);
+    assert!((135.0..155.0).contains(&per_second(&result["without_faults"])), "{result}");
 }

@@ -190,11 +190,13 @@ fn limits(
     let mut first = answers.next().expect("there is a first question");
     searcher.explain(&mut first, &questions[0])?;
     follow_autoscaler(&mut first, &without_faults, &situation.without_faults(), setting);
+    find_too_few(&mut first, &without_faults, setting);
     let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
         return Ok((first, None));
     };
     searcher.explain(&mut worst, &questions[1 + place])?;
     follow_autoscaler(&mut worst, &questions[1 + place], &subjects[place], setting);
+    find_too_few(&mut worst, &questions[1 + place], setting);
     // The instances that a loss needs may be too many for a database on any other day.
     if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
         let _ = first.0[0].probe(limit, without_faults.attempt);
@@ -211,6 +213,16 @@ fn follow_autoscaler(answer: &mut Answer, question: &Question, subject: &Subject
     let Some(kept) = answer.median().and_then(|(limit, _)| setting.final_instances(subject, limit)) else { return };
     let search = &mut answer.0[0];
     search.drifts_to = (search.probe(kept, question.attempt) == Ok(false)).then_some(kept);
+}
+
+/// If the search has found how many instances are too many, the reader still needs to know how many are too few.
+fn find_too_few(answer: &mut Answer, question: &Question, setting: &Setting) {
+    let is_of_instances = setting.key.as_ref().is_some_and(|key| key.ends_with(".instances"));
+    let search = &mut answer.0[0];
+    let Some(Edge::Between { holds, fails }) = search.edge.filter(|_| is_of_instances) else { return };
+    if holds < fails && search.probe(1, question.attempt) == Ok(false) {
+        search::bisect(holds, 1, &mut |value| search.probe(value, question.attempt));
+    }
 }
 
 /// Refuses a file that gives a search nothing to go by.

@@ -299,18 +299,29 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
     Ok((setup, numbers.iter().map(|number| (format!("{kind} {number}"), format!("{{ {kind} = {number} }}"))).collect()))
 }
 
-/// The change that lets a run last as long as its curve, if it would end before the peak does.
+/// The change that lets a run see the peak of its curve, and what comes of it.
 fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
     let duration: Span = parsed(&file.complete, &["duration"])?;
     let curve = file.curve();
-    let end = curve.iter().map(|(time, _)| *time).max().filter(|end| *end > duration)?;
-    let (peak_ends, _) = curve.into_iter().max_by_key(|(time, rate)| (*rate, *time))?;
-    if peak_ends < duration {
+    let (end, _) = *curve.last()?;
+    let (peak_ends, peak) = *curve.iter().max_by_key(|(time, rate)| (*rate, *time))?;
+    if end > duration && peak_ends < duration {
         notes.push(format!("The curve goes on until {end}, and runs see only its first {duration}."));
         return None;
     }
-    notes.push(format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."));
-    Some(format!("duration={end}"))
+    // A backlog shows only if it is there for the last quarter of a run.
+    let is_high_rise =
+        |step: &&[(Span, Rate)]| step[1].1 > step[0].1 && step[1].1.as_millihertz() * 2 > peak.as_millihertz();
+    let risen = curve.windows(2).rfind(is_high_rise).map_or(Span::ZERO, |step| step[1].0);
+    let needed = if risen.times(4) > end.max(duration).times(3) { risen + risen / 2 } else { end };
+    if needed <= duration {
+        return None;
+    }
+    notes.push(match needed > end {
+        true => format!("Runs last {needed}, and the load stays at the end of its curve. A shorter run would not show if a backlog grows."),
+        false => format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."),
+    });
+    Some(format!("duration={needed}"))
 }
 
 /// The batch job that repeats and is the last to have done two rounds, with the time for that.

@@ -17,6 +17,7 @@ use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{Rate, Span};
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
+use std::collections::BTreeMap;
 use std::fmt;
 use toml::{Table, Value};
 
@@ -140,11 +141,11 @@ impl Subject {
         get(&self.written, &["config", "zones"]).and_then(Value::as_integer) == Some(1)
     }
 
-    /// The points of the load's curve; none if the load is steady.
+    /// The points of the load's curve in their order; none if the load is steady.
     pub(super) fn curve(&self) -> Vec<(Span, Rate)> {
         let points = get(&self.complete, &["workload", "curve"]).and_then(Value::as_table);
         let point = |(time, rate): (&String, &Value)| Some((time.parse().ok()?, rate.as_str()?.parse().ok()?));
-        points.into_iter().flatten().filter_map(point).collect()
+        points.into_iter().flatten().filter_map(point).collect::<BTreeMap<_, _>>().into_iter().collect()
     }
 
     /// The changes that make clients ask at a steady rate.
