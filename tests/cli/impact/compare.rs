@@ -318,3 +318,23 @@ fn the_chance_of_a_rare_slow_endpoint_is_no_change_and_no_overload() {
         assert!(!out.contains("**Even without a fault:**") && !out.contains("the loss reaches"), "{out}");
     }
 }
+
+#[test]
+fn a_new_route_is_worse_only_if_it_needs_what_none_needed() {
+    let old = "title = 's'\npattern = 'services'\nduration = '10s'\n\
+        workload = { pace.rate = '60/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config.services]\ndb = {}\nads = {}\n\
+        web.endpoints = { buy.calls = ['db'], look.calls = [{ to = 'ads', optional = true, timeout = '20ms' }] }\n";
+    let with_route = |calls| {
+        format!(
+            "{old}[[change]]\nconfig.services.web.endpoints.tip.calls = {calls}\nworkload.ask = {{ 'web/buy' = 1, 'web/look' = 6, 'web/tip' = 1 }}"
+        )
+    };
+    for (new, exit) in [
+        (old.replace("buy", "v2_buy").replace("look", "v2_look"), code::PASSED),
+        (with_route("['db']"), code::PASSED),
+        (with_route("['ads']"), code::VIOLATED),
+    ] {
+        let place = Place::with(&[("old.toml", old), ("s.toml", &new)]);
+        place.run(&["impact", "s.toml", "--against", "old.toml", "--for", "4s", "--no-files"]).exits(exit);
+    }
+}

@@ -17,7 +17,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use renames::{new_name, old_name, renamed};
 use std::cmp::Reverse;
-use suspects::Suspect;
+use suspects::{Suspect, Versions};
 use toml::Value;
 
 /// For how many of the worst differences the cause is looked for.
@@ -129,11 +129,12 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     comparison.is_complete = before.is_complete() && after.is_complete();
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
-    let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, &comparison.renamed)).collect();
+    let versions = Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed };
+    comparison.notes.extend(notes::added_parts(versions));
+    let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, versions)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
     suspects.retain(|suspect| suspect.is_worse || comparison.without_faults.is_none());
-    let versions = [&after.experiment, &before.experiment];
-    let mut suspects = suspects::confirmed(suspects, versions, &comparison.renamed, control)?;
+    let mut suspects = suspects::confirmed(suspects, versions, control)?;
     suspects.order_by_key(|Suspect { difference, .. }| Reverse((difference.old.is_some(), difference.size())));
     for Suspect { mut difference, is_worse, loss, .. } in suspects {
         if is_worse && comparison.worse.len() < EXPLAINED {

@@ -1,6 +1,7 @@
 //! The changes whose effect a comparison may not show.
 
 use super::renames::old_name;
+use super::suspects::Versions;
 use crate::changes::get;
 use crate::impact::experiment::Experiment;
 use crate::impact::{Ranking, Scope};
@@ -55,6 +56,18 @@ pub(super) fn of_rankings(new: &Ranking, old: &Ranking, renamed: &[(String, Stri
         .into_iter()
         .flatten()
         .collect()
+}
+
+/// An endpoint or a queue that is new has no former self.
+pub(super) fn added_parts(versions: Versions) -> Option<String> {
+    let names: Vec<&str> =
+        versions.new.standards.0.keys().map(String::as_str).filter(|it| versions.is_added(it)).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "New here: {}. In each failure, that is compared with the endpoint or queue that lost most before.",
+            names.join(", ")
+        )
+    })
 }
 
 fn stopped_event(new: &Ranking, old: &Ranking) -> Option<String> {

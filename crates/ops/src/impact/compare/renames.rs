@@ -9,23 +9,32 @@ use toml::{Table, Value};
 pub(super) fn renamed(new: &Subject, old: &Subject) -> Vec<(String, String)> {
     let mut pairs = services(new, old);
     let queues = [new, old].map(|subject| get(&subject.complete, &["config", "queues"]));
-    pairs.extend(only_change(queues).map(|(old, new)| (old.to_owned(), new.to_owned())));
+    pairs.extend(entries_of(queues).into_iter().map(|(old, new)| (old.to_owned(), new.to_owned())));
     for (name, settings) in new.services() {
         let former = old_name(name, &pairs);
         let before = get(&old.complete, &["config", "services", &former, "endpoints"]);
-        let change = only_change([settings.get("endpoints"), before]);
-        pairs.extend(change.map(|(old, new)| (format!("{former}/{old}"), format!("{name}/{new}"))));
+        let endpoints = entries_of([settings.get("endpoints"), before]).into_iter();
+        pairs.extend(endpoints.map(|(old, new)| (format!("{former}/{old}"), format!("{name}/{new}"))));
     }
     pairs
 }
 
-/// The old name and the new, if one entry of a table is gone and one has come. The new table comes first.
-fn only_change([new, old]: [Option<&Value>; 2]) -> Option<(&str, &str)> {
-    let [added, gone] = [(new, old), (old, new)].map(|(own, other)| {
-        let names = entries(own).map(|(name, _)| name.as_str());
-        names.filter(|name| other.and_then(|other| other.get(name)).is_none()).collect::<Vec<_>>()
+/// The entries of a table that are gone, each with one that has come: with the same settings, or the only one that is left. The new
+/// table comes first.
+fn entries_of([new, old]: [Option<&Value>; 2]) -> Vec<(&str, &str)> {
+    let [mut added, mut gone] = [(new, old), (old, new)].map(|(own, other)| {
+        entries(own).filter(|(name, _)| other.and_then(|other| other.get(name)).is_none()).collect::<Vec<_>>()
     });
-    (added.len() == 1 && gone.len() == 1).then(|| (gone[0], added[0]))
+    let mut pairs = Vec::new();
+    gone.retain(|(name, settings)| {
+        let place = added.iter().position(|(_, other)| other == settings);
+        pairs.extend(place.map(|place| (name.as_str(), added.remove(place).0.as_str())));
+        place.is_none()
+    });
+    if let ([(old, _)], [(new, _)]) = (&gone[..], &added[..]) {
+        pairs.push((old, new));
+    }
+    pairs
 }
 
 /// The services that only one version has each, and that have the same settings or the same callers.

@@ -2,7 +2,7 @@
 
 use super::Difference;
 use super::pairs::Pair;
-use super::renames::new_name;
+use super::renames::{new_name, old_name};
 use crate::impact::experiment::Experiment;
 use crate::impact::loss::is_notably_more;
 use crate::impact::runner::{Runner, Trial};
@@ -26,7 +26,33 @@ pub(super) struct Suspect<'r> {
     shown: u64,
 }
 
-pub(super) fn find<'r>(pair: &Pair<'r>, renamed: &[(String, String)]) -> Vec<Suspect<'r>> {
+/// The two systems that are compared.
+#[derive(Clone, Copy)]
+pub(super) struct Versions<'v> {
+    pub(super) new: &'v Experiment,
+    pub(super) old: &'v Experiment,
+    pub(super) renamed: &'v [(String, String)],
+}
+
+impl Versions<'_> {
+    /// Whether only the new version has this endpoint or queue.
+    pub(super) fn is_added(&self, part: &str) -> bool {
+        !self.old.standards.0.contains_key(&old_name(part, self.renamed))
+    }
+
+    /// A loss of the old version, for the endpoints and queues of the new. One that is added may lose as much as any of its kind did.
+    fn measure(&self, old: &Loss, new: &Loss) -> Loss {
+        let renamed = old.parts.iter().map(|part| Part { name: new_name(&part.name, self.renamed), ..part.clone() });
+        let kept = renamed.filter(|part| self.new.standards.0.contains_key(&part.name));
+        let added = new.parts.iter().filter(|part| self.is_added(&part.name)).filter_map(|part| {
+            let worst = old.parts.iter().filter(|it| it.is_queue == part.is_queue).max_by_key(|it| it.share)?;
+            Some(Part { share: worst.share.min(part.share), sample: worst.sample, ..part.clone() })
+        });
+        Loss { parts: kept.chain(added).collect(), ..old.clone() }
+    }
+}
+
+pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> {
     let suspect = |fault| {
         let losses = |rows: &[&'r Row]| -> Vec<(&'r Target, &'r Loss)> {
             let own = |row: &&'r Row| Some((&row.target, row.faults().find(|(own, _)| *own == fault)?.1));
@@ -43,7 +69,7 @@ pub(super) fn find<'r>(pair: &Pair<'r>, renamed: &[(String, String)]) -> Vec<Sus
         if pair.is_shifted && old.as_ref().is_some_and(|old| old.is_lasting() == new.is_lasting()) {
             return None;
         }
-        let (is_worse, difference) = difference(sides[0][0].0, fault, &new, old.as_ref(), renamed)?;
+        let (is_worse, difference) = difference(sides[0][0].0, fault, &new, old.as_ref(), versions)?;
         let cost = |loss: &Loss| match difference.recovery {
             Some(_) => (false, Share::NEVER, loss.recovery),
             None => (loss.is_lasting(), of(loss, difference.part.as_deref()).0, None),
@@ -58,11 +84,10 @@ pub(super) fn find<'r>(pair: &Pair<'r>, renamed: &[(String, String)]) -> Vec<Sus
     pair.new[0].faults().filter_map(|(fault, _)| suspect(fault)).collect()
 }
 
-/// The differences that show under other seeds too. The new version comes first.
+/// The differences that show under other seeds too.
 pub(super) fn confirmed<'r>(
     mut suspects: Vec<Suspect<'r>>,
-    versions: [&Experiment; 2],
-    renamed: &[(String, String)],
+    versions: Versions,
     control: &mut Control,
 ) -> Result<Vec<Suspect<'r>>> {
     let mut runner = Runner::new(control);
@@ -73,11 +98,11 @@ pub(super) fn confirmed<'r>(
             break;
         }
         // TOML has no greater numbers.
-        let seed = [format!("seed={}", versions[0].healthy.seed.wrapping_add(round) & i64::MAX as u64)];
-        let versions = [versions[0].with(&seed)?, versions[1].with(&seed)?];
+        let seed = [format!("seed={}", versions.new.healthy.seed.wrapping_add(round) & i64::MAX as u64)];
+        let reseeded = [versions.new.with(&seed)?, versions.old.with(&seed)?];
         let mut trials: Vec<Trial> = Vec::new();
         for Suspect { targets, difference, .. } in open.iter().map(|suspect| &**suspect) {
-            for (version, targets) in versions.iter().zip(targets) {
+            for (version, targets) in reseeded.iter().zip(targets) {
                 trials.extend(targets.iter().map(|target| (version, *target, difference.fault)));
             }
         }
@@ -90,7 +115,7 @@ pub(super) fn confirmed<'r>(
             let Difference { target, fault, .. } = &suspect.difference;
             let shows = match (new, old) {
                 (Ok(Some(new)), Ok(old)) if new.is_complete && old.iter().all(|old| old.is_complete) => {
-                    let again = difference(target, *fault, &new, old.as_ref(), renamed);
+                    let again = difference(target, *fault, &new, old.as_ref(), versions);
                     again.is_some_and(|(is_worse, _)| is_worse == suspect.is_worse)
                 }
                 // A version may break down by itself under this seed, or its run may be stopped. That acquits no change.
@@ -109,14 +134,12 @@ fn difference(
     fault: Fault,
     new: &Loss,
     old: Option<&Loss>,
-    renamed: &[(String, String)],
+    versions: Versions,
 ) -> Option<(bool, Difference)> {
     if !new.is_complete || old.is_some_and(|old| !old.is_complete) {
         return None;
     }
-    let mut before = old.cloned().unwrap_or(Loss { recovery: Some(Default::default()), ..Loss::default() });
-    before.parts.iter_mut().for_each(|part| part.name = new_name(&part.name, renamed));
-    let before = &before;
+    let before = &old.map_or(Loss { recovery: Some(Span::ZERO), ..Loss::default() }, |old| versions.measure(old, new));
     let difference = |part: Option<&str>| Difference {
         target: target.clone(),
         is_worst_place: false,
