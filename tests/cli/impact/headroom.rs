@@ -69,3 +69,17 @@ fn a_rollout_that_kills_long_work_is_cured_by_time_to_finish() {
     let ran = place.run(&["run", "out/services/s/impact/rollout-app.toml", "--no-files"]).exits(code::VIOLATED);
     assert!(ran.out.contains("FAIL    rollout  "), "{}", ran.out);
 }
+
+#[test]
+fn a_cure_for_an_only_instance_is_tried_against_the_slowness_of_both() {
+    // A slow psp takes 400 ms, which a shorter timeout would not allow.
+    let place = system(
+        "workload = { pace.rate = '50/s', call.timeout = '2s' }\nexpect.latency_p99 = '<= 800ms'\nconfig.calls.timeout = '500ms'\n\
+         config.services = { api = { instances = 3, workers = 50, calls = ['psp'] }, psp = { time = '20ms', workers = 50 } }",
+    );
+    let result = impact(&place, &["--no-files"]);
+    let cures = row(&result, "psp")["cures"].as_array().unwrap();
+    assert_eq!(cures[0]["cure"], "another instance, and a retry with the present timeout", "{cures:?}");
+    let shorter = cures.iter().find(|cure| cure["cure"] == "another instance, and a retry on it").unwrap();
+    assert!(shorter["helps"] == false && shorter["harm"].is_object(), "{shorter}");
+}

@@ -143,7 +143,7 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
         |service: &Affected| !service.is_whole() && (!service.is_stateful || service.is_database && target.index > 0);
     if target.services.iter().any(has_others) {
         cures.push(elsewhere.clone());
-        cures.extend(as_now);
+        cures.extend(as_now.clone());
     }
     if let [Affected { name, running, is_database: true, .. }] = &target.services[..]
         && target.index > 0
@@ -152,18 +152,18 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
         cures.push(Cure { name: "another replica", changes, ..Cure::default() });
     }
     let has_replica_only = target.services.iter().all(|service| service.is_stateful);
-    let both = (!more.changes.is_empty() && !has_replica_only).then(|| Cure {
-        name: if more.name == SEVERAL {
-            "more instances, and a retry on them"
-        } else {
-            "another instance, and a retry on it"
-        },
-        changes: [more.changes.clone(), elsewhere.changes].concat(),
-        calls: elsewhere.calls,
-        ..more.clone()
-    });
-    cures.push(more);
-    cures.extend(both);
+    let names = match more.name {
+        SEVERAL => ["more instances, and a retry on them", "more instances, and a retry with the present timeout"],
+        _ => ["another instance, and a retry on it", "another instance, and a retry with the present timeout"],
+    };
+    let with_retry = |(name, retry): (_, Option<Cure>)| {
+        let retry = retry.filter(|_| !more.changes.is_empty() && !has_replica_only)?;
+        Some(Cure { name, changes: [more.changes.clone(), retry.changes].concat(), calls: retry.calls, ..more.clone() })
+    };
+    // A service that has other instances has tried its present timeout already.
+    let as_now = as_now.filter(|_| !target.services.iter().any(has_others));
+    cures.push(more.clone());
+    cures.extend(names.into_iter().zip([Some(elsewhere), as_now]).filter_map(with_retry));
     cures.extend(combined.into_iter().flatten());
     cures
 }

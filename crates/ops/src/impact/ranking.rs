@@ -108,9 +108,10 @@ impl Harm {
         self.after.excess_over(&self.before)
     }
 
-    /// Whether it is at least what the cure gains elsewhere.
+    /// Whether it is at least nine tenths of what the cure gains elsewhere.
     pub(super) fn outweighs(&self, uncured: &Loss, cured: &Loss) -> bool {
-        self.size() >= uncured.excess_over(cured)
+        let (ends_an_outage, gain) = uncured.excess_over(cured);
+        self.size() >= (ends_an_outage, gain - gain / 10)
     }
 }
 

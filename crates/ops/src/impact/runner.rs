@@ -3,7 +3,7 @@
 use super::experiment::Experiment;
 use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
 use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
-use crate::{Control, Result};
+use crate::{Control, Result, changes};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 /// Against how many failures of other rows a cure is tried, at most.
@@ -134,18 +134,29 @@ impl<'r, 'c> Runner<'r, 'c> {
     /// capacity: in a peak, in its rollout, when all of it is slow or starts again, and when it loses a zone or a machine. A
     /// failover does harm if a caller is cut off together with the primary. And retries can keep down what lies behind the service.
     fn harm(&mut self, system: &Experiment, own: &Target, behind: &[&str], all: &[Row]) -> Result<Option<Harm>> {
+        // A call that chooses among several services has one timeout for all.
+        let calls = cures::callers(&system.subject.written, own);
+        let alike: Vec<&str> = calls.into_iter().flat_map(|(_, call)| changes::targets(call)).collect();
         let is_near = |target: &Target| {
-            target.services.iter().any(|service| own.services.iter().any(|own| own.name == service.name))
+            let mut guarded = alike.iter().copied().chain(own.services.iter().map(|own| own.name.as_str()));
+            guarded.any(|name| target.services.iter().any(|service| changes::belongs(name, &service.name)))
+        };
+        // An only instance was all of its service. With a second one, the failure of both is a row of its own.
+        let now = targets::of(&system.subject, false);
+        let grown = |target: &Target| {
+            let is_whole = |it: &&Target| it.is_service() && it.name == target.services[0].name;
+            (target.scope == Scope::Instance { of: 1 }).then(|| now.iter().find(is_whole))?
         };
         let is_behind = |target: &Target| target.services.iter().any(|service| behind.contains(&service.name.as_str()));
         let mut neighbours = Vec::new();
         for row in all {
-            let target = &row.target;
+            let target = grown(&row.target).filter(|_| !row.worst().0.is_long_absence()).unwrap_or(&row.target);
             for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && !loss.is_lasting()) {
                 let is_own = target.file == own.file;
                 let strains = match (target.scope, fault) {
                     (_, Fault::Peak) => true,
-                    (_, Fault::Rollout) | (Scope::Service { .. }, Fault::Slow | Fault::Crash) => is_near(target),
+                    (_, Fault::Rollout) => is_near(target),
+                    (Scope::Service { .. } | Scope::Instance { of: 1 }, Fault::Slow | Fault::Crash) => is_near(target),
                     (Scope::Zone | Scope::Machine, Fault::Crash | Fault::CutOff) => is_near(target),
                     _ => false,
                 };
