@@ -56,6 +56,10 @@ fn marks(end: Time, period: Option<Span>) -> [Time; MARKS.len()] {
     MARKS.map(|percent| Time::from_nanos(end - (end - end / 100 * percent).next_multiple_of(period)))
 }
 
+fn is_queue(world: &World<Msg>, node: NodeId) -> bool {
+    world.actor::<Instance>(node).is_some_and(|instance| instance.backlog().is_some())
+}
+
 /// The time between two deliveries, if the node is a queue in which most messages wait for their next.
 fn redelivery(world: &World<Msg>, node: NodeId) -> Option<Span> {
     world.actor::<Instance>(node)?.backlog()?.mostly_waits()
@@ -93,6 +97,7 @@ impl Piles {
         let [half, three_quarters, nine_tenths] = &self.at_marks[..] else { return None };
         let [_, last_quarter, _] = self.marks?;
         let is_disturbed_late = disturbed.is_some_and(|time| time.as_nanos() > world.until().as_nanos() / 20);
+        let is_old = |was_empty: Time| disturbed.is_none_or(|time| was_empty.as_nanos() < time.as_nanos() / 2);
         let is_pile = |node: &NodeId| {
             let Level { waiting, came, was_empty } = self.now[node.index()];
             // By chance a queue grows to about the square root of what comes to it. A bounded one stays as long as it was.
@@ -103,17 +108,17 @@ impl Piles {
             let scatter = if redelivery(world, *node).is_some() { 4 * earlier.isqrt() } else { 0 };
             // A large pile, as a slow start leaves it, must not hide that it still grows.
             let has_grown = waiting > earlier + scatter.max((earlier / 10).min(came_lately.isqrt()));
-            // What a late fault has left may be on its way down.
+            // What a late fault has left may be on its way down. An older pile shrinks only because a release has spared its instance.
             let lately = nine_tenths[node.index()];
-            let drains = is_disturbed_late && waiting + (came - lately.came).isqrt() < lately.waiting;
-            // A curve may end in a quiet time. What that does not work off would be there when the next peak comes.
-            let is_left = self.has_curve && scatter == 0 && waiting * 50 > came;
+            let drains =
+                is_disturbed_late && !is_old(was_empty) && waiting + (came - lately.came).isqrt() < lately.waiting;
+            // A curve may end in a quiet time. The messages that this does not work off would be there when the next peak comes.
+            let is_left = self.has_curve && is_queue(world, *node) && scatter == 0 && waiting * 50 > came;
             world.is_up(*node) && was_empty < last_quarter && is_long && (has_grown || is_left) && !drains
         };
         let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
         let Level { waiting, was_empty, .. } = self.now[node.index()];
-        let is_queue = world.actor::<Instance>(node).is_some_and(|instance| instance.backlog().is_some());
-        let what = if is_queue { "messages" } else { "requests" };
+        let what = if is_queue(world, node) { "messages" } else { "requests" };
         let mut text =
             format!("{what} pile up at {}, where {} wait at the end", world.info(node).name, thousands(waiting));
         let settled = redelivery(world, node).map(|wait| wait.times(SETTLES));
@@ -121,11 +126,6 @@ impl Piles {
             text +=
                 &format!(" (most for another delivery, so their number may still settle: try a duration of {settled})");
         }
-        Some(Pile {
-            text,
-            node,
-            is_growing: waiting > nine_tenths[node.index()].waiting,
-            is_old: disturbed.is_none_or(|disturbed| was_empty.as_nanos() < disturbed.as_nanos() / 2),
-        })
+        Some(Pile { text, node, is_growing: waiting > nine_tenths[node.index()].waiting, is_old: is_old(was_empty) })
     }
 }
