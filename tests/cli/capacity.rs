@@ -550,3 +550,25 @@ fn a_curve_that_ends_at_its_peak_is_held_until_a_backlog_shows() {
     let result = capacity(text, &["--seeds", "1"]);
     assert!((135.0..155.0).contains(&per_second(&result["without_faults"])), "{result}");
 }
+
+#[test]
+fn a_fault_that_begins_just_before_the_end_gets_a_warning() {
+    for (at, is_late) in [("10s", false), ("18s", true)] {
+        let result =
+            capacity(&format!("{EVEN}[[fault]]\nat = '{at}'\nslow = {{ who = 'api', work = 2 }}"), &["--seeds", "1"]);
+        assert_eq!(result["notes"].to_string().contains("Try a duration of 36s"), is_late, "{result}");
+    }
+}
+
+#[test]
+fn an_optional_service_that_is_always_full_delays_no_recovery_and_limits_no_curve() {
+    let text = with_services(
+        "api = { workers = 50, calls = [{ to = 'audit', optional = true, timeout = '50ms' }, 'db'] }\n\
+         audit = { workers = 1, time = '1s', queue = 10 }\ndb = { workers = 1, time = '20ms', queue = 5 }",
+    );
+    let result = capacity(&text, &["--seeds", "1"]);
+    assert!((48.0..52.0).contains(&per_second(&result["without_faults"])), "{result}");
+    assert_eq!(result["recovery"]["result"], "always", "it recovers at the limit: {result}");
+    let flat = ["--seeds", "1", "--set", "workload.pace.rate=", "--set", "workload.curve={ 0s = '6/s', 5s = '6/s' }"];
+    assert!((48.0..52.0).contains(&per_second(&capacity(&text, &flat)["without_faults"])));
+}

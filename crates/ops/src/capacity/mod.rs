@@ -96,9 +96,11 @@ impl Capacity {
         self.setting.key.is_some() && fails && !is_limit_enough && !is_chance
     }
 
-    /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file.
+    /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file. If there is no limit, it is the
+    /// run that came nearest.
     pub fn first_failure(&self) -> Option<(Vec<String>, u64)> {
-        let trial = self.faulty.as_ref().unwrap_or(&self.healthy).failing()?;
+        let answer = self.faulty.as_ref().unwrap_or(&self.healthy);
+        let trial = answer.best_failure().or(answer.failing())?;
         let Situation { subject, changes, .. } = &self.situation;
         Some(([changes.clone(), self.setting.settled(subject, trial.value)?].concat(), trial.report.seed))
     }
@@ -190,13 +192,18 @@ fn limits(
     let mut first = answers.next().expect("there is a first question");
     searcher.explain(&mut first, &questions[0])?;
     follow_autoscaler(&mut first, &without_faults, &situation.without_faults(), setting);
-    find_too_few(&mut first, &without_faults, setting);
+    // A reader who learns how many instances are too many still needs to know how many are too few.
+    let fewest = setting.key.as_ref().filter(|key| key.ends_with(".instances")).map(|_| 1);
+    find_other_edge(&mut first, &without_faults, fewest);
     let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
         return Ok((first, None));
     };
     searcher.explain(&mut worst, &questions[1 + place])?;
     follow_autoscaler(&mut worst, &questions[1 + place], &subjects[place], setting);
-    find_too_few(&mut worst, &questions[1 + place], setting);
+    // "At least" without faults and "up to" with them would read as a range in which all is well.
+    let is_opposite = first.edge().and_then(Edge::side) != worst.edge().and_then(Edge::side);
+    let opposite = first.median().map(|(limit, _)| limit).filter(|_| is_opposite);
+    find_other_edge(&mut worst, &questions[1 + place], opposite.or(fewest));
     // The instances that a loss needs may be too many for a database on any other day.
     if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
         let _ = first.0[0].probe(limit, without_faults.attempt);
@@ -215,13 +222,12 @@ fn follow_autoscaler(answer: &mut Answer, question: &Question, subject: &Subject
     search.drifts_to = (search.probe(kept, question.attempt) == Ok(false)).then_some(kept);
 }
 
-/// If the search has found how many instances are too many, the reader still needs to know how many are too few.
-fn find_too_few(answer: &mut Answer, question: &Question, setting: &Setting) {
-    let is_of_instances = setting.key.as_ref().is_some_and(|key| key.ends_with(".instances"));
+/// The values that meet an objective may have a second edge. If this value lies beyond it, the search finds that one too.
+fn find_other_edge(answer: &mut Answer, question: &Question, value: Option<u64>) {
     let search = &mut answer.0[0];
-    let Some(Edge::Between { holds, fails }) = search.edge.filter(|_| is_of_instances) else { return };
-    if holds < fails && search.probe(1, question.attempt) == Ok(false) {
-        search::bisect(holds, 1, &mut |value| search.probe(value, question.attempt));
+    let Some((Edge::Between { holds, fails }, value)) = search.edge.zip(value) else { return };
+    if (value > holds) != (fails > holds) && search.probe(value, question.attempt) == Ok(false) {
+        search::bisect(holds, value, &mut |value| search.probe(value, question.attempt));
     }
 }
 

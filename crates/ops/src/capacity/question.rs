@@ -300,7 +300,7 @@ impl Overload {
         let recovers =
             |normal: Normal, slices: &[Count]| normal.recovery(slices, run.stats.series.width(), self.lasts).is_some();
         // Clients do not notice the backlog of a queue. It is gone if about as few messages are left as usual.
-        let is_drained = messages_left(&run) <= self.messages * 2 + millihertz / 1_000 + 5 && backlog(&run).is_none();
+        let is_drained = messages_left(&run) <= self.messages * 2 + millihertz / 1_000 + 5;
         Ok((recovers(self.normal.at(rate), &counts(&run.stats.series, self.slow)) && is_drained, run))
     }
 }

@@ -58,6 +58,7 @@ impl Situation {
                 "The release of {name} is no fault, so all runs have it. It may be what sets the limit."
             ));
         }
+        notes.extend(late_fault(&file).filter(|_| options.lose.is_none()));
         let mut places = Vec::new();
         if let Some(lost) = &options.lose {
             if pattern != SERVICES {
@@ -322,6 +323,21 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
         false => format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."),
     });
     Some(format!("duration={needed}"))
+}
+
+/// A warning if a fault lasts until the run ends, and leaves a backlog too little time to show.
+fn late_fault(file: &Subject) -> Option<String> {
+    let duration: Span = parsed(&file.complete, &["duration"])?;
+    let begins = |fault: &Table| {
+        let at: Span = parsed(fault, &["at"])?;
+        parsed::<Span>(fault, &["for"]).is_none_or(|lasts| at + lasts >= duration).then_some(at)
+    };
+    let faults = file.complete.get("fault")?.as_array()?.iter().filter_map(Value::as_table);
+    let at = faults.filter_map(begins).max().filter(|at| at.times(3) > duration.times(2))?;
+    Some(format!(
+        "The limit with the faults may be too high, because runs see little of what follows the one at {at}. Try a duration of {}.",
+        at.times(2)
+    ))
 }
 
 /// The batch job that repeats and is the last to have done two rounds, with the time for that.
