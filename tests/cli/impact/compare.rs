@@ -322,11 +322,11 @@ fn the_chance_of_a_rare_slow_endpoint_is_no_change_and_no_overload() {
 #[test]
 fn a_new_route_is_worse_only_if_it_needs_what_none_needed() {
     let old = "title = 's'\npattern = 'services'\nduration = '10s'\n\
-        workload = { pace.rate = '60/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config.services]\ndb = {}\nads = {}\n\
+        workload = { pace.rate = '60/s', ask = { 'web/buy' = 1, 'web/look' = 3 } }\n[config.services]\ndb = {}\nads = {}\nweb.blocking = false\n\
         web.endpoints = { buy.calls = ['db'], look.calls = [{ to = 'ads', optional = true, timeout = '20ms' }] }\n";
     let with_route = |calls| {
         format!(
-            "{old}[[change]]\nconfig.services.web.endpoints.tip.calls = {calls}\nworkload.ask = {{ 'web/buy' = 1, 'web/look' = 6, 'web/tip' = 1 }}"
+            "{old}[[change]]\nconfig.services.web.endpoints.tip.calls = {calls}\nworkload.ask = {{ 'web/buy' = 1, 'web/look' = 3, 'web/tip' = 2 }}"
         )
     };
     for (new, exit) in [
@@ -337,4 +337,28 @@ fn a_new_route_is_worse_only_if_it_needs_what_none_needed() {
         let place = Place::with(&[("old.toml", old), ("s.toml", &new)]);
         place.run(&["impact", "s.toml", "--against", "old.toml", "--for", "4s", "--no-files"]).exits(exit);
     }
+}
+
+#[test]
+#[ignore = "long"]
+fn a_new_pool_is_watched_until_it_reaches_its_connection_to_the_former_primary() {
+    let old = "title = 's'\npattern = 'services'\nduration = '60s'\nworkload = { pace.rate = '40/s', call.timeout = '900ms' }\n\
+        [config]\nzones = 2\ncalls.timeout = '200ms'\n[config.services]\n\
+        api = { instances = 2, workers = 40, time = '5ms', calls = [{ to = 'db' }] }\n\
+        db = { instances = 2, time = '2ms', workers = 30, database.failover = '5s' }";
+    let place = Place::with(&[("old.toml", old), ("s.toml", &old.replace("'db' }", "'db', pool = 10 }"))]);
+    let ran = place.run(&["impact", "s.toml", "--against", "old.toml", "--for", "10s", "--no-files"]);
+    assert!(ran.exits(code::VIOLATED).out.contains("no recovery"));
+}
+
+#[test]
+fn a_queue_that_gives_up_sooner_gets_a_note_and_a_default_gets_none() {
+    let old = MAIL
+        .replace("deliveries = 1", "deliveries = 90")
+        .replace("look = {}", "look.calls = [{ to = 'work', pool = 50 }]");
+    let new = old.replace("= 90", "= 30").replace("pool = 50", "pool = { size = 50, close_on_error = true }");
+    let place = Place::with(&[("old.toml", &old), ("s.toml", &new)]);
+    let out =
+        place.run(&["impact", "s.toml", "--against", "old.toml", "--for", "3s", "--no-files"]).exits(code::PASSED).out;
+    assert!(out.contains("jobs now gives up a message after about 30s") && !out.contains("pool.wait"), "{out}");
 }

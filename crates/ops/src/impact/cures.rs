@@ -5,7 +5,7 @@ use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
 use super::{headroom, timeouts};
 use crate::changes::{self, belongs, get, keyed_calls, lists_of_calls, merged, parsed};
-use crate::what_if::key_of;
+use crate::what_if::{Subject, key_of};
 use faultlab_core::engine::Span;
 use faultlab_scenario::Document;
 use toml::{Table, Value};
@@ -125,7 +125,7 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     let changes = primaries.iter().map(|service| failover(file, &service.name)).collect();
     let quick = Cure { name: "a quick failover", changes, caveat: caveat(&primaries), ..Cure::default() };
     // A pool keeps its connections to the former primary, which is read-only when it comes back.
-    let closing = closing_pools(file, target);
+    let closing = closing_pools(&experiment.subject, target);
     let with_closing = |name, cure: &Cure| {
         let is_both = !closing.is_empty() && cure.caveat.is_some();
         is_both.then(|| Cure { name, changes: [&cure.changes[..], &closing].concat(), ..cure.clone() })
@@ -169,16 +169,15 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
 }
 
 /// The changes with which pools close a connection to one of the target's stores after an error.
-fn closing_pools(file: &Table, target: &Target) -> Vec<String> {
-    let closing = |(key, call): (String, &Value)| {
-        let pool = call.get("pool").or(get(file, &["config", "calls", "pool"]))?;
+fn closing_pools(subject: &Subject, target: &Target) -> Vec<String> {
+    let closing = |(key, pool): (String, &Value)| {
         let mut pool =
             pool.as_table().cloned().unwrap_or_else(|| Table::from_iter([("size".to_owned(), pool.clone())]));
         let closed_before = pool.insert("close_on_error".to_owned(), true.into()) == Some(true.into());
         (!closed_before).then(|| format!("{key} = {{ pool = {} }}", Value::from(pool)))
     };
     let stores = target.services.iter().filter(|service| service.is_stateful);
-    stores.flat_map(|store| keyed_calls(file, &store.name)).filter_map(closing).collect()
+    stores.flat_map(|store| subject.pools(&store.name)).filter_map(closing).collect()
 }
 
 fn retry_elsewhere(file: &Table, target: &Target, attempt: Span) -> Vec<Setting> {

@@ -293,6 +293,13 @@ impl Experiment {
         self.subject.failover(&primary.services[0].name).unwrap_or_default()
     }
 
+    /// Whether a pool may keep an idle connection to a former primary. All looks well until a burst of requests reaches that one.
+    fn may_relapse(&self, target: &Target) -> bool {
+        let keeps = |(_, pool): &(String, &Value)| pool.get("close_on_error") != Some(&true.into());
+        let mut names = target.services.iter().map(|service| &service.name);
+        names.any(|name| self.subject.failover(name).is_some() && self.subject.pools(name).iter().any(keeps))
+    }
+
     /// Runs a failure. Most systems recover at once, so only the others are watched for long.
     pub(super) fn run(&self, target: &Target, fault: Fault) -> Result<Loss> {
         let away = match fault {
@@ -310,7 +317,8 @@ impl Experiment {
         let shortest = self.begins() + away + self.standards.slowest().max((self.lasts + self.standards.slowest()) / 2);
         let longest = self.begins() + away + self.watched().max(self.standards.slowest().times(2));
         let drained = self.lasts.times(DRAINING).max(self.length_of(fault).times(3));
-        let mut loss = self.run_for(target, fault, ended, self.rung(shortest))?;
+        let first = if self.may_relapse(target) { longest } else { shortest };
+        let mut loss = self.run_for(target, fault, ended, self.rung(first))?;
         loop {
             let is_watched = loss.duration >= longest;
             let until = if is_watched && loss.has_backlog { drained } else { longest };

@@ -88,6 +88,12 @@ impl Loss {
         self.leading_part().map_or(self.of_all, |part| part.share)
     }
 
+    /// The share that an endpoint, a queue or all requests lost, and of how many that is.
+    pub(super) fn share_of(&self, part: Option<&str>) -> (Share, u64) {
+        let Some(name) = part else { return (self.of_all, self.sample) };
+        self.parts.iter().find(|part| part.name == name).map_or((Share::NEVER, 0), |part| (part.share, part.sample))
+    }
+
     /// Whether the system had not recovered when the run ended.
     pub fn is_lasting(&self) -> bool {
         self.is_complete && self.recovery.is_none()

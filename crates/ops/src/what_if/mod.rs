@@ -131,6 +131,13 @@ impl Subject {
         Some(failover + changes::parsed(settings, &["known_after"]).unwrap_or_default())
     }
 
+    /// The pools of the calls to a service, each with the key of its call.
+    pub(super) fn pools(&self, service: &str) -> Vec<(String, &Value)> {
+        let common = get(&self.written, &["config", "calls", "pool"]);
+        let calls = changes::keyed_calls(&self.written, service).into_iter();
+        calls.filter_map(|(key, call)| Some((key, call.get("pool").or(common)?))).collect()
+    }
+
     /// A count in `[config]`, such as `zones`.
     pub(super) fn count(&self, name: &str) -> Option<usize> {
         get(&self.complete, &["config", name])?.as_integer()?.try_into().ok()

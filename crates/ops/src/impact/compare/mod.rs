@@ -4,12 +4,12 @@ mod notes;
 mod pairs;
 mod renames;
 mod suspects;
+mod versions;
 
 use super::experiment::Experiment;
 use super::loss::{is_clearly_more, is_more_in_another_run, is_notably_more, share};
 use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
-use crate::changes::{get, keyed_calls};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
 use faultlab_check::Verdict;
@@ -17,8 +17,9 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use renames::{new_name, old_name, renamed};
 use std::cmp::Reverse;
-use suspects::{Suspect, Versions};
+use suspects::Suspect;
 use toml::Value;
+use versions::Versions;
 
 /// For how many of the worst differences the cause is looked for.
 const EXPLAINED: usize = 5;
@@ -144,6 +145,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     }
     if comparison.verdict() == Verdict::Pass {
         comparison.notes.extend(notes::long_times(&after.experiment, &before.experiment));
+        comparison.notes.extend(notes::fewer_deliveries(versions));
     }
     Ok(Comparison { ranking: Some(after), ..comparison })
 }
@@ -154,20 +156,17 @@ struct Failover<'s> {
     takes: Option<Span>,
     /// Whether all its instances are in one zone, and on one machine.
     is_crowded: [bool; 2],
-    /// The settings by which the pools of its callers give up a connection to the former primary.
-    closing: Vec<&'s Value>,
+    /// For each pool of its callers, the settings by which that gives up a connection to the former primary.
+    closing: Vec<[Option<&'s Value>; 3]>,
 }
 
 impl<'s> Failover<'s> {
     fn of(subject: &'s Subject, service: &str) -> Self {
-        let common = get(&subject.written, &["config", "calls", "pool"]);
-        let calls = keyed_calls(&subject.written, service).into_iter();
-        let pools = calls.filter_map(|(_, call)| call.get("pool").or(common));
-        let closing = pools.flat_map(|pool| ["lifetime", "idle_timeout", "close_on_error"].map(|name| pool.get(name)));
+        let closing = |(_, pool): (_, &'s Value)| ["lifetime", "idle_timeout", "close_on_error"].map(|it| pool.get(it));
         Self {
             takes: subject.failover(service).filter(|_| subject.instances(service) > Some(1)),
             is_crowded: ["zone", "machine"].map(|kind| subject.is_in_one(kind, service)),
-            closing: closing.flatten().collect(),
+            closing: subject.pools(service).into_iter().map(closing).collect(),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The changes whose effect a comparison may not show.
 
 use super::renames::old_name;
-use super::suspects::Versions;
-use crate::changes::get;
+use super::versions::Versions;
+use crate::changes::{all_named, get, parsed};
 use crate::impact::experiment::Experiment;
 use crate::impact::{Ranking, Scope};
 use crate::what_if::Subject;
@@ -84,11 +84,28 @@ pub(super) fn long_times(new: &Experiment, old: &Experiment) -> Option<String> {
     let mut changed = Vec::new();
     changed_times("config", [new, old].map(|version| version.subject.complete.get("config")), &mut changed);
     changed.retain(|(key, time)| *time > new.lasts && !NO_CONCERN.iter().any(|end| key.ends_with(end)));
+    // The long form of a setting has defaults that its short form leaves out. Those are no change.
+    let is_written = |name: &str| [new, old].iter().any(|it| !all_named(&it.subject.written, name).is_empty());
+    changed.retain(|(key, _)| key.rsplit('.').next().is_some_and(|name| name == "ttl" || is_written(name)));
     let (key, time) = changed.into_iter().max_by_key(|(_, time)| *time)?;
     Some(format!(
         "{key} has changed, and its {time} are longer than the faults of {}. A longer --for may show an effect.",
         new.lasts
     ))
+}
+
+/// A queue that gives up sooner loses nothing in a fault that its deliveries outlast.
+pub(super) fn fewer_deliveries(Versions { new, old, renamed }: Versions) -> Option<String> {
+    let patience = |version: &Experiment, queue: &str| {
+        let queue = get(&version.subject.complete, &["config", "queues", queue])?.as_table()?;
+        let pause: Span = parsed(queue, &["redeliver_after"])?;
+        Some(queue.get("deliveries").and_then(Value::as_integer).map_or(Span::MAX, |it| pause.times(it.unsigned_abs())))
+    };
+    new.subject.consumers().find_map(|(queue, _)| {
+        let (now, before) = (patience(new, queue)?, patience(old, &old_name(queue, renamed))?);
+        (now < before)
+            .then(|| format!("{queue} now gives up a message after about {now}, so a longer outage loses messages."))
+    })
 }
 
 /// Collects the keys below this one whose times differ between two versions, each with the longer time.

@@ -2,8 +2,7 @@
 
 use super::Difference;
 use super::pairs::Pair;
-use super::renames::{new_name, old_name};
-use crate::impact::experiment::Experiment;
+use super::versions::Versions;
 use crate::impact::loss::is_notably_more;
 use crate::impact::runner::{Runner, Trial};
 use crate::impact::{Fault, Loss, Part, Row, Target};
@@ -26,32 +25,6 @@ pub(super) struct Suspect<'r> {
     shown: u64,
 }
 
-/// The two systems that are compared.
-#[derive(Clone, Copy)]
-pub(super) struct Versions<'v> {
-    pub(super) new: &'v Experiment,
-    pub(super) old: &'v Experiment,
-    pub(super) renamed: &'v [(String, String)],
-}
-
-impl Versions<'_> {
-    /// Whether only the new version has this endpoint or queue.
-    pub(super) fn is_added(&self, part: &str) -> bool {
-        !self.old.standards.0.contains_key(&old_name(part, self.renamed))
-    }
-
-    /// A loss of the old version, for the endpoints and queues of the new. One that is added may lose as much as any of its kind did.
-    fn measure(&self, old: &Loss, new: &Loss) -> Loss {
-        let renamed = old.parts.iter().map(|part| Part { name: new_name(&part.name, self.renamed), ..part.clone() });
-        let kept = renamed.filter(|part| self.new.standards.0.contains_key(&part.name));
-        let added = new.parts.iter().filter(|part| self.is_added(&part.name)).filter_map(|part| {
-            let worst = old.parts.iter().filter(|it| it.is_queue == part.is_queue).max_by_key(|it| it.share)?;
-            Some(Part { share: worst.share.min(part.share), sample: worst.sample, ..part.clone() })
-        });
-        Loss { parts: kept.chain(added).collect(), ..old.clone() }
-    }
-}
-
 pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> {
     let suspect = |fault| {
         let losses = |rows: &[&'r Row]| -> Vec<(&'r Target, &'r Loss)> {
@@ -72,7 +45,7 @@ pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> 
         let (is_worse, difference) = difference(sides[0][0].0, fault, &new, old.as_ref(), versions)?;
         let cost = |loss: &Loss| match difference.recovery {
             Some(_) => (false, Share::NEVER, loss.recovery),
-            None => (loss.is_lasting(), of(loss, difference.part.as_deref()).0, None),
+            None => (loss.is_lasting(), loss.share_of(difference.part.as_deref()).0, None),
         };
         let (target, loss) = *sides[0].iter().min_by_key(|(_, loss)| Reverse(cost(loss)))?;
         let difference = Difference { target: target.clone(), is_worst_place: pair.is_summary, ..difference };
@@ -145,8 +118,8 @@ fn difference(
         is_worst_place: false,
         fault,
         part: part.map(str::to_owned),
-        old: old.map(|_| (of(before, part).0, !before.is_lasting())),
-        new: (of(new, part).0, !new.is_lasting()),
+        old: old.map(|old| (if part.is_some() { before } else { old }.share_of(part).0, !old.is_lasting())),
+        new: (new.share_of(part).0, !new.is_lasting()),
         recovery: None,
         cause: None,
     };
@@ -157,7 +130,7 @@ fn difference(
     let greatest = |more: &Loss, less: &Loss| {
         let notable = parts()
             .chain([(None, 1)])
-            .filter(|(part, deviations)| is_notably_more(of(more, *part), of(less, *part), *deviations));
+            .filter(|(part, deviations)| is_notably_more(more.share_of(*part), less.share_of(*part), *deviations));
         let changed = notable.max_by_key(|(part, deviations)| (Reverse(*deviations), difference(*part).size()));
         let changed = changed.map(|(part, _)| difference(part));
         changed.or_else(|| (more.is_lasting() && !less.is_lasting()).then(|| difference(None)))
@@ -174,10 +147,4 @@ fn difference(
 fn lasts_much_longer(own: &Loss, other: &Loss) -> bool {
     own.is_longer_outage_than(other)
         || own.recovery.zip(other.recovery).is_some_and(|(own, other)| own > other.times(2) + Span::from_secs(10))
-}
-
-/// The share that an endpoint, a queue or all requests lost, and of how many that is.
-fn of(loss: &Loss, part: Option<&str>) -> (Share, u64) {
-    let Some(name) = part else { return (loss.of_all, loss.sample) };
-    loss.parts.iter().find(|part| part.name == name).map_or((Share::NEVER, 0), |part| (part.share, part.sample))
 }

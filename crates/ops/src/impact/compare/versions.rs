@@ -1,0 +1,53 @@
+//! The losses of the old version as a measure for the new, whose endpoints and queues may be others.
+
+use super::renames::{new_name, old_name};
+use crate::changes::{entries, get};
+use crate::impact::experiment::Experiment;
+use crate::impact::loss::share;
+use crate::impact::{Loss, Part};
+use std::collections::BTreeMap;
+use toml::Value;
+
+/// The two systems that are compared.
+#[derive(Clone, Copy)]
+pub(super) struct Versions<'v> {
+    pub(super) new: &'v Experiment,
+    pub(super) old: &'v Experiment,
+    pub(super) renamed: &'v [(String, String)],
+}
+
+impl Versions<'_> {
+    /// Whether only the new version has this endpoint or queue.
+    pub(super) fn is_added(&self, part: &str) -> bool {
+        !self.old.standards.0.contains_key(&old_name(part, self.renamed))
+    }
+
+    /// A loss of the old version, for the endpoints and queues of the new. One that is added may lose as much as any of its kind did.
+    pub(super) fn measure(&self, old: &Loss, new: &Loss) -> Loss {
+        let renamed = old.parts.iter().map(|part| Part { name: new_name(&part.name, self.renamed), ..part.clone() });
+        let kept = renamed.filter(|part| self.new.standards.0.contains_key(&part.name));
+        let added = new.parts.iter().filter(|part| self.is_added(&part.name)).filter_map(|part| {
+            let worst = old.parts.iter().filter(|it| it.is_queue == part.is_queue).max_by_key(|it| it.share)?;
+            Some(Part { share: worst.share.min(part.share), sample: worst.sample, ..part.clone() })
+        });
+        let old = Loss { parts: kept.chain(added).collect(), ..old.clone() };
+        if !self.has_other_mix() {
+            return old;
+        }
+        // More requests to an endpoint that a failure always took down are no new weakness.
+        let endpoints = new.parts.iter().filter(|part| !part.is_queue);
+        let lost: u64 =
+            endpoints.map(|it| u64::from(old.share_of(Some(&it.name)).0.as_ppm()) * it.sample / 1_000_000).sum();
+        Loss { of_all: share(lost, new.sample).min(new.of_all).max(old.of_all), ..old }
+    }
+
+    /// Whether clients ask the endpoints in other proportions.
+    fn has_other_mix(&self) -> bool {
+        let weights = |version: &Experiment, name: &dyn Fn(&str) -> String| -> BTreeMap<String, Value> {
+            entries(get(&version.subject.complete, &["workload", "ask"]))
+                .map(|(own, it)| (name(own), it.clone()))
+                .collect()
+        };
+        weights(self.new, &str::to_owned) != weights(self.old, &|name| new_name(name, self.renamed))
+    }
+}
