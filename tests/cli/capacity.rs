@@ -572,3 +572,12 @@ fn an_optional_service_that_is_always_full_delays_no_recovery_and_limits_no_curv
     let flat = ["--seeds", "1", "--set", "workload.pace.rate=", "--set", "workload.curve={ 0s = '6/s', 5s = '6/s' }"];
     assert!((48.0..52.0).contains(&per_second(&capacity(&text, &flat)["without_faults"])));
 }
+
+#[test]
+fn a_late_release_does_not_hide_a_pile() {
+    let text =
+        with_services("api = { workers = 1, time = '50ms', queue = 9999, release = { at = '15s', drain = '1s' } }");
+    let patient = ["--seeds", "1", "--set", "expect.latency_p99=", "--set", "config.calls.timeout=none"];
+    let result = capacity(&text, &patient);
+    assert!((19.0..23.0).contains(&per_second(&result["without_faults"])), "{result}");
+}

@@ -144,11 +144,16 @@ fn charts_cover_the_whole_run_although_the_trace_is_cut() {
 }
 
 #[test]
-fn the_path_of_a_cause_goes_through_the_caller_that_gives_up() {
+fn the_path_of_a_cause_goes_through_the_caller_that_gives_up_or_waits_most() {
     let text = "title = 's'\npattern = 'services'\nduration = '12s'\n\
         workload = { pace.rate = '100/s', ask = { 'gw/browse' = 7, 'gw/buy' = 3 } }\n[config.services]\n\
         gw = { blocking = false, endpoints = { browse.calls = ['catalog'], buy.calls = [{ to = 'orders', timeout = '50ms' }] } }\n\
         catalog = { workers = 50, calls = ['db'] }\norders = { workers = 50, calls = ['db'] }\ndb = { workers = 50, time = '5ms' }\n";
     let summary = summary(&(text.to_owned() + &fault("slow = { who = 'db', work = 20 }")));
     assert_eq!(summary["causes"][0]["path"], json!(["gw", "orders", "db"]), "{}", summary["causes"]);
+    // Now nothing fails, and only orders waits.
+    let optional = "catalog = { workers = 50, calls = [{ to = 'db', optional = true, timeout = '20ms' }] }";
+    let text = text.replace("'50ms'", "'2s'").replace("catalog = { workers = 50, calls = ['db'] }", optional);
+    let cause = &self::summary(&(text + &fault("slow = { who = 'db', work = 50 }")))["causes"][0];
+    assert_eq!((&cause["effect"], &cause["path"]), (&json!("slowed"), &json!(["gw", "orders", "db"])), "{cause}");
 }

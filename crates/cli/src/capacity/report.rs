@@ -137,7 +137,11 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     let unit = findings.setting.unit;
     let mut lines = Vec::from_iter(spread(answer, unit));
     if let Some(best) = answer.best_failure() {
-        lines.push(format!("It comes nearest at {}, where {}.", unit.show(best.value), missed(best)));
+        let value = unit.show(best.value);
+        lines.push(match best.report.stats.ok {
+            0 => format!("At {value}, no request succeeds."),
+            _ => format!("It comes nearest at {value}, where {}.", missed(best)),
+        });
         lines.extend(reason(findings, best));
         lines.extend(imbalance(best));
         lines.extend(relief(best, unit));

@@ -171,6 +171,9 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         searcher.control.step(searcher.runs, None)?;
         let is_load = setting.key.is_none() && written.pattern == SERVICES;
         let recovery = if is_load { recovery(healthy, &first, &mut searcher)? } else { None };
+        if let Some((overload, _)) = &recovery {
+            situation.note_short_overload(overload.lasts);
+        }
         let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
         Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation })
     })

@@ -115,10 +115,20 @@ impl Situation {
                 written = run(self)?;
             }
         }
-        if !is_fixed && let Some(duration) = self.time_for_releases(&written)? {
-            self.set_duration(duration)?;
-            self.notes.push(format!("Runs last {duration}, so that each release comes to its end."));
-            written = run(self)?;
+        // The answer itself warns of a release that does not come to its end.
+        if is_fixed && unfinished_release(&written).is_some() {
+            return Ok(written);
+        }
+        match self.time_for_releases(&written)? {
+            Some(duration) if is_fixed => self.notes.push(format!(
+                "The limit may be too high, because runs end too soon after a release has begun. Try a duration of {duration}."
+            )),
+            Some(duration) => {
+                self.set_duration(duration)?;
+                self.notes.push(format!("Runs last {duration}, so that they show each release and the time after it."));
+                written = run(self)?;
+            }
+            None => {}
         }
         Ok(written)
     }
@@ -131,22 +141,20 @@ impl Situation {
         Ok(())
     }
 
-    /// A duration in which the releases end and their last instances warm up, if this run is too short for them.
+    /// A duration in which the releases end and their last instances warm up, if this run is too short for them. New instances begin
+    /// with empty queues, so they also need a quarter of the run to show that they do not keep up.
     fn time_for_releases(&self, written: &RunReport) -> Result<Option<Span>> {
         let released = self.subject.services().filter(|(_, settings)| settings.contains_key("release"));
-        let warmup = released.filter_map(|(_, settings)| parsed::<Span>(settings, &["warmup", "lasts"])).max();
-        let warmup = warmup.unwrap_or_default();
-        if written.end != End::Finished {
-            return Ok(None);
-        }
+        let warmup = released.map(|(_, it)| parsed::<Span>(it, &["warmup", "lasts"]).unwrap_or_default()).max();
+        let Some(warmup) = warmup.filter(|_| written.end == End::Finished) else { return Ok(None) };
+        let after = |duration: Span| warmup.max(Span::from_secs(duration.as_nanos().div_ceil(3_000_000_000)));
         if unfinished_release(written).is_none() {
-            let is_warm = warmup.is_zero()
-                || warmup < written.duration && {
-                    let shorter =
-                        self.without_faults().run(&[format!("duration={}", written.duration - warmup)], None)?;
-                    unfinished_release(&shorter).is_none()
-                };
-            return Ok((!is_warm).then(|| written.duration + warmup));
+            let spare = warmup.max(written.duration / 4);
+            let is_early = spare < written.duration && {
+                let shorter = self.without_faults().run(&[format!("duration={}", written.duration - spare)], None)?;
+                unfinished_release(&shorter).is_none()
+            };
+            return Ok((!is_early).then(|| written.duration + after(written.duration)));
         }
         let mut seconds = written.duration.as_nanos().div_ceil(1_000_000_000);
         for _ in 0..MOST_EXTENSIONS {
@@ -156,7 +164,7 @@ impl Situation {
                 break;
             }
             if unfinished_release(&run).is_none() {
-                return Ok(Some(run.duration + warmup));
+                return Ok(Some(run.duration + after(run.duration)));
             }
         }
         Ok(None)
@@ -207,6 +215,19 @@ impl Situation {
             self.notes.push(format!(
                 "Queues begin empty. Over minutes, the autoscaler of {name} lets {each} messages or more wait for each instance, so \
                  check a bound on backlogs with a long run."
+            ));
+        }
+    }
+
+    /// Says if an overload is over before callers give up and ask again.
+    pub(super) fn note_short_overload(&mut self, lasts: Span) {
+        let values = |name| all_named(&self.subject.written, name).into_iter().map(|(_, value)| value);
+        let has_retries = values("retries").any(|retries| retries.as_integer() > Some(0));
+        let timeout = values("timeout").filter_map(|it| it.as_str()?.parse::<Span>().ok()).max();
+        if let Some(timeout) = timeout.filter(|timeout| has_retries && *timeout >= lasts) {
+            self.notes.push(format!(
+                "The overload ends before a timeout of {timeout} does, and a longer one may start a storm of retries. Try a duration of {}.",
+                timeout.times(8)
             ));
         }
     }
@@ -325,12 +346,12 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
     Some(format!("duration={needed}"))
 }
 
-/// A warning if a fault lasts until the run ends, and leaves a backlog too little time to show.
+/// A warning if a fault comes so late that its backlog or its aftermath has too little time to show.
 fn late_fault(file: &Subject) -> Option<String> {
     let duration: Span = parsed(&file.complete, &["duration"])?;
     let begins = |fault: &Table| {
         let at: Span = parsed(fault, &["at"])?;
-        parsed::<Span>(fault, &["for"]).is_none_or(|lasts| at + lasts >= duration).then_some(at)
+        parsed::<Span>(fault, &["for"]).is_none_or(|lasts| (at + lasts).times(10) >= duration.times(9)).then_some(at)
     };
     let faults = file.complete.get("fault")?.as_array()?.iter().filter_map(Value::as_table);
     let at = faults.filter_map(begins).max().filter(|at| at.times(3) > duration.times(2))?;

@@ -1,7 +1,7 @@
 //! Work for which no user waits: the deliveries of queues, and the requests of batch jobs.
 
-use super::causes::widest_path;
 use super::health::awaited;
+use super::paths::widest_path;
 use super::{Call, CallGraph, CallNumbers, Health, Kind, USERS};
 use std::ops::Range;
 

@@ -5,6 +5,7 @@
 
 use super::health::mostly;
 use super::numbers::lower_quartile;
+use super::paths::{failing_path, if_awaited, slowest_path, through_failing_caller, widest_path};
 use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, background, blocking, sentence};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
@@ -236,7 +237,7 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
         return in_background();
     }
     if delayed > 0 && were_slowed(graph, &window, &users) {
-        return episode(Effect::Slowed, 0, waiting);
+        return episode(Effect::Slowed, 0, slowest_path(graph, service, &window).unwrap_or(waiting));
     }
     // A consumer that is down gets no calls, so this path is that of the whole run.
     let (_, path) = widest_path(graph, service, |call| CallNumbers::over(&call.slices).calls);
@@ -252,40 +253,11 @@ fn weigh(graph: &CallGraph, service: usize, health: Health, slices: Range<usize>
     in_background().or_else(|| episode(Effect::None, 0, Vec::new()))
 }
 
-/// The path along which most calls to a service failed in these slices, and how many did. A failure travels up through calls that fail.
-fn failing_path(graph: &CallGraph, service: usize, window: &Range<usize>) -> (u64, Vec<usize>) {
-    widest_path(graph, service, |call| match graph.nodes[call.from].kind {
-        Kind::Queue => 0,
-        _ => CallNumbers::over(&call.slices[window.clone()]).failed_calls,
-    })
-}
-
-/// Most calls to a slow service may come from a caller that has the time to wait. Then requests fail on the path through another.
-pub(super) fn through_failing_caller(graph: &CallGraph, busiest: Vec<usize>, window: &Range<usize>) -> Vec<usize> {
-    let [.., caller, service] = busiest[..] else { return busiest };
-    let is_other = |call: &&Call| {
-        call.to == service && !busiest.contains(&call.from) && CallNumbers::over(&call.slices[window.clone()]).calls > 0
-    };
-    let others = graph.calls.iter().filter(is_other).map(|call| failing_path(graph, call.from, window));
-    match others.max_by_key(|(failed, _)| *failed) {
-        Some((FEW.., path)) if failing_path(graph, caller, window).0 == 0 => [path, vec![service]].concat(),
-        _ => busiest,
-    }
-}
-
 /// If a trouble made a caller run out of memory: the requests of users that failed through that caller, and their path.
 fn lost_for_memory(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<(u64, Vec<usize>)> {
     let caller = blocking::killed_caller(graph, service, slices)?;
     let (failed, _) = widest_path(graph, caller, |call| if_awaited(graph, call).failed_calls);
     (failed > 0).then(|| (failed, widest_path(graph, service, |call| if_awaited(graph, call).calls).1))
-}
-
-/// The numbers of a call in the whole run. Those of a queue do not count, because no caller waits for its deliveries.
-pub(super) fn if_awaited(graph: &CallGraph, call: &Call) -> CallNumbers {
-    match graph.nodes[call.from].kind {
-        Kind::Queue => CallNumbers::default(),
-        _ => CallNumbers::over(&call.slices),
-    }
 }
 
 /// Whether errors on a path are retried, and users spend much of their wait on that. So even those of an optional call do harm.
@@ -319,33 +291,6 @@ fn were_slowed(graph: &CallGraph, window: &Range<usize>, within: &Numbers) -> bo
     let outside = graph.users().slices.iter().enumerate().filter(|(slice, _)| !window.contains(slice));
     let usual = lower_quartile(outside.filter_map(|(_, numbers)| numbers.mean_latency())).unwrap_or(0);
     within.mean_latency().is_none_or(|mean| mean >= usual.saturating_add(usual / 2))
-}
-
-/// The path from the users to a service whose narrowest call is widest, and that width. Without one, zero and no nodes.
-pub(super) fn widest_path(graph: &CallGraph, service: usize, width: impl Fn(&Call) -> u64) -> (u64, Vec<usize>) {
-    let widths: Vec<u64> = graph.calls.iter().map(width).collect();
-    let mut best = vec![0; graph.nodes.len()];
-    let mut before = vec![USERS; graph.nodes.len()];
-    best[USERS] = u64::MAX;
-    // Callers come first, so only a cycle needs more than one round.
-    let mut has_grown = true;
-    while std::mem::take(&mut has_grown) {
-        for (call, width) in graph.calls.iter().zip(&widths) {
-            let width = best[call.from].min(*width);
-            if width > best[call.to] {
-                best[call.to] = width;
-                before[call.to] = call.from;
-                has_grown = true;
-            }
-        }
-    }
-    if best[service] == 0 {
-        return (0, Vec::new());
-    }
-    let upwards = std::iter::successors(Some(service), |node| (*node != USERS).then(|| before[*node]));
-    let mut path: Vec<usize> = upwards.collect();
-    path.reverse();
-    (best[service], path)
 }
 
 /// The episodes of a service as one cause, with a bound on the requests that failed.

@@ -3,7 +3,7 @@
 //! The causes are read from the run that has only the major faults, where no coincidence misleads. The target of such a fault comes before
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
-use super::causes::{if_awaited, through_failing_caller, widest_path};
+use super::paths::{if_awaited, slowest_path, through_failing_caller, widest_path};
 use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, sentence};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
@@ -162,6 +162,7 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
     let path = match effect {
         Effect::Backlog => background::path_through_backlog(graph, service)?,
         Effect::Failed if !slices.is_empty() => through_failing_caller(graph, busiest(), &slices),
+        Effect::Slowed if !slices.is_empty() => slowest_path(graph, service, &slices).unwrap_or_else(busiest),
         _ => busiest(),
     };
     let is_seen = !path.is_empty() && !slices.is_empty();

@@ -194,6 +194,9 @@ pub struct CallNumbers {
     pub failed_requests: u64,
     /// Requests that were retries.
     pub retries: u64,
+    /// How long the calls that ended had taken in all.
+    #[serde(skip)]
+    pub waited: Span,
 }
 
 impl CallNumbers {
@@ -206,6 +209,7 @@ impl CallNumbers {
             all.requests += slice.requests;
             all.failed_requests += slice.failed_requests;
             all.retries += slice.retries;
+            all.waited = all.waited + slice.waited;
         }
         all
     }

@@ -225,7 +225,9 @@ impl Observer {
 
     fn call_ended(&mut self, from: usize, to: usize, call: OpenCall, status: Status, now: Time) {
         let has_failed = status != Status::Ok && !call.is_optional && !self.optional.contains(&(from, to));
-        self.between(from, to).failed_calls += u64::from(has_failed);
+        let numbers = self.between(from, to);
+        numbers.failed_calls += u64::from(has_failed);
+        numbers.waited = numbers.waited + now.since(call.began);
         if from == USERS {
             let failure = match status {
                 Status::Ok => None,
