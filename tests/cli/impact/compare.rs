@@ -362,3 +362,16 @@ fn a_queue_that_gives_up_sooner_gets_a_note_and_a_default_gets_none() {
         place.run(&["impact", "s.toml", "--against", "old.toml", "--for", "3s", "--no-files"]).exits(code::PASSED).out;
     assert!(out.contains("jobs now gives up a message after about 30s") && !out.contains("pool.wait"), "{out}");
 }
+
+#[test]
+#[ignore = "long"]
+fn a_queue_that_throws_its_late_messages_away_is_worse_and_not_better() {
+    let keeps = "title = 's'\npattern = 'services'\nduration = '10s'\nworkload.pace.rate = '30/s'\nexpect.backlog_age = '<= 8s'\n\
+        [config]\nqueues.jobs = { consumer = 'work', replicated = true }\n[config.services]\n\
+        api = { instances = 2, calls = ['jobs'] }\nwork = { instances = 2, time = '200ms', calls = ['db'] }\ndb.startup = '1s'";
+    let drops = keeps.replace("replicated = true", "replicated = true, deliveries = 7");
+    let place = Place::with(&[("keeps.toml", keeps), ("drops.toml", &drops)]);
+    let against = |new, old| place.run(&["impact", new, "--against", old, "--for", "2s", "--no-files"]);
+    assert!(against("drops.toml", "keeps.toml").exits(code::VIOLATED).out.contains("for jobs (never delivered)"));
+    against("keeps.toml", "drops.toml").exits(code::PASSED);
+}

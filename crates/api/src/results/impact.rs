@@ -38,6 +38,7 @@ pub fn comparison(comparison: &Comparison, folder: Option<&Path>) -> Value {
             "worst_of_its_kind": difference.is_worst_place,
             "fault": difference.fault.name(),
             "part": difference.part,
+            "destroyed_only": difference.is_of_destroyed,
             "old": difference.old.map(side),
             "new": side(difference.new),
             "recovery_ns": difference.recovery.map(|[old, new]| json!({ "old": old.as_nanos(), "new": new.as_nanos() })),

@@ -253,7 +253,7 @@ pub(super) fn change(Difference { target, fault, is_worst_place, .. }: &Differen
 pub(super) fn difference(difference: &Difference) -> [String; 3] {
     let cost = |(share, recovers): (Share, bool)| percent(share) + if recovers { "" } else { ", no recovery" };
     let part = difference.part.as_ref().map(|part| format!(", for {part}")).unwrap_or_default();
-    let what = change(difference) + &part;
+    let what = change(difference) + &part + if difference.is_of_destroyed { " (never delivered)" } else { "" };
     let [before, now] = difference.recovery.map_or([String::new(), String::new()], |times| {
         times.map(|time| {
             if time.is_zero() { ", recovers at once".to_owned() } else { format!(", recovers in {}", short(time)) }

@@ -66,6 +66,8 @@ pub struct Part {
     /// Whether it lost clearly more than all requests together did.
     pub stands_out: bool,
     pub(super) sample: u64,
+    /// Of a queue: the share of its messages that were given up or lost in a crash, and so will not even come late.
+    pub(super) destroyed: Share,
 }
 
 impl Loss {
@@ -94,6 +96,11 @@ impl Loss {
         self.parts.iter().find(|part| part.name == name).map_or((Share::NEVER, 0), |part| (part.share, part.sample))
     }
 
+    /// The same for the messages that a queue has destroyed.
+    pub(super) fn destroyed_of(&self, queue: &str) -> (Share, u64) {
+        self.parts.iter().find(|part| part.name == queue).map_or((Share::NEVER, 0), |it| (it.destroyed, it.sample))
+    }
+
     /// Whether the system had not recovered when the run ended.
     pub fn is_lasting(&self) -> bool {
         self.is_complete && self.recovery.is_none()
@@ -119,8 +126,8 @@ impl Loss {
     pub(super) fn worst_with(mut self, other: Self) -> Self {
         for part in other.parts {
             match self.parts.iter_mut().find(|own| own.name == part.name) {
-                Some(own) if own.share >= part.share => {}
-                Some(own) => *own = part,
+                Some(own) if own.share >= part.share => own.destroyed = own.destroyed.max(part.destroyed),
+                Some(own) => *own = Part { destroyed: own.destroyed.max(part.destroyed), ..part },
                 None => self.parts.push(part),
             }
         }
@@ -278,8 +285,9 @@ impl Standards {
             loss.is_open |= standard.undecided(series) > standard.undecided(usual);
             let Worst { lost: count, of: sample } = worst(&lost, &failed);
             if count > 0 {
-                let share = share(count, sample);
-                loss.parts.push(Part { name: name.clone(), is_queue, share, stands_out: is_queue, sample });
+                let Worst { lost: gone, of } = if is_queue { failed.worst(window, first) } else { Worst::default() };
+                let (share, destroyed) = (share(count, sample), share(gone, of));
+                loss.parts.push(Part { name: name.clone(), is_queue, share, stands_out: is_queue, sample, destroyed });
             }
             if !is_queue {
                 all_lost.add(&lost);

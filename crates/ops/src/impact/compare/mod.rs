@@ -60,6 +60,8 @@ pub struct Difference {
     pub fault: Fault,
     /// The endpoint or queue that the shares are of, unless they are of all requests.
     pub part: Option<String>,
+    /// Whether the shares are only of the messages that this queue has given up or lost in a crash, without those that came late.
+    pub is_of_destroyed: bool,
     /// The share that the old version lost and whether it recovered; none if it has no such target.
     pub old: Option<(Share, bool)>,
     /// The same for the new version.

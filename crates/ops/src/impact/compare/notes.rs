@@ -4,7 +4,7 @@ use super::renames::old_name;
 use super::versions::Versions;
 use crate::changes::{all_named, get, parsed};
 use crate::impact::experiment::Experiment;
-use crate::impact::{Ranking, Scope};
+use crate::impact::{Ranking, Row, Scope};
 use crate::what_if::Subject;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -143,13 +143,20 @@ fn looser_objective(new: &Experiment, old: &Experiment) -> Option<String> {
     Some(format!("The old version's objective on latency is stricter, so its {before} count for both."))
 }
 
-/// A service that few requests need loses too little to count as worse.
+/// A service that few requests need, or that lies behind a queue, loses too little to count as worse.
 fn new_single_points(new: &Ranking, old: &Ranking, renamed: &[(String, String)]) -> Option<String> {
     let had_several = |name: &&str| old.experiment.subject.instances(&old_name(name, renamed)) > Some(1);
-    let alone = new.rows.iter().filter(|row| row.target.scope == Scope::Instance { of: 1 } && row.is_single_point());
-    let names: Vec<&str> = alone.map(|row| row.target.services[0].name.as_str()).filter(had_several).collect();
-    (!names.is_empty())
-        .then(|| format!("Only one instance is left of {}, which is a single point of failure.", names.join(", ")))
+    let alone = new.rows.iter().filter(|row| row.target.scope == Scope::Instance { of: 1 });
+    let note = |row: &Row| {
+        let name = Some(row.target.services[0].name.as_str()).filter(had_several)?;
+        Some(match row.is_single_point() {
+            true => format!("Only one instance is left of {name}, which is a single point of failure."),
+            false => {
+                format!("Only one instance is left of {name}. Check what an outage of more than {} costs.", new.lasts)
+            }
+        })
+    };
+    alone.filter_map(note).reduce(|all, note| format!("{all} {note}"))
 }
 
 /// The worst zone or machine hides a second one that has become as bad.

@@ -120,6 +120,7 @@ fn difference(
         part: part.map(str::to_owned),
         old: old.map(|old| (if part.is_some() { before } else { old }.share_of(part).0, !old.is_lasting())),
         new: (new.share_of(part).0, !new.is_lasting()),
+        is_of_destroyed: false,
         recovery: None,
         cause: None,
     };
@@ -135,11 +136,25 @@ fn difference(
         let changed = changed.map(|(part, _)| difference(part));
         changed.or_else(|| (more.is_lasting() && !less.is_lasting()).then(|| difference(None)))
     };
+    // A message that comes late and one that never comes are both lost, so one can take the place of the other unseen.
+    let destroys = |more: &Loss, less: &Loss| {
+        let is_more = |it: &&Part| is_notably_more(more.destroyed_of(&it.name), less.destroyed_of(&it.name), 1);
+        let queue = &more.parts.iter().filter(is_more).max_by_key(|part| part.destroyed)?.name;
+        let side = |loss: &Loss| (loss.destroyed_of(queue).0, !loss.is_lasting());
+        Some(Difference {
+            old: old.map(|_| side(before)),
+            new: side(new),
+            is_of_destroyed: true,
+            ..difference(Some(queue))
+        })
+    };
+    // A queue that throws its backlog away is soon rid of it.
     let by_time = |more: &Loss, less: &Loss| {
         let recovery = Some([old?.recovery?, new.recovery?]);
-        lasts_much_longer(more, less).then(|| Difference { recovery, ..difference(None) })
+        let is_longer = lasts_much_longer(more, less) && destroys(less, more).is_none();
+        is_longer.then(|| Difference { recovery, ..difference(None) })
     };
-    let changed = |more, less| greatest(more, less).or_else(|| by_time(more, less));
+    let changed = |more, less| greatest(more, less).or_else(|| destroys(more, less)).or_else(|| by_time(more, less));
     changed(new, before).map(|worse| (true, worse)).or_else(|| Some((false, changed(before, new)?)))
 }
 

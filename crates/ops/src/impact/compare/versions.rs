@@ -28,7 +28,8 @@ impl Versions<'_> {
         let kept = renamed.filter(|part| self.new.standards.0.contains_key(&part.name));
         let added = new.parts.iter().filter(|part| self.is_added(&part.name)).filter_map(|part| {
             let worst = old.parts.iter().filter(|it| it.is_queue == part.is_queue).max_by_key(|it| it.share)?;
-            Some(Part { share: worst.share.min(part.share), sample: worst.sample, ..part.clone() })
+            let (share, destroyed) = (worst.share.min(part.share), worst.destroyed.min(part.destroyed));
+            Some(Part { share, destroyed, sample: worst.sample, ..part.clone() })
         });
         let old = Loss { parts: kept.chain(added).collect(), ..old.clone() };
         if !self.has_other_mix() {
