@@ -163,3 +163,13 @@ fn a_bad_network_behind_a_consumer_comes_before_the_catching_up() {
     let out = place.run(&["run", "s.toml", "--no-files", "--set", "duration=40s"]).out;
     assert!(out.contains("Cause       db had messages lost or delayed"), "{out}");
 }
+
+#[test]
+fn a_consumer_that_fails_comes_before_the_database_that_its_backlog_floods() {
+    let place = system(
+        "fault = [{ at = '1s', for = '4s', errors.who = 'mail' }]\n[config]\nqueues.jobs.consumer = 'mail'\n[config.services]\n\
+         api = { workers = 99, calls = ['db', 'jobs'] }\nmail = { instances = 2, calls = ['db'] }\ndb = { workers = 3, time = '10ms' }",
+    );
+    let out = place.run(&["run", "s.toml", "--no-files"]).out;
+    assert!(out.contains("Cause       mail failed") && out.contains("took longer than"), "{out}");
+}

@@ -206,7 +206,12 @@ fn limits(
     // "At least" without faults and "up to" with them would read as a range in which all is well.
     let is_opposite = first.edge().and_then(Edge::side) != worst.edge().and_then(Edge::side);
     let opposite = first.median().map(|(limit, _)| limit).filter(|_| is_opposite);
-    find_other_edge(&mut worst, &questions[1 + place], opposite.or(fewest));
+    // At that edge another place may cost most.
+    let in_all_places = |value, seed, detail| {
+        let first = attempts[0](value, seed, detail)?;
+        attempts[1..].iter().try_fold(first, |run, attempt| if run.0 { attempt(value, seed, detail) } else { Ok(run) })
+    };
+    find_other_edge(&mut worst, &Question { attempt: &in_all_places, ..without_faults }, opposite.or(fewest));
     // The instances that a loss needs may be too many for a database on any other day.
     if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
         let _ = first.0[0].probe(limit, without_faults.attempt);

@@ -93,7 +93,8 @@ fn add_target(all: &mut Vec<Ranked>, graph: &CallGraph, suspect: &Suspect, count
     }
     // The catching up after a fault may be all that the numbers show of it.
     let is_named = all.iter().any(|it| it.is_target && suspect.is_aimed_at(graph, &it.cause));
-    if let Some(cause) = from_fault(graph, suspect, Effect::Backlog).filter(|_| suspect.breaks_a_bound && !is_named) {
+    let matters = suspect.breaks_a_bound || suspect.is_major;
+    if let Some(cause) = from_fault(graph, suspect, Effect::Backlog).filter(|_| matters && !is_named) {
         add(all, ranked(cause, false));
     }
 }
