@@ -39,6 +39,16 @@ fn an_only_consumer_that_stays_down_gets_a_note() {
 }
 
 #[test]
+fn an_only_instance_behind_a_queue_gets_a_note() {
+    let place = system(
+        "config.queues.jobs.consumer = 'work'\n\
+         config.services = { web.calls = ['jobs'], work = { instances = 2, calls = ['sms'] }, sms = {} }",
+    );
+    let notes = impact(&place, &["--no-files", "--cures", "0"])["notes"].to_string();
+    assert!(notes.contains("There is only one instance of sms, and a queue hides"), "{notes}");
+}
+
+#[test]
 fn a_long_crash_that_reaches_the_limit_of_events_is_no_pass() {
     let place = system(
         "config.queues.jobs = { consumer = 'work', replicated = true }\nconfig.services = { web = { instances = 2, calls = ['jobs'] }, \

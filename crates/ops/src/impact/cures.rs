@@ -37,6 +37,8 @@ pub struct Cure {
     pub(super) enlarged: Vec<(String, usize)>,
     /// For how long the instances of the target sleep before they stop, and after which time they are killed.
     pub(super) shutdown: Option<(Span, Span)>,
+    /// Whether it is tried only after another cure was refused for the harm that it does.
+    pub(super) is_fallback: bool,
 }
 
 /// A setting of a call.
@@ -156,14 +158,15 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
         SEVERAL => ["more instances, and a retry on them", "more instances, and a retry with the present timeout"],
         _ => ["another instance, and a retry on it", "another instance, and a retry with the present timeout"],
     };
-    let with_retry = |(name, retry): (_, Option<Cure>)| {
-        let retry = retry.filter(|_| !more.changes.is_empty() && !has_replica_only)?;
-        Some(Cure { name, changes: [more.changes.clone(), retry.changes].concat(), calls: retry.calls, ..more.clone() })
+    let with_retry = |name, retry: Cure, is_fallback| {
+        let changes = [more.changes.clone(), retry.changes].concat();
+        Cure { name, changes, calls: retry.calls, is_fallback, ..more.clone() }
     };
-    // A service that has other instances has tried its present timeout already.
-    let as_now = as_now.filter(|_| !target.services.iter().any(has_others));
     cures.push(more.clone());
-    cures.extend(names.into_iter().zip([Some(elsewhere), as_now]).filter_map(with_retry));
+    if !more.changes.is_empty() && !has_replica_only {
+        cures.push(with_retry(names[0], elsewhere, false));
+        cures.extend(as_now.map(|retry| with_retry(names[1], retry, true)));
+    }
     cures.extend(combined.into_iter().flatten());
     cures
 }

@@ -60,9 +60,8 @@ fn slow_failovers(subject: &Subject, lasts: Span) -> impl Iterator<Item = Target
 /// The primaries and only instances of the stores for which consumers wait. Their messages are delivered again after a short fault, so
 /// that looks the same with and without a replica.
 fn stores_behind_queues(experiment: &Experiment) -> impl Iterator<Item = Target> {
-    let consumers = experiment.subject.consumers();
-    let awaited = consumers.filter_map(|(_, consumer)| Some(experiment.healthy.graph()?.awaited_by(consumer)));
-    let awaited: OrderedSet<&str> = awaited.flatten().filter(|it| it.kind != Kind::Queue).map(|it| &*it.name).collect();
+    let awaited = experiment.behind_queues().filter(|it| it.kind != Kind::Queue);
+    let awaited: OrderedSet<&str> = awaited.map(|it| &*it.name).collect();
     targets::of(&experiment.subject, false).into_iter().filter(move |target| {
         let (Scope::Instance { of }, [store]) = (target.scope, &target.services[..]) else { return false };
         let has_all_data = store.is_stateful && (store.is_database || of == 1);

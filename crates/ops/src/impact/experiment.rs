@@ -10,7 +10,7 @@ use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outc
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
-use faultlab_report::graph::Effect;
+use faultlab_report::graph::{Effect, Service};
 use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::{RunOptions, RunReport};
 use std::sync::OnceLock;
@@ -201,6 +201,11 @@ impl Experiment {
     pub(super) fn behind(&self, target: &Target) -> Vec<&str> {
         let Some(graph) = self.healthy.graph() else { return Vec::new() };
         target.services.iter().flat_map(|service| graph.awaited_by(&service.name)).map(|it| it.name.as_str()).collect()
+    }
+
+    /// The services and queues for which the consumers of queues wait.
+    pub(super) fn behind_queues(&self) -> impl Iterator<Item = &Service> {
+        self.subject.consumers().filter_map(|(_, consumer)| Some(self.healthy.graph()?.awaited_by(consumer))).flatten()
     }
 
     /// Refuses a system that fails by itself: no failure could be told from that.

@@ -1,7 +1,7 @@
 //! Where a ranking says less than it seems to.
 
 use super::runner::NEIGHBOURS;
-use super::{Loss, Ranking, Row, Scope};
+use super::{Fault, Loss, Ranking, Row, Scope};
 use crate::changes::{get, parsed};
 use crate::what_if::failing_optional_calls;
 use faultlab_core::engine::{Share, Span};
@@ -50,6 +50,15 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let stores = whole.filter(|service| service.is_stateful && !service.is_database && service.running > 1);
     let text = "There is data in {}, and here any instance can answer any request. If one is the primary, add `database = { failover = \"30s\" }`.";
     note(stores.map(|store| store.name.clone()).collect(), text);
+
+    let is_hidden = |row: &&Row| {
+        let is_tried =
+            ranking.events.iter().any(|it| it.worst().0 == Fault::LongCrash && it.target.is_same(&row.target));
+        let is_behind = || experiment.behind_queues().any(|service| service.name == row.target.services[0].name);
+        row.target.scope == Scope::Instance { of: 1 } && !row.is_single_point() && !is_tried && is_behind()
+    };
+    let text = "There is only one instance of {}, and a queue hides its short failure. A longer --for shows what an outage costs.";
+    note(ranking.rows.iter().filter(is_hidden).map(|row| row.target.name.clone()).collect(), text);
 
     let subject = &experiment.subject;
     let text = "Optional calls fail even without a fault, and no row counts that: {}.";

@@ -2,7 +2,7 @@
 
 use super::experiment::Experiment;
 use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
-use super::{Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
+use super::{Cure, Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
 use crate::{Control, Result, changes};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
@@ -62,32 +62,15 @@ impl<'r, 'c> Runner<'r, 'c> {
 
     /// Tries cures for some of `all` rows, and puts the best one first in each.
     pub(super) fn cure(&mut self, experiment: &Experiment, rows: &mut [&mut Row], all: &[Row]) -> Result<()> {
-        let longest = all.iter().flat_map(Row::losses).map(|loss| loss.duration).max().unwrap_or_default();
         for row in rows {
-            let mut candidates = self.against_the_worst(experiment, row)?;
-            self.against_the_others(row, &mut candidates)?;
-            // Among cures that differ by less than is notable, the simpler one stays in front.
-            let cost = |loss: &Loss| (loss.is_lasting(), loss.share().as_ppm() / NOTABLE);
-            candidates.order_by_key(|(tried, _)| {
-                let worst = tried.remains.as_ref().map_or(&tried.loss, |(_, loss)| loss);
-                (!tried.helps, cost(worst), cost(&tried.loss))
-            });
-            // Only the cure that is recommended is worth the runs.
-            for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-                let is_worse =
-                    || system.newly_missed(experiment).or_else(|| system.more_failures(experiment)).is_some();
-                if system.check_health().is_err() || is_worse() || system.collapses_within(longest) {
-                    tried.helps = false;
-                    continue;
-                }
-                if tried.cure.is_harmless() {
-                    break;
-                }
-                tried.harm = self.harm(system, &row.target, &experiment.behind(&row.target), all)?;
-                tried.helps = !tried.harm.as_ref().is_some_and(|harm| harm.outweighs(row.worst().1, &tried.loss));
-                if tried.helps {
-                    break;
-                }
+            let (fault, uncured) = row.worst();
+            let cures = cures::of(experiment, &row.target, fault, uncured);
+            let (fallbacks, usual): (Vec<_>, Vec<_>) = cures.into_iter().partition(|cure| cure.is_fallback);
+            let mut candidates = self.against_the_row(experiment, row, &usual)?;
+            self.choose(experiment, row, &mut candidates, all)?;
+            if !fallbacks.is_empty() && candidates.iter().any(|(tried, _)| !tried.helps && tried.harm.is_some()) {
+                candidates.extend(self.against_the_row(experiment, row, &fallbacks)?);
+                self.choose(experiment, row, &mut candidates, all)?;
             }
             row.cures = candidates.into_iter().map(|(tried, _)| tried).collect();
             row.cures.order_by_key(|tried| !tried.helps);
@@ -95,10 +78,37 @@ impl<'r, 'c> Runner<'r, 'c> {
         Ok(())
     }
 
-    /// Tries the cures of a row against its worst fault. Those that contradict the file's own settings are left out.
-    fn against_the_worst(&mut self, experiment: &Experiment, row: &Row) -> Result<Vec<Candidate>> {
+    /// Puts the best cures first, and refuses them one by one until one does no greater harm elsewhere.
+    fn choose(&mut self, experiment: &Experiment, row: &Row, candidates: &mut [Candidate], all: &[Row]) -> Result<()> {
+        let longest = all.iter().flat_map(Row::losses).map(|loss| loss.duration).max().unwrap_or_default();
+        // Among cures that differ by less than is notable, the simpler one stays in front.
+        let cost = |loss: &Loss| (loss.is_lasting(), loss.share().as_ppm() / NOTABLE);
+        candidates.order_by_key(|(tried, _)| {
+            let worst = tried.remains.as_ref().map_or(&tried.loss, |(_, loss)| loss);
+            (!tried.helps, cost(worst), cost(&tried.loss))
+        });
+        // Only the cure that is recommended is worth the runs.
+        for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
+            let is_worse = || system.newly_missed(experiment).or_else(|| system.more_failures(experiment)).is_some();
+            if system.check_health().is_err() || is_worse() || system.collapses_within(longest) {
+                tried.helps = false;
+                continue;
+            }
+            if tried.cure.is_harmless() {
+                break;
+            }
+            tried.harm = self.harm(system, &row.target, &experiment.behind(&row.target), all)?;
+            tried.helps = !tried.harm.as_ref().is_some_and(|harm| harm.outweighs(row.worst().1, &tried.loss));
+            if tried.helps {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Tries cures against the worst fault of a row, and then the others. Those that contradict the file's own settings are left out.
+    fn against_the_row(&mut self, experiment: &Experiment, row: &Row, cures: &[Cure]) -> Result<Vec<Candidate>> {
         let (fault, uncured) = row.worst();
-        let cures = cures::of(experiment, &row.target, fault, uncured);
         let candidates = self.each(cures.len(), &|number| {
             let mut cure = cures[number].clone();
             let system = experiment.with(&cure.changes).ok()?;
@@ -109,7 +119,9 @@ impl<'r, 'c> Runner<'r, 'c> {
             let helps = is_sound && loss.is_better_than(uncured) && !loss.is_lasting();
             Some((Tried { cure, loss, helps, remains: None, harm: None, target }, system))
         })?;
-        Ok(candidates.into_iter().flatten().collect())
+        let mut candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
+        self.against_the_others(row, &mut candidates)?;
+        Ok(candidates)
     }
 
     /// Tries the cures that help against the other faults of their row.
