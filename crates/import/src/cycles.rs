@@ -8,6 +8,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use std::cmp::Reverse;
+use std::collections::VecDeque;
 
 /// Leaves out the rarest calls of all cycles, and returns the services that make them, each with one that it calls.
 pub(super) fn cut(graph: &mut Graph) -> OrderedSet<(usize, usize)> {
@@ -21,7 +22,9 @@ pub(super) fn cut(graph: &mut Graph) -> OrderedSet<(usize, usize)> {
     let count = row.services.len();
     let group = groups(count, weights.keys());
     let mut inner: Vec<_> = weights.iter().filter(|((from, to), _)| group[*from] == group[*to]).collect();
-    inner.order_by_key(|((from, to), weight)| (Reverse(**weight), *from, *to));
+    // Of two equal calls, the one that leads back towards the clients is left out.
+    let depths = depths(graph, &row);
+    inner.order_by_key(|((from, to), weight)| (Reverse(**weight), depths[*from], *from, *to));
     let mut kept = vec![Vec::new(); count];
     let mut cut = OrderedSet::new();
     for (&(from, to), _) in inner {
@@ -33,6 +36,20 @@ pub(super) fn cut(graph: &mut Graph) -> OrderedSet<(usize, usize)> {
     }
     graph.keep_calls(|from, call| !cut.contains(&(from, row.place(call.to))));
     cut.iter().map(|(from, to)| (row.services[*from], row.services[*to])).collect()
+}
+
+/// How many calls each work is away from clients, on the shortest way.
+fn depths(graph: &Graph, row: &Row) -> Vec<usize> {
+    let works = graph.works();
+    let mut depths = vec![usize::MAX; works.len()];
+    let mut open: VecDeque<(usize, usize)> = graph.asked.keys().map(|target| (row.place(*target), 0)).collect();
+    while let Some((place, depth)) = open.pop_front() {
+        if depths[place] == usize::MAX {
+            depths[place] = depth;
+            open.extend(works[place].stages.iter().flatten().map(|call| (row.place(call.to), depth + 1)));
+        }
+    }
+    depths
 }
 
 /// Works that can reach each other have the same number. All cycles lie within such a group.

@@ -48,6 +48,8 @@ pub(super) struct Service {
     pub(super) name: String,
     /// Its name in the files, which may be none that a scenario allows.
     pub(super) known_as: String,
+    /// Where a recording has seen it, or nothing.
+    pub(super) namespace: String,
     pub(super) operation: Operation,
     /// The kind and the name of what declares it, as in `Deployment/shop`.
     pub(super) origin: Option<String>,

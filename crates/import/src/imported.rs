@@ -19,6 +19,7 @@ const MOST_TRIED: f64 = 60_000.0;
 pub struct Imported {
     /// The text of the scenario.
     pub scenario: String,
+    sources: String,
     graph: Graph,
     sizes: Sizes,
 }
@@ -40,14 +41,19 @@ pub struct Recorded {
 }
 
 impl Imported {
-    pub(super) fn of(graph: Graph, title: &str) -> Self {
+    pub(super) fn of(graph: Graph, title: &str, sources: String) -> Self {
         let sizes = sizing::sizes(&graph);
-        Self { scenario: write::scenario(&graph, &sizes, title), graph, sizes }
+        Self { scenario: write::scenario(&graph, &sizes, title), sources, graph, sizes }
     }
 
     /// How many services there are.
     pub fn services(&self) -> usize {
         self.graph.services.len()
+    }
+
+    /// Which files were read, in words.
+    pub fn sources(&self) -> &str {
+        &self.sources
     }
 
     /// Where the numbers are from, and what was left out. The scenario has the same as comments.

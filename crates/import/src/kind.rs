@@ -58,6 +58,20 @@ impl Kind {
     #[doc(hidden)]
     pub const ALL: [(&'static str, Self); 6] = *Self::NAMED.first_chunk().expect("there are more");
 
+    /// What writes or reads such a file.
+    pub(super) fn product(self) -> &'static str {
+        match self {
+            Self::Otlp => "OpenTelemetry",
+            Self::Jaeger => "Jaeger",
+            Self::Zipkin => "Zipkin",
+            Self::Dependencies => "dependencies",
+            Self::Compose => "Compose",
+            Self::Kubernetes => "Kubernetes",
+            // Their descriptions end in their names.
+            _ => self.in_words().rsplit(' ').next().unwrap_or_default(),
+        }
+    }
+
     /// What such a file is, in a sentence.
     pub(super) fn in_words(self) -> &'static str {
         match self {

@@ -50,6 +50,7 @@ use document::{Harmless, Ledger};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use graph::Graph;
 use kind::Found;
+use std::cell::RefCell;
 
 /// Reads files, and makes one scenario of them.
 ///
@@ -58,6 +59,8 @@ use kind::Found;
 pub struct Importer {
     told: Option<Kind>,
     files: Vec<String>,
+    /// The products whose files these are.
+    products: OrderedSet<&'static str>,
     traces: Option<traces::Recording>,
     metrics: Option<metrics::Metrics>,
     dependencies: Option<dependencies::Links>,
@@ -87,10 +90,12 @@ impl Importer {
     }
 
     fn take(&mut self, file: &str, text: &str) -> Result<(), Refusal> {
-        let (kind, documents) = match kind::find(text, self.told)? {
+        let by_name = |refusal| configured::kind_of_name(file, text).map(Found::Text).ok_or(refusal);
+        let (kind, documents) = match kind::find(text, self.told).or_else(by_name)? {
             Found::Text(kind) => (kind, Vec::new()),
             Found::Yaml(kind, documents) => (kind, documents),
         };
+        self.products.insert(kind.product());
         match kind {
             Kind::Otlp => traces::otlp::read(text, self.traces.get_or_insert_default())?,
             Kind::Jaeger => traces::jaeger::read(text, self.traces.get_or_insert_default())?,
@@ -127,7 +132,8 @@ impl Importer {
         self.first_compose_file.as_deref()
     }
 
-    /// The scenario of all files. `beside` reads a file by its path from the folder of the first compose file.
+    /// The scenario of all files. `beside` reads a file by its path from the folder of the first compose file. For a path that
+    /// ends in `/`, it may return the names of the files in that folder, one in each line.
     ///
     /// # Errors
     /// If there is no service in them.
@@ -144,10 +150,16 @@ impl Importer {
             return Err(Refusal::whole("there is no file", "name one"));
         }
         let files = numbers::list(&self.files);
-        let mut names: Vec<&str> = self.files.iter().filter_map(|file| file.rsplit(['/', '\\']).next()).collect();
+        let mut names: Vec<&str> = self.files.iter().map(|file| name_of(file)).collect();
         names.dedup();
         let title = format!("The services of {}", numbers::list(&names));
         let mut ledger = std::mem::take(&mut self.ledger);
+        let products = numbers::list(&Vec::from_iter(&self.products));
+        let mut sources = format!("{} ({products})", numbers::count(self.files.len() as u64, "file"));
+        let referred = RefCell::new(OrderedSet::new());
+        let remember =
+            |path: &str| referred.borrow_mut().extend((!path.ends_with('/')).then(|| name_of(path).to_owned()));
+        let beside = &|path: &str| beside(path).inspect(|_| remember(path));
         let mut graph = self.graph(beside, &mut ledger).map_err(|refusal| refusal.of(&files))?;
         graph.drop_needless_settings();
         names::keep_from_nodes(&mut graph);
@@ -155,20 +167,23 @@ impl Importer {
         thinning::thin(&mut graph);
         thinning::bound_instances(&mut graph);
         graph.ignored = ledger.ignored();
-        Ok(Imported::of(graph, &title))
+        if !referred.borrow().is_empty() {
+            sources += &format!(", and from {}", numbers::few(&Vec::from_iter(referred.take())));
+        }
+        Ok(Imported::of(graph, &title, sources))
     }
 
     fn graph(self, beside: &dyn Fn(&str) -> Option<String>, ledger: &mut Ledger) -> Result<Graph, Refusal> {
         let mut inventory = Inventory::default();
         if let Some(project) = self.compose {
-            project.declare(beside, &mut inventory)?;
+            project.declare(beside, &mut inventory, ledger)?;
         }
         self.manifests.declare(&mut inventory);
         self.configured.declare(&mut inventory, ledger)?;
         // The sources of calls, the one that tells most first.
         let sources = [
             ("the traces", self.traces.map(traces::graph)),
-            ("the metrics", self.metrics.map(|metrics| metrics.graph())),
+            ("the metrics", self.metrics.map(|metrics| metrics.graph(&inventory.are_apart()))),
             ("the graph of dependencies", self.dependencies.map(|links| links.graph())),
             ("the topology of isotope", self.isotope.map(Ok)),
         ];
@@ -191,6 +206,10 @@ impl Importer {
         inventory.complete(&mut graph);
         Ok(graph)
     }
+}
+
+fn name_of(file: &str) -> &str {
+    file.rsplit(['/', '\\']).next().unwrap_or_default()
 }
 
 /// Leaves out what would close a cycle of calls, and says so.

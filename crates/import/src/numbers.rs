@@ -43,6 +43,14 @@ pub(super) fn list(names: &[impl AsRef<str>]) -> String {
     shown.join(", ") + &end
 }
 
+/// The first of several long names.
+pub(super) fn few(names: &[String]) -> String {
+    match names.split_at_checked(3) {
+        Some((first, rest)) if rest.len() > 1 => format!("{} and {} more", list(first), rest.len()),
+        _ => list(names),
+    }
+}
+
 /// A rate, from the number of events in 1,000 seconds: `1.5/s`.
 pub(super) fn rate(per_thousand_seconds: u64) -> String {
     let number = rounded(per_thousand_seconds.max(1));

@@ -127,6 +127,22 @@ impl Failures {
         Self::named(&conditions.split(',').flat_map(kinds).copied().collect::<Vec<_>>())
     }
 
+    /// The kinds that a `next_upstream` of nginx names.
+    pub(super) fn of_nginx(conditions: &str) -> Option<Vec<&'static str>> {
+        let mut kinds = Vec::new();
+        for condition in conditions.split_whitespace() {
+            match condition {
+                "off" => return Some(Vec::new()),
+                "on" => kinds.push("refused"),
+                "error" => kinds.extend(["refused", "reset"]),
+                "timeout" => kinds.push("timeout"),
+                "invalid_header" | "non_idempotent" => {}
+                status => kinds.extend(Self::of_status(status.strip_prefix("http_")?)),
+            }
+        }
+        Some(kinds)
+    }
+
     fn written(self) -> String {
         let named = FAILURES.iter().zip(self.0).filter(|(_, is_named)| *is_named);
         format!("[{}]", named.map(|(kind, _)| format!("\"{kind}\"")).collect::<Vec<_>>().join(", "))

@@ -73,3 +73,50 @@ fn notes_name_what_is_missing_but_no_value() {
     assert!(notes[0].contains("too little") && notes[0].contains("traces"), "{notes:?}");
     assert!(notes[1].ends_with("PAY_URL of shop, TAX_URL of shop.") && !notes.concat().contains("secret"), "{notes:?}");
 }
+
+#[test]
+fn depends_on_a_proxy_before_a_database_is_a_call() {
+    let haproxy = "listen db\n  mode tcp\n  server one postgres:5432\n";
+    let compose = "services: {shop: {image: a, depends_on: [lb]}, lb: {image: haproxy}, postgres: {image: postgres}}";
+    assert_at(&table_of(&[compose, haproxy]), "config.services.shop.calls", "['lb']");
+}
+
+#[test]
+fn jobs_consoles_and_monitors_are_left_out() {
+    let reporting = "{image: a, depends_on: [admin, redis], environment: ['STATS_URL=http://stats']}";
+    let (table, _) = import(&format!(
+        "a: {reporting}, b: {reporting}, c: {reporting}, redis: {{image: redis}}, admin: {{image: a}}, stats: {{image: a}}, \
+         db-migrate: {{image: a, depends_on: [redis]}}, redis-ui: {{image: a, depends_on: [redis]}}, \
+         shop-admin: {{image: a, depends_on: [a]}}, backup-api: {{image: a}}, seed: {{image: a, ports: [80]}}"
+    ));
+    let services = Vec::from_iter(table["config"]["services"].as_table().unwrap().keys());
+    assert_eq!(services, ["b", "c", "shop-admin", "backup-api", "seed", "a", "redis"]);
+}
+
+#[test]
+fn one_outside_host_may_have_a_database_and_a_cache() {
+    let (table, _) = import("shop: {environment: [DB_HOST=box.example.com, 'CACHE=redis://box.example.com']}");
+    assert_at(&table, "config.services.shop.calls", "['external-database', 'external-redis']");
+}
+
+#[test]
+fn a_cycle_loses_its_guessed_call_or_the_one_that_leads_back() {
+    let calling = |host| format!("{{environment: ['URL=http://{host}']}}");
+    let (table, _) = import(&format!("b: {}, a: {}, web: {}", calling("a"), calling("b"), calling("a")));
+    assert_at(&table, "config.services.a.calls", "['b']");
+    let (table, _) =
+        import(&format!("cart: {{environment: [SHOP_PORT=80]}}, shop: {}, web: {}", calling("cart"), calling("shop")));
+    assert_at(&table, "config.services.shop.calls", "['cart']");
+}
+
+#[test]
+fn the_notes_say_what_each_call_rests_on() {
+    let (_, notes) = import(
+        "web: {environment: [CART_HOST=cart]}, cart: {links: [db]}, cart-redis: {image: redis}, db: {image: mysql}",
+    );
+    assert!(
+        notes[0].starts_with("Calls: 1 from addresses and routes, 1 from the order of starts, 1 guessed"),
+        "{notes:?}"
+    );
+    assert!(notes[2].ends_with("may only order starts: cart calls db."), "{notes:?}");
+}

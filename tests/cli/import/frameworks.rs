@@ -172,3 +172,38 @@ fn links_and_inputs_are_not_calls() {
         assert!(scenario_of(&[("a", writer), ("b", reader)]).contains("shop from kafka"), "{reader}");
     }
 }
+
+#[test]
+fn each_port_of_a_machine_and_each_pool_counts() {
+    let called = |settings: &str| {
+        let table = table_of(&[&format!("{SHOP}{settings}"), "spring.application.name=stock\nserver.port=82"]);
+        let calls = table["config"]["services"]["shop"]["calls"].as_array().unwrap().iter();
+        let size = |call: &toml::Value| call.get("pool").map_or(String::new(), |pool| format!(" {}", pool["size"]));
+        calls
+            .map(|call| format!("{}{}", call.get("to").unwrap_or(call).as_str().unwrap(), size(call)))
+            .collect::<Vec<_>>()
+    };
+    let machine = "spring.datasource.url=jdbc:mysql://dev/a\nspring.redis.host=dev\nremote.url=http://dev:82";
+    assert_eq!(called(machine), ["dev-3306 10", "dev-6379", "stock"]);
+    let pools = "spring.datasource.a.jdbc-url=jdbc:mysql://db/a\nspring.datasource.b.jdbc-url=jdbc:mysql://db/b\n";
+    assert_eq!(called(&format!("{pools}spring.datasource.b.maximum-pool-size=3")), ["db 10", "db 3"]);
+    assert_eq!(called(pools), ["db 20"]);
+}
+
+#[test]
+fn a_list_in_the_environment_replaces_that_of_the_files() {
+    let compose = "services: {shop: {image: a, environment: ['SPRING_CLOUD_GATEWAY_ROUTES_0_URI=http://new']}}";
+    let routes = "spring.cloud.gateway.routes[0].uri=http://a\nspring.cloud.gateway.routes[0].filters[0]=Retry=2\n\
+                  spring.cloud.gateway.routes[1].uri=http://b";
+    let scenario = scenario_of(&[("compose.yml", compose), ("application.properties", &format!("{SHOP}{routes}"))]);
+    assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "[{ to = 'new', timeout = 'none' }]");
+    assert!(scenario.contains("replaces this list"), "{scenario}");
+}
+
+#[test]
+fn the_file_of_a_profile_is_known_by_its_name() {
+    let base = format!("{SHOP}spring.profiles.active=k8s");
+    let profile = "stock-url=stock.shop.svc.cluster.local:80\n\n# remark\nlimit=3";
+    let scenario = scenario_of(&[("application.properties", &base), ("application-k8s.properties", profile)]);
+    assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "['stock-shop-svc-cluster-local']");
+}

@@ -238,3 +238,115 @@ fn a_recorded_gateway_has_the_settings_of_its_route() {
     let table = table_of(&[&text, r#"[{"parent":"gateway","child":"web","callCount":9}]"#]);
     assert_at(&table, "config.services.gateway.calls", "[{ to = 'web', timeout = '4s' }]");
 }
+
+/// The expected values are those of `policy-controller/grpc/src/outbound` in Linkerd's source.
+#[test]
+fn linkerd_follows_the_route_or_else_the_service_that_is_called() {
+    let annotated = |object: String, annotations: &str| {
+        object.replacen("metadata: {", &format!("metadata: {{annotations: {{{annotations}}}, "), 1)
+    };
+    let service = |name: &str, port: &str, annotations: &str| {
+        annotated(object("Service", name, &format!("selector: {{app: {name}}}, ports: [{{{port}}}]")), annotations)
+    };
+    let timed = service("stock", "port: 80", "timeout.linkerd.io/request: 1s");
+    let retrying = |name| service(name, "port: 80", "retry.linkerd.io/http: '500', retry.linkerd.io/limit: '3'");
+    let route = |rules, annotations| annotated(http_route("kind: Service, name: stock", rules), annotations);
+    let profile = |spec| object("ServiceProfile", "stock.default.svc.cluster.local", spec);
+    let split = "dstOverrides: [{authority: 'stock.default.svc.cluster.local:80', weight: 900m}, \
+                 {authority: next.default.svc.cluster.local, weight: 100m}]";
+    let one_second = "[{ to = 'stock', timeout = '1s', total_timeout = '1s' }]";
+    let three_retries = "[{ to = 'stock', retries = 3, retry_on = ['error'], \
+        backoff = { first = '25ms', most = '250ms', jitter = true }, \
+        budget = { share = '100%', least = '1000000/s', burst = 10000000 } }]";
+    let cases = [
+        (retrying("stock"), three_retries),
+        (retrying("stock") + &route("", "retry.linkerd.io/limit: '2'"), "['stock']"),
+        (retrying("next") + &timed + &route("{backendRefs: [{name: next}]}", ""), &one_second.replace("stock", "next")),
+        (route("{timeouts: {request: 5s, backendRequest: 9ms}}", "timeout.linkerd.io/request: 1s"), one_second),
+        (timed.clone() + &route("{timeouts: {request: 0s}}", ""), one_second),
+        (timed.clone() + &profile("retryBudget: {retryRatio: 0.1}"), one_second),
+        (timed.replace("port: 80", "port: 80, appProtocol: grpc"), "['stock']"),
+        (service("stock", "port: 80", "retry.linkerd.io/grpc: unavailable"), "['stock']"),
+        (profile("routes: [{condition: {pathRegex: .*}}, {condition: {pathRegex: .*}, timeout: 1s}]"), "['stock']"),
+        (profile(split), "[{ one_of = { stock = 90, next = 10 } }]"),
+    ];
+    for (rules, calls) in cases {
+        assert_at(&table_of(&[&shop(&rules)]), "config.services.web.calls", calls);
+    }
+}
+
+#[test]
+fn an_autoscaler_counts_the_requests_of_sidecars_and_of_the_whole_pod() {
+    let autoscaler = object("HorizontalPodAutoscaler", "web", "scaleTargetRef: {name: web}, maxReplicas: 9");
+    let sidecar = "initContainers: [{name: istio-proxy, restartPolicy: Always, resources: {requests: {cpu: 100m}}}]";
+    for (pod, target) in [(sidecar, "'24%'"), ("resources: {requests: {cpu: 500m}}", "'40%'")] {
+        let web = workload("web", "resources: {requests: {cpu: 200m}, limits: {cpu: 1}}");
+        let text = web.replace("containers:", &format!("{pod}, containers:")) + &autoscaler;
+        assert_at(&table_of(&[&text]), "config.services.web.scale.target", target);
+    }
+}
+
+#[test]
+fn knative_starts_pods_at_its_target_and_does_not_limit_them_to_it() {
+    let pod = "metadata: {annotations: {autoscaling.knative.dev/target: '10'}}, spec: {containers: [{image: a}]}";
+    let text = object("Service", "web", &format!("template: {{{pod}}}")).replace("v1", "serving.knative.dev/v1");
+    assert_at(&table_of(&[&text]), "config.services.web.scale.target", "'7%'");
+    assert_at(&table_of(&[&text]), "config.services.web.workers", "100");
+}
+
+#[test]
+fn ingress_nginx_tries_three_times() {
+    let ingress = object("Ingress", "it", "ingressClassName: nginx, defaultBackend: {service: {name: web}}");
+    let call = "{ timeout = '60s', retries = 2, retry_on = ['refused', 'reset', 'timeout'] }";
+    assert_at(&table_of(&[&shop(&ingress)]), "workload.call", call);
+}
+
+/// Calls of `stock` as Istio counts them, each with the namespace and the workload of its end.
+fn series(ends: &[(&str, &str, u32)]) -> String {
+    let line = |(namespace, workload, count): &(&str, &str, u32)| {
+        format!(
+            "istio_requests_total{{source_app=\"web\",destination_app=\"stock\",destination_service=\"stock\",\
+             destination_workload_namespace=\"{namespace}\",destination_workload=\"{workload}\"}} {count}\n"
+        )
+    };
+    ends.iter().map(line).collect::<String>() + "istio_requests_total{destination_app=\"web\"} 100\n"
+}
+
+#[test]
+fn recorded_versions_stay_apart_if_a_route_gives_each_its_share() {
+    let version = |name: &str| {
+        let pod =
+            format!("metadata: {{labels: {{app: stock, version: {name}}}}}, spec: {{containers: [{{image: a}}]}}");
+        object("Deployment", &format!("stock-{name}"), &format!("template: {{{pod}}}"))
+    };
+    let pods = version("v1") + &version("v2") + &object("Service", "stock", "selector: {app: stock}");
+    let route = virtual_service("{route: [{destination: {host: stock, subset: v1}, weight: 1}]}");
+    let recorded = series(&[("default", "stock-v1", 90), ("default", "stock-v2", 10)]);
+    let apart = table_of(&[&(pods.clone() + &route), &recorded]);
+    assert_at(&apart, "config.services.web.calls", "[{ one_of = { stock-v1 = 90, stock-v2 = 10 } }]");
+    assert_at(&table_of(&[&pods, &recorded]), "config.services.stock.instances", "2");
+}
+
+#[test]
+fn series_say_in_which_namespace_a_service_runs() {
+    let within = |home: &str| shop("").replace("metadata: {name", &format!("metadata: {{namespace: {home}, name"));
+    let manifests = within("dev") + &within("prod").replace("replicas: 2", "replicas: 8");
+    assert_at(&table_of(&[&manifests, &series(&[("dev", "stock", 9)])]), "config.services.stock.instances", "2");
+    let both = table_of(&[&manifests, &series(&[("dev", "stock", 9), ("prod", "stock", 9)])]);
+    assert_at(&both, "config.services.stock-dev.instances", "2");
+    assert_at(&both, "config.services.stock-prod.instances", "8");
+}
+
+#[test]
+fn a_pod_with_dapr_calls_the_stores_that_are_scoped_to_it() {
+    let component = |name: &str, scope: &str| {
+        let spec = format!(
+            "type: state.redis, metadata: [{{name: redisHost, value: '{name}:6379'}}]}}, scopes: [{scope}], x: {{"
+        );
+        object("Component", name, &spec)
+    };
+    let annotated = "annotations: {dapr.io/enabled: 'true', dapr.io/app-id: it}, labels: {app: web";
+    let text =
+        workload("web", "").replace("labels: {app: web", annotated) + &component("a", "it") + &component("b", "other");
+    assert_at(&table_of(&[&text]), "config.services.web.calls", "['a']");
+}

@@ -239,3 +239,44 @@ fn what_cannot_be_imported_is_named_with_a_cure() {
         assert!(before.contains(message) && after.contains(help), "{said}");
     }
 }
+
+#[test]
+fn a_compose_file_brings_what_it_includes_extends_and_mounts() {
+    let place = Place::new();
+    let services = "edge: {image: nginx, volumes: ['../site:/etc/nginx/conf.d']}, inner: {image: nginx, configs: [routes]}, \
+                    shop: {extends: {file: base.yml, service: base}}";
+    let configs = "routes: {content: 'server { location / { proxy_pass http://shop; } }'}";
+    place.write(
+        "deploy/compose.yml",
+        format!("include: [data/stores.yml]\nservices: {{{services}}}\nconfigs: {{{configs}}}"),
+    );
+    place.write("deploy/base.yml", "services: {base: {image: a, scale: 3, environment: [STOCK_HOST=stock]}}");
+    place.write(
+        "deploy/data/stores.yml",
+        "include: [../compose.yml]\nservices: {db: {image: mysql}, stock: {env_file: own.env}}",
+    );
+    place.write("deploy/data/own.env", "DB_HOST=db");
+    place.write("site/default.conf", "server { location / { proxy_pass http://inner; } }");
+    let ran = place.run(&["import", "deploy/compose.yml", "--no-check"]).exits(code::PASSED);
+    let table = ran.out.parse().unwrap();
+    assert_at(&table, "config.services.edge.calls", "[{ to = 'inner', timeout = '60s' }]");
+    assert_at(&table, "config.services.inner.calls", "[{ to = 'shop', timeout = '60s' }]");
+    assert_at(&table, "config.services.shop.instances", "3");
+    assert_at(&table, "config.services.stock.calls", "['db']");
+    assert!(
+        ran.err.starts_with("Imported    5 services from 1 file (Compose), and from base.yml, default.conf"),
+        "{}",
+        ran.err
+    );
+}
+
+#[test]
+fn the_file_of_a_proxy_joins_the_container_of_its_folder() {
+    let place = Place::new();
+    place.write("compose.yml", "services: {web: {build: ./pages}, admin: {image: a}, a: {image: a}, b: {image: a}}");
+    place.write("pages/nginx.conf", "server { location / { proxy_pass http://a; } }");
+    place.write("admin/conf/nginx.conf", "server { location / { proxy_pass http://b; } }");
+    let table = place.run(&["import", ".", "--no-check"]).exits(code::PASSED).out.parse().unwrap();
+    assert_at(&table, "config.services.web.calls", "[{ to = 'a', timeout = '60s' }]");
+    assert_at(&table, "config.services.admin.calls", "[{ to = 'b', timeout = '60s' }]");
+}

@@ -11,7 +11,7 @@ use std::{fs, io};
 
 /// The ends of the names of files that are read from a folder.
 const DATA: [&str; 7] = [".yaml", ".yml", ".json", ".jsonl", ".prom", ".gz", ".zst"];
-const SETTINGS: [&str; 3] = [".conf", ".cfg", ".conf.template"];
+const SETTINGS: [&str; 4] = [".conf", ".cfg", ".conf.template", ".properties"];
 
 /// Folders with the files of other projects, of builds and of tests.
 const FOREIGN: [&str; 4] = ["node_modules", "vendor", "target", "src/test"];
@@ -44,9 +44,10 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>, skipped: &mut Vec<PathBuf>) 
                 true => skipped.push(path),
                 false => collect(&path, found, skipped)?,
             }
-        } else if path.is_file() && is_settings(&name) {
+        } else if path.is_file() && SETTINGS.iter().any(|end| name.ends_with(end)) {
             // Any program may have such a file, in any encoding. That must not end the import.
             match bytes::text(&path, HELP) {
+                Ok(text) if is_other_properties(&name, &text) => {}
                 Ok(_) => found.push(path),
                 Err(_) => skipped.push(path),
             }
@@ -57,7 +58,8 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>, skipped: &mut Vec<PathBuf>) 
     Ok(())
 }
 
-fn is_settings(name: &str) -> bool {
+/// Most such files hold the messages or the build of a program. Those of a config server are named after services.
+fn is_other_properties(name: &str, text: &str) -> bool {
     let is_of_spring = name.starts_with("application") || name.starts_with("bootstrap");
-    is_of_spring && name.ends_with(".properties") || SETTINGS.iter().any(|end| name.ends_with(end))
+    name.ends_with(".properties") && !is_of_spring && faultlab_import::recognised(text).is_none()
 }

@@ -86,14 +86,16 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         Some(place) => files::write(place, scenario)?,
         None => output::data(scenario)?,
     }
-    output::note((report::notes(&import) + &sources.report()).trim_end());
+    output::note((report::summary(&import.imported) + &report::notes(&import) + &sources.report()).trim_end());
     // The trials are those of the files alone, so they would say nothing about this scenario.
     if let Some(corrected) = corrected {
         output::note(report::corrections(&corrected).trim_end());
         return Ok(Exit::Passed);
     }
-    let verification = (!arguments.no_check).then(|| import::verify(catalogue::all(), &import.imported, &mut control));
-    output::note(report::checks(&import.imported, verification.transpose()?.as_ref()).trim_end());
+    if !arguments.no_check {
+        let verification = import::verify(catalogue::all(), &import.imported, &mut control)?;
+        output::note(report::checks(&import.imported, &verification).trim_end());
+    }
     Ok(Exit::Passed)
 }
 
@@ -104,9 +106,16 @@ pub(super) fn options() -> import::Options<'static> {
     options
 }
 
-/// The text of a file that a compose file needs; none if there is no such file.
+/// The text of a file that a compose file needs, or the names in a folder; none if it is not there.
 fn beside(compose: &str, name: &str) -> Option<String> {
     // What comes from a pipe has no folder.
     let path = Path::new(compose).parent().filter(|_| compose != STDIN)?.join(name);
+    if name.ends_with('/') {
+        files::permit(&path).ok()?;
+        let entries = std::fs::read_dir(path).ok()?.flatten();
+        let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        names.sort();
+        return Some(names.join("\n"));
+    }
     if path.is_file() { bytes::text(&path, HELP).ok() } else { None }
 }

@@ -4,73 +4,81 @@ use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{DOUBTFUL, styled};
 use faultlab_core::engine::Span;
-use faultlab_import::{Ignored, Imported};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_import::{Ignored, Imported, Refusal};
 use faultlab_ops::import::{Comparison, Effect, Import, Measure, Trials, Verification};
 use std::fmt::Write as _;
 
 /// With fewer recorded requests, the p99 is that of a single one.
 const FEW: u64 = 100;
 
-/// How many notes and skipped files are shown. The scenario has all notes.
+/// How many notes, and how many ignored fields with their reasons, are shown. The scenario has them all.
 const NOTES: usize = 12;
-const SKIPPED: usize = 5;
-
-/// How many ignored fields are shown with their reasons, and how many others by name. The scenario has them all.
 const EXPLAINED: usize = 3;
-const NAMED: usize = 8;
 
-/// What was read, and what was not.
-pub(crate) fn notes(Import { imported, skipped, .. }: &Import) -> String {
-    let notes = imported.notes();
-    let mut noted: Vec<String> = notes.iter().take(NOTES).map(|note| wrapped(note, FACT)).collect();
-    noted.extend((notes.len() > NOTES).then(|| format!("The scenario has {} more as comments.", notes.len() - NOTES)));
-    let mut refused: Vec<String> = skipped.iter().take(SKIPPED).map(|file| wrapped(&file.to_string(), FACT)).collect();
-    refused.extend((skipped.len() > SKIPPED).then(|| format!("and {} more", skipped.len() - SKIPPED)));
-    let between = format!("\n{FACT}");
+/// How many fields or files a line names.
+const NAMED: usize = 4;
+
+/// What was read, guessed and ignored, in at most ten lines of a wide terminal.
+pub(crate) fn summary(imported: &Imported) -> String {
+    let read = format!("{} from {}.", count(imported.services() as u64, "service"), imported.sources());
+    // The first note says where the calls and the times are from.
+    let basis = imported.notes().into_iter().next();
+    let assumed: Vec<String> = imported.guesses().into_iter().map(|guess| format!("{};", guess.assumed)).collect();
+    let guessed = assumed.join(" ").strip_suffix(';').map(|all| format!("{all}."));
+    let names = few(imported.ignored().iter().map(Ignored::name).collect());
+    let ignored = (!names.is_empty()).then(|| format!("{names}. The end of the scenario has their files and lines."));
     [
-        fact("Imported", &count(imported.services() as u64, "service")),
-        fact("Notes", &noted.join(&between)),
-        fact("Ignored", &ignored(imported.ignored()).join(&between)),
-        fact("Skipped", &refused.join(&between)),
+        fact("Imported", &lines([read].into_iter().chain(basis))),
+        fact("Guessed", &lines(guessed)),
+        fact("Ignored", &lines(ignored)),
     ]
     .concat()
 }
 
-/// The fields that the scenario does not follow, in a few sentences.
-fn ignored(fields: &[Ignored]) -> Vec<String> {
-    let explained = fields.iter().take(EXPLAINED).map_while(|field| {
+/// What the reader should check, and which files were skipped.
+pub(crate) fn notes(Import { imported, skipped, .. }: &Import) -> String {
+    let mut notes: Vec<String> = imported.notes().into_iter().skip(1).collect();
+    if notes.len() > NOTES {
+        let more = notes.split_off(NOTES).len();
+        notes.push(format!("The scenario has {more} more as comments."));
+    }
+    let explained = imported.ignored().iter().take(EXPLAINED).map_while(|field| {
         let (file, line) = field.places.first()?;
         let more = if field.places.len() > 1 { format!(" and {} more", field.places.len() - 1) } else { String::new() };
         Some(format!("{} at {file}:{line}{more}: {}.", field.name(), field.reason?))
     });
-    let mut sentences: Vec<String> = explained.collect();
-    let others = &fields[sentences.len()..];
-    if !others.is_empty() {
-        let names: Vec<String> = others.iter().take(NAMED).map(Ignored::name).collect();
-        let more = if others.len() > NAMED { format!(" and {} more", others.len() - NAMED) } else { String::new() };
-        sentences.push(format!("{}{more}. The end of the scenario has their files and lines.", names.join(", ")));
+    let mut files: OrderedMap<&str, Vec<String>> = OrderedMap::new();
+    for Refusal { file, line, message, .. } in skipped {
+        let place = if *line > 0 { format!("{file}:{line}") } else { file.clone() };
+        files.entry(message).or_default().push(place);
     }
-    sentences.iter().map(|sentence| wrapped(sentence, FACT)).collect()
+    let refused = files.into_iter().map(|(message, files)| format!("{}: {message}", few(files)));
+    fact("Notes", &lines(notes.into_iter().chain(explained))) + &fact("Skipped", &lines(refused))
 }
 
-/// What was guessed and, if the scenario was verified, how well it fits.
-pub(crate) fn checks(imported: &Imported, verification: Option<&Verification>) -> String {
-    let Some(Verification { trials, comparison, .. }) = verification else { return guesses(imported, "") };
-    let guessed = match trials {
+/// Each sentence begins a line.
+fn lines(sentences: impl IntoIterator<Item = String>) -> String {
+    sentences.into_iter().map(|sentence| wrapped(&sentence, FACT)).collect::<Vec<_>>().join(&format!("\n{FACT}"))
+}
+
+fn few(mut names: Vec<String>) -> String {
+    let more = names.split_off(names.len().min(NAMED)).len();
+    names.join(", ") + &if more > 0 { format!(" and {more} more") } else { String::new() }
+}
+
+/// How much the guesses matter, and how well the scenario fits.
+pub(crate) fn checks(imported: &Imported, Verification { trials, comparison, .. }: &Verification) -> String {
+    let tried = match trials {
         Some(trials) => tried(imported, trials),
-        None => guesses(imported, " At this load it takes too long to try which of them matters."),
+        None => fact("Not tried", "At this load it takes too long to try which of the guesses matters."),
     };
     let checked = match comparison {
         Some(comparison) => compared(comparison),
         None if imported.recorded().is_none() => String::new(),
         None => fact("Not checked", "At this load it takes too long to compare the scenario with the recording."),
     };
-    guessed + &checked
-}
-
-fn guesses(imported: &Imported, remark: &str) -> String {
-    let assumed: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
-    fact("Guessed", &wrapped(&format!("{}.{remark}", assumed.join("; ")), FACT))
+    tried + &checked
 }
 
 /// How much each guess changes what happens when a service is slow.
@@ -91,7 +99,7 @@ fn tried(imported: &Imported, trials: &Trials) -> String {
         }
         None => "None of these changes the answer by itself.".to_owned(),
     };
-    fact("Guessed", &format!("{table}\n{FACT}{}", wrapped(&sentence, FACT)))
+    fact("Tried", &format!("{table}\n{FACT}{}", wrapped(&sentence, FACT)))
 }
 
 /// What was recorded beside what the scenario does.

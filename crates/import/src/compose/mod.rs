@@ -1,125 +1,94 @@
 //! Compose files of Docker: which services there are, what starts before what, and their settings, some of them in files beside it.
 
+mod beside;
 mod service;
 mod variables;
 
 use super::Refusal;
-use super::declared::{self, Component, Inventory, Mounted, SharedSettings};
+use super::declared::{Component, Inventory};
 use super::document::{Harmless, Ledger, Node};
 use super::numbers::list;
+use beside::{Beside, direct, folder_of};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use service::{Declared, last_of_each};
+use service::Declared;
 use std::rc::Rc;
 use variables::Variables;
+
+const HARMLESS: Harmless = Harmless(include_str!("harmless.txt"));
 
 /// The services of one or more files.
 #[derive(Debug, Default)]
 pub(super) struct Project {
     services: Vec<Declared>,
-    /// The folder of the first file, with its last separator. All paths begin there.
+    /// The folder of the first file. All paths begin there.
     folder: Option<String>,
+    files: OrderedSet<String>,
     /// The files that change a service of an earlier one.
     overriding: Vec<String>,
-    /// Files that are included or extended, and that were not given.
+    /// The paths that are yet to be included, each after the folder in which it begins.
+    included: Vec<(String, String)>,
+    /// Files that are included or extended, and that could not be read.
     elsewhere: OrderedSet<String>,
+    /// The entries of `configs` by their names, each after its file.
+    configs: OrderedMap<String, (String, Rc<Node>)>,
     variables: Rc<Variables>,
 }
 
 impl Project {
     /// Adds a file. What it says about a service counts more than what earlier files say.
     pub(super) fn add(&mut self, file: &str, root: &Rc<Node>, ledger: &mut Ledger) {
-        self.folder.get_or_insert_with(|| file.trim_end_matches(|letter| !matches!(letter, '/' | '\\')).to_owned());
-        let services = root.get("services").unwrap_or(root);
-        for (name, node) in
-            services.entries().iter().filter(|(name, node)| !name.starts_with("x-") && !node.entries().is_empty())
+        self.folder.get_or_insert_with(|| folder_of(file).to_owned());
+        self.files.insert(direct(file));
+        self.add_services(file, root, None, ledger);
+    }
+
+    /// `included_in` is the folder of an included file. Its paths begin there.
+    fn add_services(&mut self, file: &str, root: &Rc<Node>, included_in: Option<&str>, ledger: &mut Ledger) {
+        let folder = included_in.unwrap_or_default();
+        // The first version of the format has no `services`, and no `include` or `configs` either.
+        let is_first_version = ["services", "include", "configs"].iter().all(|key| root.get(key).is_none());
+        let services = root.get("services").or(is_first_version.then_some(root)).map_or(&[][..], |all| all.entries());
+        for (name, node) in services.iter().filter(|(name, node)| !name.starts_with("x-") && !node.entries().is_empty())
         {
-            ledger.add(file, "Compose", node, Harmless(include_str!("harmless.txt")));
+            ledger.add(file, "Compose", node, HARMLESS);
             match self.services.iter_mut().find(|service| *service.name == **name) {
+                Some(service) if included_in.is_some() => service.parts.push(Rc::clone(node)),
                 Some(service) => {
                     service.parts.insert(0, Rc::clone(node));
                     self.overriding.push(file.to_owned());
                 }
                 None => self.services.push(Declared {
                     name: name.to_string(),
+                    folder: folder.to_owned(),
                     parts: vec![Rc::clone(node)],
                     ..Declared::default()
                 }),
             }
         }
-        let reset = services.entries().iter().filter(|(_, node)| node.replaces && node.is_nothing());
+        let reset = services.iter().filter(|(_, node)| node.replaces && node.is_nothing());
         reset.for_each(|(name, _)| self.services.retain(|service| *service.name != **name));
-        for include in root.get("include").into_iter().flat_map(|include| include.items()) {
+        for (name, config) in root.at("configs").map_or(&[][..], Node::entries) {
+            self.configs.insert(name.to_string(), (file.to_owned(), Rc::clone(config)));
+        }
+        for include in root.items_at("include") {
             let paths = include.get("path").unwrap_or(include);
             let paths = std::iter::once(paths).chain(paths.items()).filter_map(|path| path.text());
-            self.elsewhere.extend(paths.map(str::to_owned));
+            self.included.extend(paths.map(|path| (folder.to_owned(), path.to_owned())));
         }
-    }
-
-    /// Follows `extends` within the files that were given.
-    fn extend(&mut self) {
-        // Each round follows one step of a chain.
-        for _ in 0..8 {
-            let before = self.services.clone();
-            for service in &mut self.services {
-                let Some(extends) = service.parts.last().and_then(|part| part.get("extends")) else { continue };
-                let name = extends.text().or_else(|| extends.get("service")?.text()).unwrap_or_default();
-                match before.iter().find(|other| other.name == name && other.name != service.name) {
-                    Some(base) => service.parts.push(Rc::clone(&base.parts[0])),
-                    None => self.elsewhere.extend(extends.get("file").and_then(|file| file.text()).map(str::to_owned)),
-                }
-            }
-        }
-    }
-
-    /// Reads what lies beside the files: `.env`, and the files that `env_file` names. Returns the names of those that are missing.
-    fn read_settings(&mut self, beside: &dyn Fn(&str) -> Option<String>) -> Vec<String> {
-        let variables = Rc::new(Variables::read(&beside(".env").unwrap_or_default()));
-        let mut missing = OrderedSet::new();
-        let mut read: OrderedMap<String, Option<Rc<SharedSettings>>> = OrderedMap::new();
-        let mut mounts = OrderedMap::new();
-        for service in &mut self.services {
-            service.variables = Rc::clone(&variables);
-            for (path, is_needed) in service.env_files() {
-                let settings = || {
-                    beside(&path).map(|text| {
-                        Rc::new(SharedSettings {
-                            name: path.clone(),
-                            settings: last_of_each(variables.settings(&text)),
-                        })
-                    })
-                };
-                match read.entry(path.clone()).or_insert_with(settings) {
-                    Some(settings) => service.files.push(Rc::clone(settings)),
-                    None => missing.extend(is_needed.then_some(path)),
-                }
-            }
-            for path in service.mounted_paths() {
-                let mount = || {
-                    let text = beside(&path)?;
-                    let lines = SharedSettings { name: path.clone(), settings: declared::lines(&text).collect() };
-                    let file =
-                        format!("{}{}", self.folder.as_deref().unwrap_or_default(), path.trim_start_matches("./"));
-                    Some((Rc::new(lines), Mounted { file, lines_before: 0, text: text.into() }))
-                };
-                if let Some((lines, file)) = mounts.entry(path.clone()).or_insert_with(mount).clone() {
-                    service.files.push(lines);
-                    service.mounted.push(file);
-                }
-            }
-        }
-        self.variables = variables;
-        missing.into_iter().collect()
     }
 
     /// Adds the services to an inventory.
     pub(super) fn declare(
         mut self,
-        beside: &dyn Fn(&str) -> Option<String>,
+        beside: Beside,
         inventory: &mut Inventory,
+        ledger: &mut Ledger,
     ) -> Result<(), Refusal> {
-        self.extend();
-        let missing = list(&self.read_settings(beside));
-        let elsewhere = self.elsewhere.iter().map(|path| self.variables.fill(path)).collect::<Vec<_>>().join(", ");
+        self.variables = Rc::new(Variables::read(&beside(".env").unwrap_or_default()));
+        self.include(beside, ledger);
+        self.extend(beside, ledger);
+        let missing = list(&Vec::from_iter(self.read_settings(beside)));
+        let elsewhere = list(&Vec::from_iter(&self.elsewhere));
         if self.services.is_empty() {
             let (message, help) = match elsewhere.is_empty() {
                 true => ("the file has no service".to_owned(), "add one below `services:`".to_owned()),

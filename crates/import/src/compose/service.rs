@@ -1,5 +1,6 @@
 //! One service of a compose file.
 
+use super::beside::{direct, folder_of};
 use super::variables::Variables;
 use crate::configured::report_tuning;
 use crate::declared::{Component, Mounted, Settings, SharedSettings};
@@ -9,13 +10,20 @@ use crate::operation::Operation;
 use faultlab_core::engine::ordered::OrderedSet;
 use std::rc::Rc;
 
-/// The ends of the names of mounted files that are searched for addresses.
-const CONFIGURATION: [&str; 8] = [".conf", ".cfg", ".template", "Caddyfile", ".yaml", ".yml", ".toml", ".properties"];
+/// A volume, or an entry of `configs`.
+pub(super) struct Mount {
+    pub(super) source: String,
+    /// Its path in the container.
+    pub(super) target: String,
+    pub(super) is_config: bool,
+}
 
 /// A service with all that says something about it: the last file first, then what it extends.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Declared {
     pub(super) name: String,
+    /// Where its paths begin, from the folder of the first file.
+    pub(super) folder: String,
     pub(super) parts: Vec<Rc<Node>>,
     pub(super) variables: Rc<Variables>,
     /// The settings of the files that `env_file` names, and the lines of the configuration that it mounts.
@@ -94,28 +102,31 @@ impl Declared {
         enabled.map_or(has(".rule"), |(_, value)| value == "true")
     }
 
-    /// The files of configuration that it mounts, such as `nginx.conf`.
-    pub(super) fn mounted_paths(&self) -> Vec<String> {
+    /// Of several with one target, the last counts.
+    pub(super) fn mounts(&self) -> Vec<Mount> {
         let mut mounts = Vec::new();
-        for volume in self.all("volumes").rev().flat_map(Node::items) {
-            let parts = [volume.text(), volume.text_at("source"), volume.text_at("target")];
-            let text = self.variables.fill(&parts.into_iter().flatten().collect::<Vec<_>>().join(":"));
-            if let [source, target, ..] = *text.split(':').collect::<Vec<_>>() {
-                let is_of_proxy =
-                    ["/etc/nginx", "/etc/envoy", "etc/haproxy"].iter().any(|folder| target.contains(folder));
-                let is_folder = ["nginx", "conf.d", "templates", "sites-enabled", "envoy", "haproxy"]
-                    .iter()
-                    .any(|end| target.trim_end_matches('/').ends_with(end));
-                if is_of_proxy && is_folder {
-                    volume.ignore("a mounted folder is read only if you import its files too");
-                }
-                mounts.push((target.to_owned(), source.to_owned()));
+        for key in ["volumes", "configs"] {
+            let mut sources = Vec::new();
+            for mount in self.all(key).rev().flat_map(Node::items) {
+                let parts = [mount.text(), mount.text_at("source"), mount.text_at("target")];
+                let text = parts.into_iter().flatten().collect::<Vec<_>>().join(":");
+                let text = self.variables.fill(&text.replace("${PWD}", ".").replace("$PWD", "."));
+                let mut parts = text.split(':').map(str::to_owned);
+                let source = parts.next().unwrap_or_default();
+                sources.push((parts.next().unwrap_or_else(|| source.clone()), source));
             }
+            let mount = |(target, source)| Mount { source, target, is_config: key == "configs" };
+            mounts.extend(last_of_each(sources).into_iter().map(mount));
         }
-        let paths = last_of_each(mounts).into_iter().map(|(_, source)| source);
-        let is_configuration = |path: &String| CONFIGURATION.iter().any(|end| path.ends_with(end));
-        // What lies elsewhere belongs to the machine, and not to the project.
-        paths.filter(|path| path.starts_with("./") && !path.contains("..")).filter(is_configuration).collect()
+        mounts
+    }
+
+    /// The innermost folder of what it is built from.
+    fn built_from(&self) -> Option<String> {
+        let build = self.all("build").next()?;
+        let dockerfile = build.text_at("dockerfile").map_or("", folder_of);
+        let folder = direct(&format!("{}/{dockerfile}", build.text().or(build.text_at("context")).unwrap_or(".")));
+        folder.rsplit('/').next().map(str::to_owned)
     }
 
     /// The other names under which it is reached.
@@ -151,6 +162,7 @@ impl Declared {
             aliases: self.aliases(),
             image: self.text("image").unwrap_or_default(),
             is_built: self.all("build").next().is_some(),
+            built_from: self.built_from().unwrap_or_default(),
             listens: self.listens(),
             instances: replicas.and_then(|node| node.parsed(|text| self.variables.fill(text).trim().parse().ok())),
             operation: Operation { millicores, ..Operation::default() },

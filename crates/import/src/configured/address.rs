@@ -6,13 +6,25 @@ use crate::policy::Policy;
 pub(super) const UNKNOWN_HOST: &str = "its variable was not substituted, so its server is a guess";
 
 /// The ports that stores have unless one machine runs several of a kind.
-const USUAL_PORTS: [u16; 9] = [1433, 1521, 3306, 5432, 5672, 6379, 9092, 9200, 27017];
+const USUAL_PORTS: [(&str, u16); 11] = [
+    ("mssql", 1433),
+    ("oracle", 1521),
+    ("mysql", 3306),
+    ("mariadb", 3306),
+    ("postgres", 5432),
+    ("rabbitmq", 5672),
+    ("redis", 6379),
+    ("minio", 9000),
+    ("kafka", 9092),
+    ("elasticsearch", 9200),
+    ("mongodb", 27017),
+];
 
 /// The first server in `db:5432`, `mongodb://user:secret@a,b/shop` or `user:secret@tcp(db:3306)/shop`.
 #[derive(Clone, Copy)]
 pub(crate) struct Address<'t> {
     pub(crate) host: &'t str,
-    pub(super) port: Option<u16>,
+    pub(crate) port: Option<u16>,
 }
 
 impl<'t> Address<'t> {
@@ -38,17 +50,25 @@ impl<'t> Address<'t> {
     pub(super) fn service(self, name: &str) -> Backend {
         let name = if self.is_named() { self.host } else { name };
         let host = self.port.filter(|_| !self.is_named()).map_or_else(|| name.to_owned(), port_alias);
-        Backend { host, name: name.to_owned(), ..Backend::default() }
+        Backend { host, port: self.port, name: name.to_owned(), ..Backend::default() }
     }
 
     /// The store here. Without a host name it has that of its product.
-    pub(super) fn store(self, product: &str, policy: Policy) -> Backend {
+    pub(crate) fn store(self, product: &str, policy: Policy) -> Backend {
         let name = match self.port {
             _ if self.is_named() => self.host.to_owned(),
-            Some(port) if !USUAL_PORTS.contains(&port) => format!("{product}-{port}"),
+            Some(port) if USUAL_PORTS.iter().all(|(_, usual)| *usual != port) => format!("{product}-{port}"),
             _ => product.to_owned(),
         };
-        Backend { host: name.clone(), name, image: product.to_owned(), policy, ..Backend::default() }
+        let usual = USUAL_PORTS.iter().find(|(known, _)| known.starts_with(product)).map(|(_, port)| *port);
+        Backend {
+            host: name.clone(),
+            port: self.port.or(usual),
+            name,
+            image: product.to_owned(),
+            policy,
+            ..Backend::default()
+        }
     }
 }
 
@@ -60,6 +80,6 @@ fn without_user(url: &str) -> &str {
 }
 
 /// The alias of what listens on a port.
-pub(super) fn port_alias(port: u16) -> String {
+pub(crate) fn port_alias(port: u16) -> String {
     format!("port#{port}")
 }

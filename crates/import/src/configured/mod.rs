@@ -7,7 +7,7 @@ mod go_zero;
 mod proxies;
 mod spring;
 
-pub(super) use address::Address;
+pub(super) use address::{Address, port_alias};
 
 use crate::declared::{Component, Inventory};
 use crate::document::{Harmless, Ledger, Node};
@@ -49,6 +49,11 @@ struct File {
 /// The kind of a text in a product's own notation.
 pub(super) fn kind_of_text(text: &str) -> Option<Kind> {
     proxies::kind_of_text(text).or_else(|| spring::is_one(text).then_some(Kind::Spring))
+}
+
+/// The kind of a file whose content tells none.
+pub(super) fn kind_of_name(file: &str, text: &str) -> Option<Kind> {
+    (spring::is_named(file) && spring::parse(text).is_ok()).then_some(Kind::Spring)
 }
 
 pub(super) fn kind_of_yaml(root: &Node) -> Option<Kind> {
@@ -110,11 +115,12 @@ impl Configured {
         let replicas = inventory.replicas();
         let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();
         for file in files.iter().filter(|file| !matches!(file.kind, Kind::Spring | Kind::GoZero)) {
-            let text = rendered(&file.text, file.runner.map(|runner| &inventory.components[runner]));
-            proxies.entry(file.runner).or_default().add(
+            let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
+            let text = rendered(&file.text, runner.map(|runner| &inventory.components[runner]));
+            proxies.entry(runner).or_default().add(
                 file.kind,
                 &Source { text: &text, ..file.source() },
-                &|host| replicas(host, file.runner),
+                &|host| replicas(host, runner),
                 ledger,
             )?;
         }

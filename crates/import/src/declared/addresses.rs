@@ -59,6 +59,12 @@ pub(super) fn is_variable(name: &str) -> bool {
     !name.is_empty() && !name.contains('/')
 }
 
+/// Whether a variable may say which store is used, as a user, a password or the name of a database does not.
+pub(super) fn may_name_store(name: &str) -> bool {
+    let last = name.rsplit('_').next().unwrap_or_default().to_uppercase();
+    is_variable(name) && !is_no_call(name) && !NAMES.contains(&&*last) && !is_among(&last, "KEY SECRET PASS ID")
+}
+
 /// Whether the name of a variable leaves no doubt that it holds an address.
 fn names_address(name: &str) -> bool {
     let name = name.to_uppercase();
@@ -113,7 +119,7 @@ pub(super) fn without_host(component: &Component) -> Vec<(String, bool)> {
 }
 
 /// The words of a setting that stand where a host does. An empty name is for command lines and the lines of files.
-pub(super) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
+pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
     if is_no_call(name) {
         return Vec::new();
     }

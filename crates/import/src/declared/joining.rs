@@ -3,6 +3,8 @@
 use super::directory::{self, Directory};
 use super::products::{self, Role};
 use super::{Backend, Component, Inventory, SharedSettings};
+use crate::configured::port_alias;
+use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -12,8 +14,9 @@ const ENDINGS: [&str; 5] = ["-container", "-deployment", "-app", "-svc", "servic
 impl Inventory {
     /// The container that has the first of these names which fits only one. `orders` also fits `orders-service`, and an image `orders`.
     pub(crate) fn runner_named(&self, names: &[&str]) -> Option<usize> {
-        let spellings: [fn(&Component) -> &str; 3] = [
+        let spellings: [fn(&Component) -> &str; 4] = [
             |container| &container.name,
+            |container| &container.built_from,
             |container| container.image.rsplit('/').next().and_then(|last| last.split(':').next()).unwrap_or_default(),
             |container| ENDINGS.iter().fold(&*container.name, |name, ending| name.trim_end_matches(ending)),
         ];
@@ -34,6 +37,15 @@ impl Inventory {
             })
         });
         exact.or_else(|| names.find_map(by_end))
+    }
+
+    /// The container after which a folder of a file is named, as in `storefront/conf/nginx.conf`.
+    pub(crate) fn runner_of_file(&self, file: &str) -> Option<usize> {
+        let folders: Vec<&str> = file.rsplit(['/', '\\']).skip(1).take(3).collect();
+        self.runner_named(&folders).filter(|place| {
+            let container = &self.components[*place];
+            container.mounted.is_empty() && products::may_be_proxy(&container.name, &container.image)
+        })
     }
 
     /// The container that runs a proxy: that with its name, or the only one that can. One that has its configuration takes no second.
@@ -99,6 +111,7 @@ impl Inventory {
     /// Gives each backend a component, whether a file declares one or not, and tells that what its callers know about it.
     pub(crate) fn find_backends(&mut self) {
         let directory = Directory::of(&self.components);
+        self.tell_ports_apart(&directory);
         let mut implied: OrderedMap<String, Component> = OrderedMap::new();
         for from in 0..self.components.len() {
             let caller = &self.components[from];
@@ -123,6 +136,37 @@ impl Inventory {
             self.components[from].backends = backends;
         }
         self.components.extend(implied.into_values());
+    }
+
+    /// A host that is called at several ports may be a machine with several servers, as in `dev:3306` and `dev:6379`.
+    fn tell_ports_apart(&mut self, directory: &Directory) {
+        let mut ports: OrderedMap<String, OrderedSet<u16>> = OrderedMap::new();
+        for backend in self.components.iter().flat_map(|component| &component.backends) {
+            ports.entry(backend.host.clone()).or_default().extend(backend.port);
+        }
+        ports.retain(|host, ports| ports.len() > 1 && products::store(host).is_none());
+        let has_container: Vec<bool> = self.components.iter().map(Component::has_container).collect();
+        let mut machines = OrderedSet::new();
+        for Component { backends, namespace, .. } in &mut self.components {
+            for backend in backends.iter_mut().filter(|backend| ports.contains_key(&backend.host)) {
+                let Some(port) = backend.port else { continue };
+                let alias = port_alias(port);
+                let found = directory.find(&backend.host, namespace);
+                // One container may run several programs, each of which has its own configuration.
+                let is_apart =
+                    |program: &usize| found.iter().all(|host| has_container[*host] && !has_container[*program]);
+                if matches!(&*directory.find(&alias, namespace), [program] if is_apart(program)) {
+                    backend.host = alias;
+                } else if found.is_empty() && backend.name.eq_ignore_ascii_case(&backend.host) {
+                    backend.name = format!("{}-{port}", backend.host);
+                    machines.insert(std::mem::replace(&mut backend.host, backend.name.clone()));
+                }
+            }
+        }
+        if !machines.is_empty() {
+            let hosts = list(&Vec::from_iter(machines));
+            self.about.push(format!("No file says what runs on these hosts, so each port is a service: {hosts}."));
+        }
     }
 
     /// The host under which a backend is declared, or else its name.
@@ -180,6 +224,11 @@ impl Backend {
 }
 
 impl Component {
+    /// Whether more than its own configuration declares it.
+    fn has_container(&self) -> bool {
+        self.operation.pod.is_some() || self.origin.as_ref().is_some_and(|origin| origin.starts_with("compose/"))
+    }
+
     /// Whether it may run the project's own code.
     pub(crate) fn is_program(&self) -> bool {
         self.absent.is_none() && !self.role().is_store() && !products::is_proxy_image(&self.image)

@@ -8,6 +8,15 @@ use crate::policy::{Failures, Policy};
 use faultlab_core::engine::ordered::OrderedSet;
 
 impl Inventory {
+    /// Tells whether workloads with these names are different components.
+    pub(crate) fn are_apart(&self) -> impl Fn(&[&str]) -> bool + use<> {
+        let directory = Directory::of(&self.components);
+        move |workloads| {
+            let found = workloads.iter().map(|workload| directory.find(workload, ""));
+            found.filter(|places| !places.is_empty()).collect::<OrderedSet<_>>().len() > 1
+        }
+    }
+
     /// Gives the services of a measured graph their sizes, and its calls their policies.
     pub(crate) fn complete(mut self, graph: &mut Graph) {
         let directory = Directory::of(&self.components);
@@ -44,8 +53,12 @@ impl Inventory {
     /// The components that a recorded name means. Those of several namespaces are separate systems.
     fn components_of(&self, service: &mut Service, directory: &Directory) -> Vec<usize> {
         let mut places = directory.alike(&service.known_as);
-        if places.iter().any(|place| self.components[*place].absent.is_none()) {
-            places.retain(|place| self.components[*place].absent.is_none());
+        let preferred: [&dyn Fn(&Component) -> bool; 2] =
+            [&|component| component.absent.is_none(), &|component| component.namespace == service.namespace];
+        for is_preferred in preferred {
+            if places.iter().any(|place| is_preferred(&self.components[*place])) {
+                places.retain(|place| is_preferred(&self.components[*place]));
+            }
         }
         let homes: OrderedSet<&str> = places.iter().map(|place| &*self.components[*place].namespace).collect();
         let pods = |home: &&&str| {

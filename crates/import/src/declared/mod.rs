@@ -12,7 +12,7 @@ mod products;
 mod replicas;
 mod routing;
 
-pub(super) use addresses::lines;
+pub(super) use addresses::{hosts, lines};
 pub(super) use products::{is_load_generator, is_proxy_image, store};
 
 use super::Refusal;
@@ -51,6 +51,8 @@ pub(super) struct Component {
     pub(super) image: String,
     /// Whether the project builds the image itself.
     pub(super) is_built: bool,
+    /// The name of the folder from which it does, if a file says so.
+    pub(super) built_from: String,
     pub(super) instances: Option<u64>,
     pub(super) operation: Operation,
     /// Its own settings, which may hold addresses. Those of a command line have no name.
@@ -109,6 +111,7 @@ pub(super) type Settings = Vec<(String, String)>;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Backend {
     pub(super) host: String,
+    pub(super) port: Option<u16>,
     /// Its name and its product, for the case that no file declares it.
     pub(super) name: String,
     pub(super) image: String,
@@ -159,6 +162,11 @@ impl Route {
 impl Component {
     fn role(&self) -> Role {
         if self.is_proxy { Role::Proxy } else { products::role(&self.name, &self.image) }
+    }
+
+    fn tool(&self) -> Option<Tool> {
+        let is_job = !self.listens && products::is_job(&self.name) && !self.is_stateful();
+        products::tool(&self.name, &self.image, self.is_built).or(is_job.then_some(Tool::ByName))
     }
 
     fn has_primary(&self) -> bool {
@@ -217,7 +225,7 @@ impl Inventory {
     fn leave_out_bystanders(&mut self) {
         let addressed = calls::addressed(&self.components);
         let reason = |(place, component): (usize, &Component)| {
-            let is_tool = match products::tool(&component.name, &component.image, component.is_built) {
+            let is_tool = match component.tool() {
                 Some(Tool::Certainly) => true,
                 Some(Tool::ByName) => !addressed.contains(&place),
                 None => false,

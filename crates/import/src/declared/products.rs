@@ -64,7 +64,14 @@ const TOOLS: &str = "jaeger jaegertracing zipkin openzipkin prometheus grafana o
     redisinsight kafka-ui kafdrop akhq dozzle spring-boot-admin autoheal zookeeper etcd kube-state-metrics opensearch-dashboards \
     opamp opamp-server kowl kafka-manager cp-enterprise-control-center kafka-connect debezium \
     cdc-service hystrix-dashboard turbine turbine-stream-service webstatus daprd dapr-placement certbot swagger-ui \
-    mailcatcher chronograf kapacitor telegraf kiali dd-agent datadog-agent";
+    mailcatcher chronograf kapacitor telegraf kiali dd-agent datadog-agent web-status flower asynqmon bull-board go-stash";
+
+/// After the name of a store or of a server of flags, these words make a tool for people.
+const CONSOLES: &str = "ui gui webui console dashboard admin manager viewer browser";
+
+/// Words in the names of programs that run once or now and then, and answer no request.
+const JOBS: &str = "migrator migrate migration migrations init initializer setup seed seeder backup housekeeping configurator \
+    create createbuckets test tests";
 
 /// Where services register and get their settings and schemas. They keep the answers, so that no request waits for these.
 const REGISTRIES: &str = "config-server configserver cloud-config discovery-server discoveryserver service-discovery \
@@ -79,7 +86,7 @@ const PUBLISHERS: &str = "library bitnami bitnamilegacy hashicorp grafana timber
 const EXPORTED: &str = "node blackbox statsd jmx snmp metrics process";
 
 const LOAD_GENERATORS: &str = "loadgen loadgenerator load-gen load-generator loadtest loadtester load-test load-tester load-driver \
-    traffic-generator virtual-customer user-simulator locust k6 jmeter gatling fortio vegeta puppeteer playwright cypress e2e";
+    traffic-generator virtual-customer virtual-worker user-simulator locust k6 jmeter gatling fortio vegeta puppeteer playwright cypress e2e";
 
 /// Whole names of services that collect logs.
 const LOG_SERVERS: &str = "log logs logger logging logserver log-server log-collector syslog monitoring";
@@ -87,9 +94,11 @@ const LOG_SERVERS: &str = "log logs logger logging logserver log-server log-coll
 /// Words in names of services that people or their browsers reach first.
 const FRONTS: &str = "frontend front web webapp webui storefront www ui portal";
 
-/// Words in the names of services that take their work from a queue or a clock, or do it once.
-const WORKERS: &str = "worker workers consumer scheduler cron cronjob beat job jobs sidekiq celery migrator migrate migration migrations \
-    init setup seed seeder backup bot";
+/// Words in the names of services that take their work from a queue or a clock.
+const WORKERS: &str = "worker workers consumer scheduler cron cronjob beat clock job jobs sidekiq celery bot";
+
+/// Words in the names of services that answer requests, whatever else their names say.
+const SERVERS: &str = "api service svc rpc server web";
 
 /// Last words of names that say nothing about what a service does.
 const SUFFIXES: &str = "service svc srv server microservice container deployment depl deploy";
@@ -150,7 +159,8 @@ pub(super) const DATABASE: &str = "database";
 
 /// The store that an image, the scheme of a URL or the name of a setting speaks of.
 pub(crate) fn store(text: &str) -> Option<&'static str> {
-    const SYNONYMS: [(&str, &str); 5] = [
+    const SYNONYMS: [(&str, &str); 6] = [
+        ("mosquitto", "mqtt"),
         ("postgres", "postgresql pg pghost"),
         ("mysql", "mariadb"),
         ("mongo", "mongodb"),
@@ -202,6 +212,7 @@ pub(super) fn tool(name: &str, image: &str, is_built: bool) -> Option<Tool> {
     let is_named = ends_with(name, TOOLS)
         || ends_with(product, TOOLS)
         || is_exporter(name)
+        || ends_with(name, CONSOLES) && (store(name).is_some() || has(name, "flagd"))
         || is(name, LOG_SERVERS)
         || may_be_registry(name);
     (is_named || is_load_generator(name) || is_load_generator(product)).then_some(Tool::ByName)
@@ -209,7 +220,7 @@ pub(super) fn tool(name: &str, image: &str, is_built: bool) -> Option<Tool> {
 
 /// Whether a name is that of a program that only makes load.
 pub(crate) fn is_load_generator(name: &str) -> bool {
-    has(name, LOAD_GENERATORS) || is(name, "load")
+    has(name, LOAD_GENERATORS) || is(name, "load traffic simulation")
 }
 
 /// Whether people or their browsers reach a service first.
@@ -227,7 +238,12 @@ pub(super) fn has_own_entrance(name: &str) -> bool {
 }
 
 pub(super) fn may_be_registry(name: &str) -> bool {
-    ends_with(name, "registry discovery config configuration")
+    ends_with(name, "registry discovery config configuration") || may_be_monitor(name)
+}
+
+/// Whether a name may be that of a service to which all others report, such as Spring Boot Admin.
+pub(super) fn may_be_monitor(name: &str) -> bool {
+    ends_with(name, "admin monitor stats")
 }
 
 /// Whether a name is that of the gateway to all services, as `payment-gateway` is not.
@@ -259,7 +275,11 @@ pub(super) fn is_event_driven(image: &str) -> bool {
 
 /// Whether a service works by itself, so that no request waits for it. `api-worker` does, and `jobs-api` does not.
 pub(super) fn is_worker(name: &str) -> bool {
-    has(name, WORKERS) && !has(name, "api service svc rpc server web") || words(name).ends_with("-worker-")
+    has(name, WORKERS) && !has(name, SERVERS) || is_job(name) || words(name).ends_with("-worker-")
+}
+
+pub(super) fn is_job(name: &str) -> bool {
+    has(name, JOBS) && !has(name, SERVERS)
 }
 
 /// Whether a name or a command line is that of a program which takes jobs from a queue.
@@ -272,7 +292,7 @@ pub(super) fn takes_jobs(name: &str, command: &str) -> bool {
 pub(super) fn role(name: &str, image: &str) -> Role {
     let (publisher, product) = repository(image);
     // `kafka-consumer` and `redis-api` are programs that use the product.
-    let uses = |name: &str| has(name, WORKERS) || has(name, "api service app client producer ui");
+    let uses = |name: &str| has(name, WORKERS) || is_job(name) || has(name, "api service app client producer ui meta");
     let is_it = |products: &str| {
         has(product, products) && !uses(product) || is(publisher, products) || has(name, products) && !uses(name)
     };
@@ -285,6 +305,11 @@ pub(super) fn role(name: &str, image: &str) -> Role {
     let is_gateway =
         has(name, GATEWAYS) || is_api_gateway(name) || name.ends_with("reverseproxy") || is(name, "apache");
     if is_gateway { Role::Proxy } else { Role::Program }
+}
+
+/// Whether a container may run a proxy, as one that serves the pages of a front often does.
+pub(super) fn may_be_proxy(name: &str, image: &str) -> bool {
+    role(name, image) == Role::Proxy || is_front(name) || has(name, "client admin dashboard spa")
 }
 
 /// Whether an image is that of a proxy. A service that is only named like one, such as `payment-gateway`, may be a program.

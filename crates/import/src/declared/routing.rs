@@ -119,7 +119,12 @@ impl<'i> Routing<'i> {
         let mut routes = Vec::new();
         for place in asked {
             let own: Vec<Destination> = entered.iter().copied().filter(|to| to.place == *place).collect();
-            routes.extend(if own.is_empty() { Vec::from_iter(self.called(*place)) } else { own });
+            // That clients ask a service without a route is a guess, and no reason to call it in another way.
+            let like_others = |to: Destination| match entered.first() {
+                Some(first) if to.policy == Policy::default() => Destination { policy: first.policy, ..to },
+                _ => to,
+            };
+            routes.extend(if own.is_empty() { Vec::from_iter(self.called(*place).map(like_others)) } else { own });
         }
         let is_even = routes.iter().all(|to| to.share == routes[0].share);
         let weight = |to: &Destination| if is_even { 1 } else { ((to.share + 5_000) / 10_000).max(1) };

@@ -118,6 +118,7 @@ impl<'d> Audit<'d, '_> {
     fn visit(&mut self, node: &'d Node) {
         let reason = match node.mark.get() {
             Mark::Read | Mark::Dismissed => return,
+            _ if self.path.is_empty() && self.is_harmless(node) => return,
             Mark::Ignored(reason) => reason,
             _ if self.is_harmless(node) => {
                 // A reader may know better about one item, such as a volume.

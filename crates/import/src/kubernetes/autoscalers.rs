@@ -1,9 +1,10 @@
 //! HorizontalPodAutoscalers, and the annotations for Knative's autoscaler.
 
+use super::annotation;
 use super::pods::{self, millicores, seconds};
-use super::{annotation, injection};
 use crate::declared::Component;
 use crate::document::Node;
+use crate::numbers::duration;
 use crate::operation::{Ramp, Scale};
 use faultlab_core::engine::Share;
 use std::rc::Rc;
@@ -51,9 +52,11 @@ fn wanted_cpu(autoscaler: &Node, pod: &Node, main: &Node) -> Result<u64, &'stati
         let request = request.ok_or("a container states no CPU request, and without one the autoscaler cannot act")?;
         Ok((request * percent.min(10_000) / 100).max(1))
     };
-    let of_pod = pods::containers(pod).map(request).sum::<Option<u64>>();
-    let sidecars = pod.items_at("spec.containers").iter().filter(|container| injection::sidecar(container).is_some());
-    let of_pod = of_pod.map(|own| own + sidecars.filter_map(|sidecar| request(sidecar)).sum::<u64>());
+    let containers = pod.items_at("spec.containers").iter().map(|it| &**it).chain(pods::native_sidecars(pod));
+    let of_containers = containers.map(request).sum::<Option<u64>>();
+    let of_pod = millicores(pod, "spec.resources.requests.cpu")
+        .or(of_containers)
+        .or_else(|| millicores(pod, "spec.resources.limits.cpu"));
     let metrics = autoscaler.items_at("spec.metrics");
     if metrics.is_empty() {
         return part(of_pod, autoscaler.number_at("spec.targetCPUUtilizationPercentage").unwrap_or(80));
@@ -110,18 +113,30 @@ fn ramp(rules: &Node, pods: u64) -> Option<Ramp> {
 }
 
 pub(super) fn knative(component: &mut Component, pod: &Node) {
-    let setting = |names: [&str; 2]| {
-        names.into_iter().find_map(|name| annotation(pod, &format!("autoscaling.knative.dev/{name}"))?.number())
-    };
+    let written =
+        |names: [&str; 2]| names.iter().find_map(|name| annotation(pod, &format!("autoscaling.knative.dev/{name}")));
+    let setting = |names| written(names)?.number();
     let min = setting(["min-scale", "minScale"]).unwrap_or(0);
     let max = setting(["max-scale", "maxScale"]).filter(|max| *max > 0);
     component.notes.extend(max.is_none().then(|| format!("Its autoscaler has no maximum. Here it is {KNATIVE_MAX}.")));
-    component.instances = Some(min.max(1));
+    component.instances = Some(min.max(setting(["initial-scale", "initialScale"]).unwrap_or(1)).max(1));
     component.listens = true;
     component.origin = Some(format!("knative/{}", component.name));
-    // Without a limit, Knative aims at 100 requests in a pod.
-    component.operation.workers =
-        Some(pod.number_at("spec.containerConcurrency").filter(|most| *most > 0).unwrap_or(100));
-    component.operation.scale =
-        Some(Scale { profile: Some("knative"), min, max: max.unwrap_or(KNATIVE_MAX), ..Scale::default() });
+    // With another metric, such as `rps`, the target has another unit and stays unread.
+    let is_by_requests = written(["metric"; 2]).is_none_or(|metric| metric.one_of(&["concurrency"]).is_some());
+    let target = is_by_requests.then(|| setting(["target"; 2])).flatten().filter(|target| *target > 0);
+    let percent = setting(["target-utilization-percentage", "targetUtilizationPercentage"]);
+    // Without a limit, Knative aims at 100 requests in a pod. A lower target starts pods sooner, and limits none.
+    let limit = pod.number_at("spec.containerConcurrency").filter(|most| *most > 0);
+    let workers = limit.unwrap_or(target.unwrap_or(0).max(100)).min(1_000_000);
+    let aim = target.unwrap_or(workers).min(workers) * percent.unwrap_or(70).min(100) * 10_000 / workers;
+    component.operation.workers = Some(workers);
+    component.operation.scale = Some(Scale {
+        profile: Some("knative"),
+        min,
+        max: max.unwrap_or(KNATIVE_MAX),
+        target: target.or(percent).map(|_| Share::from_ppm(aim.max(1) as u32)),
+        window: written(["window"; 2]).and_then(|window| window.parsed(duration)),
+        ..Scale::default()
+    });
 }

@@ -1,6 +1,6 @@
 //! The routes of the Gateway API. The parent of one is a gateway, or in a mesh the Service whose calls it directs.
 
-use super::injection::ISTIO;
+use super::injection::{ISTIO, LINKERD};
 use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, linkerd};
 use crate::declared::{Entry, Inventory, Route};
@@ -9,13 +9,14 @@ use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
 use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
-const KINDS: [&str; 4] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute"];
+/// If routes of several kinds have one Service as their parent, the first kind counts.
+const KINDS: [&str; 4] = ["GRPCRoute", "HTTPRoute", "TLSRoute", "TCPRoute"];
 
 pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, inventory: &mut Inventory) {
     // The rules of all routes of a parent count together, and the most specific one wins wherever it stands.
     let mut of_gateways = Vec::new();
-    let mut of_services: OrderedMap<String, Vec<Rule>> = OrderedMap::new();
-    for object in manifests.objects.iter().filter(|object| KINDS.contains(&&*object.kind)) {
+    let mut of_services: OrderedMap<String, (&str, Vec<Rule>)> = OrderedMap::new();
+    for object in KINDS.iter().flat_map(|kind| manifests.all(kind)) {
         if is_rejected(&object.node) {
             object.node.ignore("its status says that no parent has accepted it");
             continue;
@@ -31,22 +32,31 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
                     object.node.ignore(linkerd::REPLACED);
                 }
                 "Service" => {
-                    matching::report_port(parent, manifests.get("Service", namespace, name));
-                    of_services.entry(object.host(name)).or_default().extend(rules(object, Some(name), None));
+                    let service = manifests.get("Service", namespace, name);
+                    matching::report_port(parent, service);
+                    let (kind, known) = of_services.entry(object.host(name)).or_insert((&object.kind, Vec::new()));
+                    if *kind != object.kind {
+                        object.node.ignore("a route of another kind has the same Service, and comes first");
+                    } else if mesh == Some(LINKERD) {
+                        known.extend(rules(object, Some(name), &|rule| linkerd::policy(service, Some((object, rule)))));
+                    } else {
+                        known.extend(rules(object, Some(name), &policy));
+                    }
                 }
                 "Gateway" if has_gateway => {}
                 "Gateway" => {
                     has_gateway = true;
                     let gateway = manifests.get("Gateway", namespace, name);
                     let is_istio = gateway.is_some_and(|it| it.node.text_at("spec.gatewayClassName") == Some(ISTIO));
-                    of_gateways.extend(rules(object, None, is_istio.then_some(ISTIO)));
+                    let profile = is_istio.then_some(ISTIO);
+                    of_gateways.extend(rules(object, None, &|rule| Policy { profile, ..policy(rule) }));
                 }
                 _ => parent.skip(),
             }
         }
     }
     inventory.add_entries(matching::of_clients(of_gateways));
-    for (host, rules) in of_services {
+    for (host, (_, rules)) in of_services {
         let Some(Rule { node, entry, .. }) = matching::of_calls(&rules) else { continue };
         inventory.routes.push(Route { mesh, source: Rc::clone(node), host, to: entry.to, policy: entry.policy });
     }
@@ -63,20 +73,21 @@ fn reference<'o>(object: &'o Object, reference: &'o Node) -> Option<(&'o str, &'
 }
 
 /// The rules that lead somewhere. In a mesh, one without a backend leads to its parent.
-fn rules<'o>(object: &'o Object, parent: Option<&str>, profile: Option<&'static str>) -> Vec<Rule<'o>> {
+fn rules<'o>(object: &'o Object, parent: Option<&str>, policy: &dyn Fn(&Node) -> Policy) -> Vec<Rule<'o>> {
     let backend = |backend: &Rc<Node>| {
         let (name, namespace) = reference(object, backend)?;
         Some((format!("{name}.{namespace}.svc"), backend.number_at("weight").unwrap_or(1)))
     };
-    let annotated = parent.map(|_| linkerd::of_route(&object.node)).unwrap_or_default();
+    // A route without rules has one that says nothing, and so does the top of the object.
+    let written = Some(object.node.items_at("spec.rules")).filter(|rules| !rules.is_empty());
     let mut rules = Vec::new();
-    for node in object.node.items_at("spec.rules") {
+    for node in written.unwrap_or(std::slice::from_ref(&object.node)) {
         let mut to: Vec<_> = node.items_at("backendRefs").iter().filter_map(backend).collect();
         if to.is_empty() {
             let Some(parent) = parent else { continue };
             to.push((object.host(parent), 1));
         }
-        let entry = Entry { to, policy: Policy { profile, ..policy(node).or(annotated) } };
+        let entry = Entry { to, policy: policy(node) };
         rules.push(Rule { node, reach: Reach::of(node.items_at("matches")), entry });
     }
     rules

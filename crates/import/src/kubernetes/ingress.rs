@@ -4,7 +4,7 @@ use super::pods::seconds;
 use super::{Manifests, Object, annotation};
 use crate::declared::{Entry, Inventory};
 use crate::document::Node;
-use crate::policy::Policy;
+use crate::policy::{Failures, Policy};
 use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
@@ -12,10 +12,10 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     let is_canary = |object: &&Object| of_nginx(object, "canary").is_some_and(|flag| flag.text() == Some("true"));
     let mut places = OrderedMap::new();
     for object in manifests.all("Ingress").filter(|object| !is_canary(object)) {
-        let timeout = of_nginx(object, "proxy-read-timeout").and_then(|timeout| timeout.number()).map(seconds);
+        let policy = policy(object).unwrap_or_default();
         for (address, host) in paths(object) {
             places.insert(address, inventory.entries.len());
-            inventory.entries.push(Entry::to(host, Policy { timeout, ..Policy::default() }));
+            inventory.entries.push(Entry::to(host, policy));
         }
     }
     // A canary of ingress-nginx takes a share of the requests for the same host and path.
@@ -46,6 +46,28 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
             inventory.entries.push(Entry::to(host, Policy::default()));
         }
     }
+}
+
+/// How ingress-nginx calls the backends of an Ingress that is meant for it.
+fn policy(ingress: &Object) -> Option<Policy> {
+    let annotations = ingress.node.at("metadata.annotations").map_or(&[][..], Node::entries);
+    let class = annotation(&ingress.node, "kubernetes.io/ingress.class").and_then(|class| class.text());
+    let is_its = match ingress.node.text_at("spec.ingressClassName").or(class) {
+        Some(class) if class.contains("nginx") => true,
+        _ => annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress.")),
+    };
+    let number = |name: &str| of_nginx(ingress, name)?.number();
+    let conditions = of_nginx(ingress, "proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
+    let retry_on = Failures::named(&conditions.or(Failures::of_nginx("error timeout"))?);
+    // Zero tries stand for no limit.
+    let tries = of_nginx(ingress, "proxy-next-upstream-tries")
+        .and_then(|tries| tries.parsed(|text| text.parse::<u64>().ok().filter(|tries| *tries > 0)));
+    is_its.then(|| Policy {
+        timeout: Some(seconds(number("proxy-read-timeout").unwrap_or(60))),
+        retries: Some(retry_on.map_or(0, |_| tries.unwrap_or(3) - 1)),
+        retry_on,
+        ..Policy::default()
+    })
 }
 
 fn of_nginx<'o>(ingress: &'o Object, name: &str) -> Option<&'o Rc<Node>> {

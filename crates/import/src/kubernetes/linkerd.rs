@@ -1,20 +1,26 @@
 //! Linkerd's timeouts, retries and ejection: in ServiceProfiles, and in the annotations of Services and routes.
+//!
+//! All of them belong to the Service that a caller names. Those of the backends to which its calls are routed do not count.
 
 use super::injection::LINKERD;
 use super::matching::{self, Reach, Rule};
-use super::{Manifests, Object, annotation};
+use super::{Manifests, Object, annotation, pods, services};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::Node;
 use crate::numbers::duration;
-use crate::policy::{Budget, Ejection, Failures, Policy};
+use crate::policy::{Backoff, Budget, Ejection, Failures, Policy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use std::rc::Rc;
 
 pub(super) const REPLACED: &str = "Linkerd follows the ServiceProfile in its place";
+const OPAQUE: &str = "Linkerd takes the port of the Service for plain TCP, and sees no requests";
 
 /// Only the budget and the timeout end the retries of a ServiceProfile. A scenario needs a number.
 const RETRIES: u64 = 10;
+
+/// Only their limit ends the retries of annotations. A scenario cannot take the budget out of the profile `linkerd`.
+const NO_BUDGET: Budget = Budget { least: 1_000_000, percent: 100 };
 
 /// The ServiceProfiles that all callers follow.
 pub(super) fn in_force(manifests: &Manifests) -> impl Iterator<Item = &Object> {
@@ -24,6 +30,10 @@ pub(super) fn in_force(manifests: &Manifests) -> impl Iterator<Item = &Object> {
             "Linkerd needs the full name of a Service, as in shop.default.svc.cluster.local"
         } else if home.is_some() && home != object.name.split('.').nth(1) {
             "a profile only for the callers of one namespace is not simulated"
+        } else if ["spec.routes", "spec.dstOverrides"].iter().all(|path| object.node.items_at(path).is_empty()) {
+            "a profile without routes has no effect"
+        } else if manifests.service(&object.host(&object.name)).is_some_and(is_opaque) {
+            OPAQUE
         } else {
             return true;
         });
@@ -31,30 +41,55 @@ pub(super) fn in_force(manifests: &Manifests) -> impl Iterator<Item = &Object> {
     })
 }
 
+/// Linkerd knows two values of `appProtocol`. Any other one, even `grpc`, switches off all that it does with requests.
+fn is_opaque(service: &Object) -> bool {
+    let Some(port) = services::main_port(service) else { return false };
+    if let Some(protocol) = port.text_at("appProtocol") {
+        return !matches!(&*protocol.to_lowercase(), "http" | "kubernetes.io/h2c");
+    }
+    let ports = annotation(&service.node, "config.linkerd.io/opaque-ports").and_then(|ports| ports.text());
+    let number = |text: &str| text.trim().parse::<u16>().ok();
+    let own = port.at("port").and_then(Node::peek).and_then(number);
+    ports.unwrap_or("25,587,3306,4444,5432,6379,9300,11211").split(',').any(|range| {
+        let (first, last) = range.split_once('-').unwrap_or((range, range));
+        number(first).is_some() && (number(first)..=number(last)).contains(&own)
+    })
+}
+
 pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {
     for object in in_force(manifests) {
         let host = object.host(&object.name);
-        let mut rules = Vec::new();
+        let mut rules: Vec<Rule> = Vec::new();
         for node in object.node.items_at("spec.routes") {
+            if rules.last().is_some_and(|rule| rule.reach == Reach::All) {
+                node.ignore("an earlier route takes all requests");
+                continue;
+            }
             let policy = of_profile(node, object.node.at("spec.retryBudget"));
-            let takes_all = matches!(node.text_at("condition.pathRegex"), Some(".*" | "/.*"));
+            let takes_all = matches!(node.text_at("condition.pathRegex"), Some(".*" | "/.*"))
+                && node.at("condition").is_some_and(|condition| condition.entries().len() == 1);
             let reach = if takes_all { Reach::All } else { Reach::Path };
             rules.push(Rule { node, reach, entry: Entry::to(host.clone(), policy) });
         }
         // Generated profiles list all routes, and people add settings to those that matter.
         rules.order_by_key(|rule| rule.entry.policy == Policy::default());
-        inventory.routes.extend(matching::of_calls(&rules).map(|rule| route(object, rule.entry.policy)));
+        let backend = |backend: &Rc<Node>| {
+            let authority = backend.text_at("authority")?.split(':').next()?;
+            Some((object.host(authority), pods::thousandths(backend.at("weight")?)?))
+        };
+        let to = object.node.items_at("spec.dstOverrides").iter().filter_map(backend).collect();
+        let policy = matching::of_calls(&rules).map(|rule| rule.entry.policy).unwrap_or_default();
+        inventory.routes.push(route(object, to, policy));
     }
 }
 
-fn route(object: &Object, policy: Policy) -> Route {
-    Route {
-        mesh: Some(LINKERD),
-        source: Rc::clone(&object.node),
-        host: object.host(&object.name),
-        to: Vec::new(),
-        policy,
+/// Without other destinations, calls go to the Service itself.
+fn route(object: &Object, mut to: Vec<(String, u64)>, policy: Policy) -> Route {
+    let host = object.host(&object.name);
+    if to.is_empty() {
+        to.push((host.clone(), 1));
     }
+    Route { mesh: Some(LINKERD), source: Rc::clone(&object.node), host, to, policy }
 }
 
 fn of_profile(route: &Node, budget: Option<&Node>) -> Policy {
@@ -63,48 +98,88 @@ fn of_profile(route: &Node, budget: Option<&Node>) -> Policy {
         return timeout;
     }
     let budget = budget.map(|budget| {
-        let ratio =
-            budget.at("retryRatio").and_then(|it| it.parsed(|text| text.parse::<f64>().ok().filter(|it| *it <= 1.0)));
+        let ratio = budget.at("retryRatio").and_then(|ratio| ratio.parsed(|text| text.parse::<f64>().ok()));
+        if ratio > Some(1.0) {
+            budget.ignore_at("retryRatio", "a simulated budget allows at most one retry for each call");
+        }
         let percent = (ratio.unwrap_or(0.2) * 100.0).round() as u64;
         Budget { percent, least: budget.number_at("minRetriesPerSecond").unwrap_or(10) }
     });
     Policy { retries: Some(RETRIES), budget, ..timeout }
 }
 
+/// Adds the policies of the Services that have no route yet.
 pub(super) fn services(manifests: &Manifests, inventory: &mut Inventory) {
     let profiled: OrderedSet<String> = in_force(manifests).map(|profile| profile.host(&profile.name)).collect();
+    let routes = inventory.routes.iter().filter(|route| route.mesh == Some(LINKERD));
+    let routed: OrderedSet<String> = routes.map(|route| route.host.clone()).collect();
     for object in manifests.all("Service") {
-        let policy = Policy { eject: accrual(&object.node), ..of_route(&object.node) };
-        if policy == Policy::default() {
-            continue;
-        }
-        match profiled.contains(&object.host(&object.name)) {
-            true => object.node.ignore_at("metadata.annotations", REPLACED),
-            false => inventory.routes.push(route(object, policy)),
+        let host = object.host(&object.name);
+        if profiled.contains(&host) {
+            ignore_annotations(&object.node, REPLACED);
+        } else if !routed.contains(&host) {
+            let policy = policy(Some(object), None);
+            inventory.routes.extend((policy != Policy::default()).then(|| route(object, Vec::new(), policy)));
         }
     }
 }
 
-/// What the annotations of a Service or a route say.
-pub(super) fn of_route(owner: &Node) -> Policy {
-    let timeout = Policy { total_timeout: length(owner, "timeout.linkerd.io/request"), ..Policy::default() };
-    let mut failures = Vec::new();
-    for key in ["retry.linkerd.io/http", "retry.linkerd.io/grpc"] {
-        let conditions = annotation(owner, key).and_then(|it| it.text()).unwrap_or_default().to_lowercase();
-        failures.extend(conditions.split(',').flat_map(retried));
+fn ignore_annotations(owner: &Node, reason: &'static str) {
+    let annotations = owner.at("metadata.annotations").map_or(&[][..], Node::entries).iter();
+    annotations.filter(|(key, _)| key.contains(".linkerd.io/")).for_each(|(_, value)| value.ignore(reason));
+}
+
+/// How a Service is called, perhaps by a rule of a route. Any timeout of a route replaces all those of the Service, and so
+/// does any of its settings for retries.
+pub(super) fn policy(service: Option<&Object>, rule: Option<(&Object, &Node)>) -> Policy {
+    let route = rule.map(|(route, _)| &*route.node);
+    let owners = || route.into_iter().chain(service.map(|service| &*service.node));
+    if service.is_some_and(is_opaque) {
+        owners().for_each(|owner| ignore_annotations(owner, OPAQUE));
+        return Policy::default();
     }
-    if failures.is_empty() {
-        return timeout;
+    let first_with = |group: &str, keys: &[&str]| {
+        owners().find(|owner| keys.iter().any(|key| annotation(owner, &format!("{group}.linkerd.io/{key}")).is_some()))
+    };
+    let request = |owner: &Node| length(owner, "timeout.linkerd.io/request");
+    let total_timeout = route
+        .and_then(request)
+        .or_else(|| rule?.1.length_at("timeouts.request").filter(|timeout| !timeout.is_zero()))
+        .or_else(|| request(first_with("timeout", &["request", "response", "idle"])?));
+    for path in ["timeouts.backendRequest", "retry"] {
+        rule.inspect(|(_, rule)| rule.ignore_at(path, "Linkerd does not follow it; it has annotations for retries"));
     }
-    let attempt = length(owner, "retry.linkerd.io/timeout");
-    failures.extend(attempt.map(|_| "timeout"));
-    let retries = annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).or(Some(1));
-    Policy { timeout: attempt, retries, retry_on: Failures::named(&failures), ..timeout }
+    let protocol = if rule.is_some_and(|(route, _)| route.kind == "GRPCRoute") { "grpc" } else { "http" };
+    let unused = owners().filter(|_| protocol == "http").filter_map(|it| annotation(it, "retry.linkerd.io/grpc"));
+    unused.for_each(|conditions| conditions.ignore("it acts only if a GRPCRoute has the Service as its parent"));
+    let retries = first_with("retry", &[protocol, "limit", "timeout"]).and_then(|owner| retries(owner, protocol));
+    Policy { total_timeout, eject: service.and_then(|service| accrual(&service.node)), ..retries.unwrap_or_default() }
+}
+
+fn retries(owner: &Node, protocol: &str) -> Option<Policy> {
+    let conditions = annotation(owner, &format!("retry.linkerd.io/{protocol}"));
+    let kinds = |text: &str| (!text.contains(' ')).then(|| text.to_lowercase().split(',').flat_map(retried).collect());
+    let mut failures: Vec<&str> = conditions.map_or(Some(Vec::new()), |conditions| conditions.parsed(kinds))?;
+    let timeout = length(owner, "retry.linkerd.io/timeout");
+    if timeout.is_some() {
+        failures.push("timeout");
+        annotation(owner, "retry.linkerd.io/timeout")?
+            .ignore("it limits the last attempt too here, and not in Linkerd");
+    }
+    Some(Policy {
+        timeout,
+        retry_on: Some(Failures::named(&failures)?),
+        // Linkerd takes 0 for a limit that is not set.
+        retries: annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).max(Some(1)),
+        backoff: Some(Backoff::of_envoy(Span::from_millis(25))),
+        budget: Some(NO_BUDGET),
+        ..Policy::default()
+    })
 }
 
 /// The failures of a condition such as `5xx` or `502-504`. The proxy beside a program that is down answers 502, or `unavailable` in gRPC.
 fn retried(condition: &str) -> Vec<&'static str> {
-    let (first, last) = match condition.trim() {
+    let (first, last) = match condition {
         "5xx" => ("500", "599"),
         "gateway-error" | "unavailable" => ("502", "504"),
         other => other.split_once('-').filter(|(first, _)| first.len() == 3).unwrap_or((other, other)),
@@ -116,7 +191,10 @@ fn retried(condition: &str) -> Vec<&'static str> {
 
 fn accrual(service: &Node) -> Option<Ejection> {
     const KEY: &str = "balancer.linkerd.io/failure-accrual";
-    annotation(service, KEY)?.one_of(&["consecutive"])?;
+    let mode = annotation(service, KEY)?;
+    if mode.one_of(&["consecutive", "unified"])? == "unified" {
+        mode.ignore("only failures in a row eject an instance here, and not its rate of success");
+    }
     Some(Ejection {
         failures: annotation(service, &format!("{KEY}-consecutive-max-failures")).and_then(|most| most.number()),
         rest: length(service, &format!("{KEY}-consecutive-min-penalty")),
@@ -125,6 +203,9 @@ fn accrual(service: &Node) -> Option<Ejection> {
     })
 }
 
+/// Linkerd takes a whole number with one unit, so it refuses `1.5s` and `1m30s`.
 fn length(owner: &Node, key: &str) -> Option<Span> {
-    annotation(owner, key)?.parsed(duration).filter(|length| !length.is_zero())
+    let is_valid = |text: &str| text.trim_end_matches(char::is_alphabetic).parse::<u64>().is_ok();
+    let length = annotation(owner, key)?.parsed(|text| duration(text).filter(|_| is_valid(text)))?;
+    (!length.is_zero()).then_some(length)
 }

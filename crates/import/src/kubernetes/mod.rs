@@ -3,12 +3,13 @@
 //! | module | what it reads |
 //! |---|---|
 //! | `workloads`, `services` | Deployments and their like, and the Services that select them |
-//! | `pods`, `settings`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
+//! | `pods`, `settings`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
 //! | `ingress`, `gateway_api`, `istio`, `linkerd` | how it is reached; `matching` has what their routes share |
 //!
 //! `harmless.txt` lists the fields that cannot affect calls.
 
 mod autoscalers;
+mod dapr;
 mod gateway_api;
 mod ingress;
 mod injection;

@@ -38,23 +38,36 @@ pub(super) fn is_proxy(container: &Node) -> bool {
     container.text_at("image").is_some_and(crate::declared::is_proxy_image)
 }
 
-/// An amount of CPU, which is written as `500m` or `0.5`.
+/// A quantity, which is written as `500m` or `0.5`.
+fn quantity(text: &str) -> Option<f64> {
+    let (number, unit) = text.strip_suffix('m').map_or((text, 1e3), |number| (number, 1.0));
+    Some(number.parse::<f64>().ok()? * unit)
+}
+
+pub(super) fn thousandths(node: &Node) -> Option<u64> {
+    node.parsed(quantity).map(|number| number.round().min(1e12) as u64)
+}
+
+/// An amount of CPU.
 pub(super) fn millicores(owner: &Node, path: &str) -> Option<u64> {
-    owner.at(path)?.parsed(|text| {
-        let (number, unit) = text.strip_suffix('m').map_or((text, 1e3), |number| (number, 1.0));
-        crate::numbers::millicores(number.parse::<f64>().ok()? * unit)
-    })
+    owner.at(path)?.parsed(|text| crate::numbers::millicores(quantity(text)?))
+}
+
+/// The init containers that keep running beside the others.
+pub(super) fn native_sidecars(pod: &Node) -> impl Iterator<Item = &Node> {
+    let all = pod.items_at("spec.initContainers").iter().map(|container| &**container);
+    all.filter(|container| container.text_at("restartPolicy") == Some("Always"))
 }
 
 pub(super) fn operation(pod: &Node, container: &Node) -> Operation {
-    let keeps_running = |it: &Node| it.text_at("restartPolicy") == Some("Always") && injection::sidecar(it).is_none();
-    if pod.items_at("spec.initContainers").iter().any(|it| keeps_running(it)) {
+    if native_sidecars(pod).any(|container| injection::sidecar(container).is_none()) {
         pod.ignore_at("spec.initContainers", "one keeps running as a sidecar, and its calls and probes are not read");
     }
     // Both delays count from the start of the container.
     let delays = ["startupProbe", "readinessProbe"].map(|probe| container.at(probe)?.number_at("initialDelaySeconds"));
+    let limits = [millicores(container, "resources.limits.cpu"), millicores(pod, "spec.resources.limits.cpu")];
     Operation {
-        millicores: millicores(container, "resources.limits.cpu"),
+        millicores: limits.into_iter().flatten().min(),
         // The pattern lets an instance start within ten seconds.
         startup: delays.into_iter().flatten().max().filter(|delay| *delay > 10).map(seconds),
         probe: probe(container),

@@ -2,6 +2,7 @@
 
 use super::{Manifests, Object};
 use crate::declared::Component;
+use crate::document::Node;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// The ends of the names of workloads that are versions of one service.
@@ -11,6 +12,14 @@ type Label = (String, String);
 
 pub(super) fn has_all(labels: &[Label], wanted: &[Label]) -> bool {
     wanted.iter().all(|label| labels.contains(label))
+}
+
+/// The port to which calls are taken to go.
+pub(super) fn main_port(service: &Object) -> Option<&Node> {
+    let is_aside =
+        |name: &str| ["metric", "admin", "health", "monitor", "prom", "debug"].iter().any(|it| name.contains(it));
+    let ports = service.node.items_at("spec.ports").iter().map(|port| &**port);
+    ports.min_by_key(|port| port.text_at("name").is_some_and(is_aside))
 }
 
 /// Reports the Services of a workload with several pods if all are headless, so that none balances its calls.

@@ -69,10 +69,11 @@ impl<'m> Maps<'m> {
     pub(super) fn read(
         &self,
         pod: &'m Node,
-        namespace: &'m str,
+        Object { namespace, name, .. }: &'m Object,
         component: &mut Component,
         missing: &mut OrderedSet<String>,
     ) {
+        let namespace = namespace.as_str();
         let mut find = |kind: &'m str, reference: Option<&'m Node>, is_needed: bool| {
             let name = reference?.text_at("name").or_else(|| reference?.text_at("secretName"))?;
             let found = self.0.get(&[kind, namespace, name]);
@@ -135,6 +136,10 @@ impl<'m> Maps<'m> {
                 component.shared.push(Rc::clone(&map.shared));
             }
         }
+        // Spring Cloud Kubernetes asks the API for the ConfigMap with the name of the application.
+        let own = self.0.get(&["ConfigMap", namespace, name]).filter(|_| component.mounted.is_empty());
+        let of_spring = own.into_iter().flat_map(|map| &map.files).filter(|(key, _)| key.starts_with("application."));
+        component.mounted.extend(of_spring.map(|(_, file)| file.clone()));
     }
 }
 

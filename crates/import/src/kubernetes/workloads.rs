@@ -4,7 +4,7 @@ use super::injection::Meshes;
 use super::istio::Subset;
 use super::services::{Services, has_all, report_headless};
 use super::settings::Maps;
-use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, pods};
+use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
 use crate::declared::{Component, Inventory};
 use crate::document::Node;
 use crate::numbers::list;
@@ -45,7 +45,8 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         let owner = rollouts.iter().find(refers).map_or(object, |rollout| rollout);
         let autoscaler = autoscalers.get(&[&*owner.kind, &owner.namespace, &owner.name]);
         let mut component = component(owner, pod, autoscaler.copied());
-        maps.read(pod, &object.namespace, &mut component, &mut missing);
+        maps.read(pod, object, &mut component, &mut missing);
+        dapr::add_stores(manifests, pod, &mut component);
         let assumed = || meshes.assumed(pod, &object.namespace).inspect(|mesh| assumed_mesh = Some(*mesh));
         component.mesh = meshes.stated(pod, &object.namespace).or_else(assumed);
 

@@ -3,6 +3,7 @@
 //! Metrics tell what a whole request takes and how often it fails, calls included. A scenario wants what the service does by itself, so the
 //! part of its calls is taken off. That is an estimate, and the command shows how well it fits.
 
+use super::parties::{self, AreApart, Named, Party};
 use super::{CLIENTS, Edge, Metrics};
 use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Takes, Target, Way, Work};
 use crate::names::{distinct, valid};
@@ -26,6 +27,8 @@ impl Edge {
     fn add(&mut self, other: &Self) {
         self.calls += other.calls;
         self.failed += other.failed;
+        self.is_queued |= other.is_queued;
+        self.through = self.through.take().or_else(|| other.through.clone());
         other.buckets.iter().for_each(|(bound, calls)| *self.buckets.entry(*bound).or_default() += calls);
     }
 
@@ -62,9 +65,27 @@ fn joined([caller, called]: &[Edge; 2]) -> Edge {
 }
 
 impl Metrics {
+    /// The services of all parties, and the edges between those.
+    fn named(&self, are_apart: AreApart) -> (OrderedMap<String, Named>, OrderedMap<[String; 2], [Edge; 2]>) {
+        let mut calls: OrderedMap<&Party, f64> = OrderedMap::new();
+        for ((from, to), ends) in &self.edges {
+            for party in [from, to] {
+                *calls.entry(party).or_default() += ends[0].calls.max(ends[1].calls);
+            }
+        }
+        let names = parties::name(&calls, are_apart);
+        let mut edges: OrderedMap<[String; 2], [Edge; 2]> = OrderedMap::new();
+        for ((from, to), ends) in &self.edges {
+            let sums = edges.entry([from, to].map(|party| names[party].name.clone())).or_default();
+            sums.iter_mut().zip(ends).for_each(|(sum, end)| sum.add(end));
+        }
+        (names.into_values().map(|named| (named.name.clone(), named)).collect(), edges)
+    }
+
     /// The graph of all edges.
-    pub(crate) fn graph(&self) -> Result<Graph, Refusal> {
-        let edges = self.edges.iter().map(|((from, to), ends)| (&**from, &**to, joined(ends)));
+    pub(crate) fn graph(&self, are_apart: AreApart) -> Result<Graph, Refusal> {
+        let (named, edges) = self.named(are_apart);
+        let edges = edges.iter().map(|([from, to], ends)| (&**from, &**to, joined(ends)));
         let edges: Vec<(&str, &str, Edge)> = edges.filter(|(.., edge)| edge.calls > 0.0).collect();
         if edges.is_empty() {
             return Err(Refusal::whole(
@@ -102,8 +123,9 @@ impl Metrics {
             // A request ends with its first failed call. The order is not recorded, so those that often fail come last.
             made[place].order_by_key(|(_, edge)| edge.failing() > FREQUENT);
             let mut work = work(&received[place], &made[place]);
-            let notes = Vec::from_iter(make_up_for_errors(&mut work));
-            graph.services.push(Service { name, known_as: (*known_as).to_owned(), work, notes, ..Service::default() });
+            let Named { name: known_as, namespace, note } = named[*known_as].clone();
+            let notes = note.into_iter().chain(make_up_for_errors(&mut work)).collect();
+            graph.services.push(Service { name, known_as, namespace, work, notes, ..Service::default() });
         }
         graph.has_times = graph.services.iter().any(|service| service.work.time.is_some());
         let times = match graph.has_times {

@@ -1,9 +1,10 @@
 //! Metrics of a service graph: who calls whom how often, how many calls fail, and how long they take.
 //!
 //! `series` reads the two notations of Prometheus. This file knows the metrics of Istio, of Linkerd, and of the service graph connector of
-//! OpenTelemetry, which Tempo has too. `graph` makes services of their edges.
+//! OpenTelemetry, which Tempo has too. `parties` names the ends of their edges, and `graph` makes services of them.
 
 mod graph;
+mod parties;
 mod rates;
 mod series;
 
@@ -12,6 +13,7 @@ pub(super) use series::is_exposition;
 use super::Refusal;
 use super::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use parties::Party;
 use series::{Series, Value};
 use std::collections::BTreeMap;
 
@@ -19,7 +21,7 @@ use std::collections::BTreeMap;
 #[derive(Debug, Default)]
 pub(super) struct Metrics {
     /// By caller and called service. Both ends of a call may report it, so each has an entry of its own.
-    edges: OrderedMap<(String, String), [Edge; 2]>,
+    edges: OrderedMap<(Party, Party), [Edge; 2]>,
     /// Whether any series has rates, and whether any has counts since a start.
     has_rates: bool,
     has_counts: bool,
@@ -67,9 +69,9 @@ struct Edge {
 }
 
 /// What one series says.
-struct Reading<'s> {
-    from: &'s str,
-    to: &'s str,
+struct Reading {
+    from: Party,
+    to: Party,
     end: usize,
     measure: Measure,
 }
@@ -128,7 +130,7 @@ impl Metrics {
     }
 
     /// Adds a series, or says why such series are not used.
-    fn add(&mut self, series: &Series, reading: &Reading<'_>) -> Result<(), &'static str> {
+    fn add(&mut self, series: &Series, reading: &Reading) -> Result<(), &'static str> {
         let (value, counted, if_nameless) = match series.value {
             Value::Count(count) => (count, None, NAMELESS_COUNTS),
             Value::Rate(rate) => (rate, None, NAMELESS_RATES),
@@ -147,15 +149,17 @@ impl Metrics {
             return Err("repeat an earlier one");
         }
         // Requests of gateways and load generators are those of clients.
-        let is_outside = reading.from.ends_with("ingressgateway") || crate::declared::is_load_generator(reading.from);
-        let from = if is_outside { CLIENTS } else { reading.from };
-        let edge = &mut self.edges.entry((from.to_owned(), reading.to.to_owned())).or_default()[reading.end];
+        let caller = &reading.from.service;
+        let is_outside =
+            caller.is_empty() || caller.ends_with("ingressgateway") || crate::declared::is_load_generator(caller);
+        let from = if is_outside { Party::default() } else { reading.from.clone() };
+        let edge = &mut self.edges.entry((from, reading.to.clone())).or_default()[reading.end];
         edge.record(&reading.measure, value);
         let through = series.label(&["destination_service", "destination_service_name", "dst_service"]);
         edge.through = edge.through.take().or(through.map(str::to_owned));
         edge.is_queued |= series.label(&["connection_type"]) == Some("messaging_system");
-        if from == CLIENTS {
-            let ends = self.counted.entry(reading.to.to_owned()).or_default();
+        if is_outside {
+            let ends = self.counted.entry(reading.to.service.clone()).or_default();
             ends[reading.end].record(&reading.measure, counted.unwrap_or(0.0));
             self.lacks_check |= counted.is_none();
         }
@@ -201,34 +205,42 @@ fn measure(series: &Series, calls: &str, histogram: &str, failed: bool) -> Optio
     }
 }
 
-fn istio(series: &Series) -> Option<Reading<'_>> {
+fn istio(series: &Series) -> Option<Reading> {
     let to = ["destination_canonical_service", "destination_app", "destination_workload", "destination_service_name"];
     // The code 0 means that no answer came. Those of gRPC are the ones that blame the server.
     let failed = series.label(&["response_code"]).is_some_and(|code| code.starts_with('5') || code == "0")
         || matches!(series.label(&["grpc_response_status"]), Some("2" | "4" | "8" | "12" | "13" | "14" | "15"));
+    let from = series.label(&["source_canonical_service", "source_app", "source_workload"]).unwrap_or(CLIENTS);
+    let to = series.label(&to).filter(|to| !matches!(*to, "PassthroughCluster" | "BlackHoleCluster"))?;
+    let namespace = ["destination_workload_namespace", "destination_service_namespace"];
     Some(Reading {
-        from: series.label(&["source_canonical_service", "source_app", "source_workload"]).unwrap_or(CLIENTS),
-        to: series.label(&to).filter(|to| !matches!(*to, "PassthroughCluster" | "BlackHoleCluster"))?,
+        from: Party::of(from, series, &["source_workload_namespace"], &["source_workload"]),
+        to: Party::of(to, series, &namespace, &["destination_workload"]),
         end: if series.label(&["reporter"]) == Some("source") { CALLER } else { CALLED },
         measure: measure(series, "istio_requests_total", "istio_request_duration_milliseconds_bucket", failed)?,
     })
 }
 
-fn linkerd(series: &Series) -> Option<Reading<'_>> {
-    let own = series.label(&["deployment", "statefulset", "daemonset"])?;
+fn linkerd(series: &Series) -> Option<Reading> {
+    let own = Party::of(series.label(&["deployment", "statefulset", "daemonset"])?, series, &["namespace"], &[]);
     let failed =
         series.label(&["classification", "status_code"]).is_some_and(|it| it == "failure" || it.starts_with('5'));
     let measure = measure(series, "response_total", "response_latency_ms_bucket", failed)?;
     if let Some(to) = series.label(&["dst_deployment", "dst_statefulset", "dst_daemonset", "dst_service"]) {
-        return Some(Reading { from: own, to, end: CALLER, measure });
+        return Some(Reading { from: own, to: Party::of(to, series, &["dst_namespace"], &[]), end: CALLER, measure });
     }
     // What arrives from a caller without an identity comes from outside the mesh, unless it is a probe or a scrape.
     let is_own = series.label(&["route_name"]) == Some("probe") || series.label(&["target_port"]) == Some("4191");
     let is_outside = series.label(&["direction"]) == Some("inbound") && series.label(&["client_id"]).is_none();
-    (is_outside && !is_own && series.has("tls")).then_some(Reading { from: CLIENTS, to: own, end: CALLED, measure })
+    (is_outside && !is_own && series.has("tls")).then_some(Reading {
+        from: Party::default(),
+        to: own,
+        end: CALLED,
+        measure,
+    })
 }
 
-fn connector(series: &Series) -> Option<Reading<'_>> {
+fn connector(series: &Series) -> Option<Reading> {
     let name = series.name.strip_prefix("traces_service_graph_request_").unwrap_or(&series.name);
     let is_failure = series.label(&["failed"]) == Some("true");
     let (end, measure) = match name {
@@ -239,5 +251,6 @@ fn connector(series: &Series) -> Option<Reading<'_>> {
         _ => return None,
     };
     let from = series.label(&["client"]).filter(|client| *client != "user").unwrap_or(CLIENTS);
-    Some(Reading { from, to: series.label(&["server"])?, end, measure })
+    let [from, to] = [from, series.label(&["server"])?].map(|name| Party::of(name, series, &[], &[]));
+    Some(Reading { from, to, end, measure })
 }

@@ -194,6 +194,10 @@ fn retry_elsewhere(file: &Table, target: &Target, attempt: Span) -> Vec<Setting>
         // It balances a retry like any request, and has no bound on the instances that it leaves out. Only the timeout of the
         // whole call ends its last attempt.
         settings.extend([("total_timeout", attempt.times(3).to_string().into()), ("eject", Table::new().into())]);
+        // The retries of its annotations wait, and have no budget.
+        let backoff = toml::toml! { first = "25ms" most = "250ms" jitter = true };
+        let budget = toml::toml! { share = "100%" least = "1000000/s" burst = 10000000 };
+        settings.extend([("backoff", backoff.into()), ("budget", budget.into())]);
     } else {
         settings.extend([("retry_elsewhere", true.into()), ("eject", eject())]);
     }

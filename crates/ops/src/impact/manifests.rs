@@ -170,7 +170,7 @@ fn linkerd(Wanted { service, timeout, retries, retries_before }: &Wanted) -> Vec
         (Some(0), _) | (None, 0) => format!("timeout.linkerd.io/request: {timeout}"),
         (None, _) => format!("retry.linkerd.io/timeout: {timeout}"),
         (Some(count), _) => format!(
-            "retry.linkerd.io/http: 5xx\nretry.linkerd.io/grpc: unavailable,internal\n\
+            "retry.linkerd.io/http: 5xx\nretry.linkerd.io/grpc: unavailable,internal # only with a GRPCRoute\n\
              retry.linkerd.io/limit: \"{count}\"\nretry.linkerd.io/timeout: {timeout}\n\
              timeout.linkerd.io/request: {}\nbalancer.linkerd.io/failure-accrual: consecutive",
             timeout.times(3)

@@ -29,6 +29,7 @@ impl File {
 }
 
 /// Reads a file that a compose file needs, such as `.env`. It gets the name of the compose file, and the path from its folder.
+/// For a path that ends in `/`, it may return the names of the files in that folder, one in each line.
 pub type Beside<'a> = &'a dyn Fn(&str, &str) -> Option<String>;
 
 /// How files are read.

@@ -28,8 +28,8 @@ pub(super) fn import(call: &Call) -> Result<Answer> {
     let import = faultlab_ops::import(files, &import::options(), &mut call.control())?;
     let imported = &import.imported;
     let verification = (!call.input.flag("no_check")).then(|| verify(catalogue::all(), imported, &mut call.control()));
-    let report =
-        report::notes(&import) + &sources.report() + &report::checks(imported, verification.transpose()?.as_ref());
+    let checks = verification.transpose()?.map(|verification| report::checks(imported, &verification));
+    let report = report::summary(imported) + &report::notes(&import) + &sources.report() + &checks.unwrap_or_default();
     let loaded = source::load(source::in_memory("imported", &imported.scenario)?)?;
     paths.extend(text.map(|_| SYSTEM.to_owned()));
     let options = typed(&call.input.options(&["no_check"]));

@@ -53,7 +53,7 @@ impl Clients<'_> {
                 continue;
             }
             let store = self.kafka(&key, node).or_else(|| self.database(&key, node)).or_else(|| self.redis(&key, node));
-            let store = store.or_else(|| self.other_store(&key, node));
+            let store = store.or_else(|| self.other_store(&key, node)).or_else(|| self.url(&key, node));
             match store.or_else(|| self.rpc(Some(key.trim_end_matches("conf")), node)) {
                 Some(backend) => backends.push(backend),
                 None => open.extend(node.entries().iter().rev()),
@@ -134,6 +134,17 @@ impl Clients<'_> {
         let server = keys.into_iter().find_map(|key| node.at(key)).or(node.items().first().map(|_| node))?;
         let address = self.addresses(server).or_else(|| self.address(server))?;
         Some(Address::of(&address).store(product, Policy::default()))
+    }
+
+    /// A store or a service of the project that a single setting names, such as `MqUrl: amqp://broker`.
+    fn url(&self, key: &str, node: &Node) -> Option<Backend> {
+        let (scheme, _) = node.peek()?.split_once("://")?;
+        if let Some(product) = crate::declared::store(scheme) {
+            return Some(Address::of(&self.address(node)?).store(product, Policy::default()));
+        }
+        let url = node.peek().filter(|url| !crate::declared::hosts(key, url).is_empty() && !key.contains("notify"))?;
+        let is_inner = Address::of(url).is_named() && !Address::of(url).host.contains('.');
+        is_inner.then(|| Some(Address::of(&self.address(node)?).service(key)))?
     }
 
     /// The pool is that of `core/stores/sqlx/sqlmanager.go`.

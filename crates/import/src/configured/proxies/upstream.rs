@@ -1,5 +1,6 @@
 //! Servers among which a proxy balances: a cluster of Envoy, an upstream of nginx or a backend of HAProxy.
 
+use crate::configured::Address;
 use crate::declared::Backend;
 use crate::document::Node;
 use crate::operation::{Operation, Probe};
@@ -25,6 +26,8 @@ pub(super) struct Upstream {
     pub(super) image: &'static str,
     /// With their weights. That of a standby is 0.
     hosts: OrderedMap<String, u64>,
+    /// That of all servers, if they have one.
+    port: Option<u16>,
     pub(super) instances: u64,
     operation: Operation,
     pub(super) policy: Policy,
@@ -60,7 +63,9 @@ impl Upstream {
             let weight = if index < active { server.weight.min(u32::MAX.into()) } else { 0 };
             *hosts.entry(host(server.address).unwrap_or(name).to_owned()).or_default() += weight;
         }
-        Self { name: name.to_owned(), image: "", hosts, instances: servers.len() as u64, operation, policy }
+        let mut ports = servers.iter().map(|server| Address::of(server.address).port);
+        let port = ports.next().flatten().filter(|first| ports.all(|port| port == Some(*first)));
+        Self { name: name.to_owned(), image: "", hosts, port, instances: servers.len() as u64, operation, policy }
     }
 
     /// What a route with this weight calls. Hosts that no file declares become the instances of one service with the upstream's name.
@@ -68,6 +73,7 @@ impl Upstream {
         let total: u64 = self.hosts.values().sum();
         let backend = |(host, part): (&String, &u64)| Backend {
             host: host.clone(),
+            port: self.port,
             name: self.name.clone(),
             image: self.image.to_owned(),
             instances: (self.instances > 1).then_some(self.instances),

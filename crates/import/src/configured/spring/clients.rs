@@ -194,7 +194,8 @@ impl Calls<'_> {
             &["client", "baseurl", "api", "service"]
         };
         let is_client = signs.iter().any(|word| path.contains(word));
-        let is_call = is_address && is_peer || is_url && (is_internal || is_client && !path.contains("doc"));
+        let is_call = is_address && (is_peer || address.host.contains(".svc"))
+            || is_url && (is_internal || is_client && !path.contains("doc"));
         // A scenario's gateway chooses its route by chance, and would lead back to the caller.
         let is_routed =
             backend.name.contains("gateway") && self.peers.named(name).is_some_and(|peer| peer != backend.name);

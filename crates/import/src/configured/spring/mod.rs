@@ -44,6 +44,13 @@ pub(super) fn is_one(text: &str) -> bool {
     (is_telling || is_server) && (has_name || !text.lines().any(is_other))
 }
 
+/// Whether Spring would load a file by its name. That of a profile may have only the application's own keys.
+pub(super) fn is_named(file: &str) -> bool {
+    let name = file.rsplit(['/', '\\']).next().unwrap_or_default();
+    matches!(name.split(['-', '.']).next(), Some("application" | "bootstrap"))
+        && [".properties", ".yml", ".yaml"].iter().any(|end| name.ends_with(end))
+}
+
 /// Adds the applications of files.
 pub(super) fn declare<'f>(
     files: impl Iterator<Item = &'f File>,
@@ -104,7 +111,8 @@ pub(super) fn declare<'f>(
 /// An application as others see it.
 fn program(name: &str, root: &Setting) -> Component {
     let port = root.at("server.port").parsed(|port| port.parse().ok());
-    let is_registry = root.any(&["spring.cloud.config.server", "eureka.server"]).is_own() || port == Some(8761);
+    let is_registry = root.any(&["spring.cloud.config.server", "eureka.server", "spring.boot.admin.ui"]).is_own()
+        || port == Some(8761);
     let has_server =
         root.at("spring.main.web-application-type").text().is_none_or(|kind| kind.to_lowercase() != "none");
     let is_consumer = !has_server || port.is_none_or(|port| port == 0) && stores::only_consumes(root);
@@ -122,7 +130,7 @@ fn program(name: &str, root: &Setting) -> Component {
     }
 }
 
-/// Leaves out the registry and the config server that an application names.
+/// Leaves out the registry, the config server and the Spring Boot Admin that an application names.
 fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
     let import = root.at("spring.config.import");
     let (mut urls, others): (Vec<_>, Vec<_>) =
@@ -132,11 +140,12 @@ fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
     }
     urls.extend(root.at("spring.cloud.config.uri").words());
     urls.extend(root.at("eureka.client.service-url.default-zone").words());
+    urls.extend(root.any(&["spring.boot.admin.client.url", "spring.boot.admin.url"]).words());
     for host in urls.iter().map(|url| Address::of(url).service("").host) {
         let mut named =
             inventory.components.iter_mut().filter(|other| other.name == host || other.aliases.contains(&host));
         // The address may also be that of a gateway before the registry.
-        let words = ["config", "eureka", "registry", "discovery", "naming"];
+        let words = ["config", "eureka", "registry", "discovery", "naming", "admin", "monitor"];
         if let Some(registry) = named.find(|other| words.iter().any(|word| other.name.contains(word))) {
             registry.absent = Some(REGISTRY);
         }

@@ -112,8 +112,16 @@ impl<'s> Setting<'s> {
         self.tree.iter().flat_map(|tree| tree.children.values()).map(|child| self.at(&child.name)).collect()
     }
 
+    /// Spring takes a list from one source alone, so an item in the environment replaces all those of the files.
     pub(super) fn items(&self) -> Vec<Self> {
-        (0_usize..).map(|index| self.at(&index.to_string())).take_while(Self::is_set).collect()
+        let path = relaxed(&self.path);
+        let is_item = |name: &String| name.strip_prefix(&path).is_some_and(|rest| rest.starts_with(char::is_numeric));
+        let is_replaced = self.tree.is_some() && self.environment.values.keys().any(is_item);
+        if is_replaced {
+            self.mark(|node| node.ignore("the environment of its container replaces this list"));
+        }
+        let list = Self { tree: self.tree.filter(|_| !is_replaced), ..self.clone() };
+        (0_usize..).map(|index| list.at(&index.to_string())).take_while(Self::is_set).collect()
     }
 
     /// Makes the ledger look into the groups around it. Those of which nothing is used are reported as a whole.

@@ -1,33 +1,24 @@
 //! Calls whose addresses are defaults in code, as far as names give them away. A note lists them all.
 
 use super::System;
-use super::hints::ADDRESS;
 use crate::declared::addresses;
 use crate::declared::products::{self, Role};
-use crate::graph::{Call, Graph};
-use crate::numbers::list;
+use crate::graph::Graph;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 impl System<'_> {
     pub(super) fn guess_by_names(&self, graph: &mut Graph) {
-        let mut guessed: OrderedMap<usize, Vec<&str>> = OrderedMap::new();
-        for guess in [Self::named_by_variables, Self::stores_of_owners, Self::behind_entrance] {
+        let mut guessed: OrderedMap<usize, Vec<usize>> = OrderedMap::new();
+        for guess in [Self::named_by_variables, Self::stores_of_owners, Self::mentioned_stores, Self::behind_entrance] {
             for (from, to) in guess(self, graph) {
                 let service = &mut graph.services[from];
                 if from != to && service.calls().all(|call| call.to.service != to) {
-                    service.work.stages.push(vec![Call::to(to, ADDRESS)]);
-                    guessed.entry(from).or_default().push(self.name(to));
+                    service.work.stages.push(self.guessed_stage(from, to));
+                    guessed.entry(from).or_default().push(to);
                 }
             }
         }
-        let shown = |(from, to): (&usize, &Vec<&str>)| match &**to {
-            [only] => format!("{} calls {only}", self.name(*from)),
-            _ => format!("{} calls ({})", self.name(*from), list(to)),
-        };
-        let calls: Vec<String> = guessed.iter().map(shown).collect();
-        if !calls.is_empty() {
-            graph.about.push(format!("Guessed from the names alone: {}.", list(&calls)));
-        }
+        graph.about.extend(self.listed("Guessed from the names alone", &guessed));
     }
 
     /// The program after which a store is named: `carts` or `carts-service` for `carts-db` and `mongodb-carts`.
@@ -54,8 +45,13 @@ impl System<'_> {
                     None => self.programs.get(&products::subject(&subject)).filter(|_| !is_credential),
                 };
                 let to = only(called.into_iter().flatten().copied());
-                let is_likely =
-                    |to: &usize| if self.is_store(*to) { !has(self.roles[*to]) } else { !self.is_front(*to) };
+                let is_likely = |to: &usize| {
+                    if self.is_store(*to) {
+                        !has(self.roles[*to]) && !self.is_entrance(from)
+                    } else {
+                        !self.is_front(*to)
+                    }
+                };
                 calls.extend(to.filter(is_likely).map(|to| (from, to)));
             }
         }
@@ -70,6 +66,19 @@ impl System<'_> {
         // A program that is told of one store would be told of the others.
         let backend = backend.filter(|place| self.addressed[*place].is_empty());
         stores.filter_map(|store| Some((self.owner(store).or(backend)?, store))).collect()
+    }
+
+    /// A store that still has no caller belongs to the programs with its name in a setting, as in `STORAGE=minio|bucket`.
+    fn mentioned_stores(&self, graph: &Graph) -> Vec<(usize, usize)> {
+        let stores = graph.roots().into_iter().filter(|root| self.is_store(*root));
+        let stores: OrderedMap<&str, usize> = stores.map(|store| (self.name(store), store)).collect();
+        let mut calls = Vec::new();
+        for from in self.places().filter(|place| self.roles[*place] == Role::Program) {
+            let values = self.components[from].settings.iter().filter(|(name, _)| addresses::may_name_store(name));
+            let words = values.filter_map(|(_, value)| value.split(['|', '?', ',', ';']).next());
+            calls.extend(words.filter_map(|word| Some((from, *stores.get(word)?))));
+        }
+        calls
     }
 
     /// A proxy or a front that calls nothing must call some of what has no caller.

@@ -1,10 +1,11 @@
 //! What the files leave open: hosts that none of them declares, and whether they state enough calls at all.
 
 use super::System;
+use super::hints::NAME;
 use crate::declared::products::{self, Role};
 use crate::declared::{Component, addresses};
 use crate::graph::{Graph, Way};
-use crate::numbers::list;
+use crate::numbers::{few, list};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 impl System<'_> {
@@ -18,23 +19,21 @@ impl System<'_> {
             let is_installed = || {
                 self.components[address.holders[0]].operation.pod.is_some()
                     && address.host.contains('-')
-                    && products::store(address.host).is_some()
+                    && products::store(&address.host).is_some()
             };
-            if address.target.is_some() || !addresses::is_outside(address.host) && !is_installed() {
+            if address.target.is_some() || !addresses::is_outside(&address.host) && !is_installed() {
                 continue;
             }
-            let scheme = address.value.split_once("://").map_or("", |(scheme, _)| scheme);
-            let product = products::store(scheme)
-                .or_else(|| products::store(address.host))
-                .or_else(|| products::store(address.name));
-            let Some(product) = product.filter(|_| hosts.insert(address.host)) else { continue };
+            let Some((product, alias)) = address.store_alias().filter(|(_, alias)| hosts.insert(alias.clone())) else {
+                continue;
+            };
             // The hosts in one setting are the servers of one store.
             let index = *by_value.entry(address.value).or_insert(stores.len());
             if index == stores.len() {
                 let name = format!("external-{product}");
                 stores.push(Component { name, image: product.to_owned(), ..Component::default() });
             }
-            stores[index].aliases.push(address.host.to_owned());
+            stores[index].aliases.push(alias);
             stores[index].instances = Some(stores[index].aliases.len() as u64);
         }
         stores
@@ -50,9 +49,10 @@ impl System<'_> {
             let known: OrderedSet<&str> = known.map(|address| address.name).collect();
             let undeclared = self.used_addresses(place).filter(|address| {
                 !known.contains(address.name)
-                    && addresses::is_remote(address.name, address.value, address.host)
-                    && products::tool(address.host, address.host, false).is_none()
-                    && self.routing.reached(address.host, Some(component)).is_empty()
+                    && address.target.is_none()
+                    && addresses::is_remote(address.name, address.value, &address.host)
+                    && products::tool(&address.host, &address.host, false).is_none()
+                    && self.routing.reached(&address.host, Some(component)).is_empty()
             });
             let unset = component
                 .settings
@@ -89,6 +89,45 @@ impl System<'_> {
         }
     }
 
+    /// A note with the calls of each caller, if there are any.
+    pub(super) fn listed(&self, title: &str, calls: &OrderedMap<usize, Vec<usize>>) -> Option<String> {
+        let shown = |(from, to): (&usize, &Vec<usize>)| match &*Vec::from_iter(to.iter().map(|to| self.name(*to))) {
+            [only] => format!("{} calls {only}", self.name(*from)),
+            names => format!("{} calls ({})", self.name(*from), list(names)),
+        };
+        (!calls.is_empty()).then(|| format!("{title}: {}.", list(&Vec::from_iter(calls.iter().map(shown)))))
+    }
+
+    /// Names the calls that rest on the order of starts alone, and returns a sentence on what all calls rest on.
+    pub(super) fn note_evidence(&self, graph: &mut Graph) -> String {
+        let mut by_order: OrderedMap<usize, Vec<usize>> = OrderedMap::new();
+        let mut counts = [0; 3];
+        for (from, service) in graph.services.iter().enumerate() {
+            let awaited = self.awaited(from);
+            let calls: OrderedMap<usize, u64> = service.calls().map(|call| (call.to.service, call.weight)).collect();
+            for (to, sureness) in calls {
+                let is_by_order = awaited.contains(&to) && !self.stated[from].contains(&to);
+                if sureness == NAME {
+                    counts[2] += 1;
+                } else if is_by_order {
+                    counts[1] += 1;
+                    by_order.entry(from).or_default().push(to);
+                } else {
+                    counts[0] += 1;
+                }
+            }
+        }
+        graph
+            .about
+            .extend(self.listed("Read from `depends_on` or `links` alone, which may only order starts", &by_order));
+        let sources =
+            counts.iter().zip(["from addresses and routes", "from the order of starts", "guessed from names"]);
+        let parts: Vec<String> =
+            sources.filter(|(calls, _)| **calls > 0).map(|(calls, how)| format!("{calls} {how}")).collect();
+        let calls = if parts.is_empty() { "none".to_owned() } else { parts.join(", ") };
+        format!("Calls: {calls}. The files say what runs, and not what it does; traces would tell more.")
+    }
+
     /// The first note, if too many services have no stated caller. `entered` are those that an ingress names.
     pub(super) fn too_little(&self, graph: &Graph, entered: &OrderedSet<usize>) -> Option<String> {
         let needs_caller = |place: &usize| {
@@ -113,13 +152,5 @@ impl System<'_> {
         Some(format!(
             "The files say too little to rank anything: they name no caller of {uncalled} of the {all} services. Import {source} with them."
         ))
-    }
-}
-
-/// The first of several long names.
-fn few(names: &[String]) -> String {
-    match names.split_at_checked(3) {
-        Some((first, rest)) if rest.len() > 1 => format!("{} and {} more", list(first), rest.len()),
-        _ => list(names),
     }
 }

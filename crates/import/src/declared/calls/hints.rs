@@ -10,9 +10,10 @@ use crate::policy::Policy;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// How sure each kind of hint is. Where calls form a cycle, the least sure one is left out.
-pub(super) const ADDRESS: u64 = 1;
-const START_ORDER: u64 = 3;
-const BACKEND: u64 = 5;
+pub(super) const NAME: u64 = 1;
+pub(super) const START_ORDER: u64 = 2;
+pub(super) const ADDRESS: u64 = 3;
+const BACKEND: u64 = 10;
 
 /// A host that a component names.
 struct Hint<'i> {
@@ -44,7 +45,7 @@ impl<'i> System<'i> {
     }
 
     /// The hosts that a component names, the surest first.
-    fn hints(&self, place: usize) -> Vec<Hint<'i>> {
+    fn hints(&self, place: usize) -> Vec<Hint<'_>> {
         let component = &self.components[place];
         let backends = component.backends.iter().map(|backend| Hint {
             weight: backend.weight.max(1),
@@ -52,41 +53,52 @@ impl<'i> System<'i> {
             policy: backend.policy,
             ..Hint::of(&backend.host, BACKEND)
         });
-        let mut hints: Vec<Hint<'i>> = backends.collect();
+        let mut hints: Vec<Hint<'_>> = backends.collect();
         // The routes of a proxy are all that it calls.
         if component.is_proxy {
             return hints;
         }
         let awaited = self.awaited(place);
         let indirect = awaited.iter().filter(|other| !self.is_worker(**other));
-        let indirect: OrderedSet<usize> = indirect.flat_map(|other| &self.addressed[*other]).copied().collect();
+        let indirect: OrderedSet<usize> = indirect.flat_map(|other| &self.stated[*other]).copied().collect();
         let is_called =
             |host: &&String| self.find(host, place).iter().any(|to| !self.only_starts_after(place, *to, &indirect));
         hints.extend(component.depends_on.iter().filter(is_called).map(|host| Hint::of(host, START_ORDER)));
-        hints.extend(self.used_addresses(place).map(|address| Hint::of(address.host, ADDRESS)));
+        hints.extend(self.used_addresses(place).map(|address| Hint::of(&address.host, ADDRESS)));
         hints
     }
 
     /// Whether `depends_on` stands for no call. `indirect` is what the services that `from` waits for call themselves.
     fn only_starts_after(&self, from: usize, to: usize, indirect: &OrderedSet<usize>) -> bool {
-        if self.addressed[from].contains(&to) {
+        if self.stated[from].contains(&to) {
             return false;
         }
         if self.is_store(from) {
             // A replica starts after its primary.
             return !self.is_store(to) || self.roles[from] == self.roles[to];
         }
-        if self.is_store(to) {
-            return self.keeps_no_data(from) && indirect.contains(&to);
-        }
+        // A program that is told where other services are would be told of this one too, as others are.
         let is_program = self.roles[from] == Role::Program;
-        let is_outer = self.is_front(to) || self.is_entrance(to);
-        let is_backwards = is_program && !self.is_front(from) && is_outer || self.addressed[to].contains(&from);
-        // A program that is told where its other services are would be told of this one too.
-        let is_told = is_program && self.addressed[from].iter().any(|other| !self.is_store(*other));
-        let is_untold = is_told && self.addresses.held_by(from).all(|address| address.target != Some(to));
+        let is_told = self.stated[from].iter().any(|other| self.is_store(to) || !self.is_store(*other));
+        let is_untold = self.addresses.held_by(from).all(|address| address.target != Some(to));
+        let others_are_told = indirect.contains(&to);
+        if is_program && is_told && is_untold && others_are_told {
+            return true;
+        }
+        if self.is_store(to) {
+            return self.keeps_no_data(from) && others_are_told;
+        }
+        // A proxy that leads only to stores stands for those.
+        if self.components[to].is_proxy && self.stated[to].iter().all(|next| self.is_store(*next)) {
+            return false;
+        }
+        // Requests enter through a proxy unless its routes are known, and lead neither here nor to a front.
+        let leads_here = |next: &usize| *next == from || self.is_front(*next) || self.stated[*next].contains(&from);
+        let is_inner = self.components[to].is_proxy && !self.stated[to].iter().any(leads_here);
+        let is_outer = self.is_front(to) || self.is_entrance(to) && !is_inner;
+        let is_backwards = is_program && !self.is_front(from) && is_outer || self.stated[to].contains(&from);
         // A worker waits for the application because that one migrates their database.
-        self.takes_jobs(from) || self.is_worker(to) || is_backwards || is_untold && indirect.contains(&to)
+        self.takes_jobs(from) || self.is_worker(to) || is_backwards
     }
 
     /// The calls of a component: a stage for each host that it names. A proxy's shares are the weights of its backends so far.
@@ -99,8 +111,19 @@ impl<'i> System<'i> {
             let Some(first) = reached.first() else { continue };
             // Each route of a proxy has its own weight and policy.
             let is_route = hint.sureness == BACKEND && self.components[from].is_proxy;
-            if let Some(stage) = known.get(&first.place).filter(|_| !is_route) {
-                stages[*stage].iter_mut().for_each(|call| call.weight += hint.sureness);
+            // So has each of several clients of one server, such as two pools of connections.
+            let is_same = |stage: &&usize| {
+                hint.policy == Policy::default()
+                    || hint.policy.or(stages[**stage][0].policy) == stages[**stage][0].policy
+            };
+            if let Some(stage) = known.get(&first.place).filter(|_| !is_route).filter(is_same) {
+                for call in &mut stages[*stage] {
+                    call.weight += hint.sureness;
+                    // In a scenario, calls with equal settings share their pool.
+                    if let (Some(pool), Some(other)) = (&mut call.policy.pool, hint.policy.pool) {
+                        pool.size = pool.size.saturating_add(other.size);
+                    }
+                }
                 continue;
             }
             known.extend(reached.iter().map(|to| (to.place, stages.len())));
@@ -116,6 +139,14 @@ impl<'i> System<'i> {
             stages.push(reached.into_iter().map(call).collect());
         }
         if self.components[from].is_proxy { stages } else { self.join_replicas(from, stages) }
+    }
+
+    /// The stage of a call that only names suggest. It follows the rules of a mesh like any other.
+    pub(super) fn guessed_stage(&self, from: usize, to: usize) -> Vec<Call> {
+        let host = self.components[to].aliases.iter().find(|alias| alias.ends_with(".svc"));
+        let reached = host.map_or(Vec::new(), |host| self.routing.reached(host, Some(&self.components[from])));
+        let policy = reached.iter().find(|reached| reached.place == to).map(|reached| reached.policy);
+        vec![Call { policy: policy.unwrap_or_default(), ..Call::to(to, NAME) }]
     }
 
     /// A request goes to one server of a list such as `kafka-1:9092,kafka-2:9092`, and not to each.

@@ -24,9 +24,6 @@ use settings::Addresses;
 use sharing::Sharing;
 use std::ops::Range;
 
-const ABOUT: &str = "The files say what runs, and not what it does. Calls are read from addresses and dependencies, \
-                     and times are guessed from the images. Traces would tell more.";
-
 /// The inventory, with what is looked up in it often.
 struct System<'i> {
     components: &'i [Component],
@@ -41,31 +38,40 @@ struct System<'i> {
     sharing: Sharing,
     /// For each component, those whose addresses it uses.
     addressed: Vec<OrderedSet<usize>>,
+    /// The same with the backends of its own configuration.
+    stated: Vec<OrderedSet<usize>>,
 }
 
 /// The components that take part in requests even if they are named like tools, because a program calls them.
 pub(super) fn addressed(components: &[Component]) -> OrderedSet<usize> {
     let system = System::of(components, &[]);
-    let is_tool = |it: &Component| products::tool(&it.name, &it.image, it.is_built).is_some();
     let mut addressed = OrderedSet::new();
+    let mut routed = OrderedSet::new();
     let mut programs = 0;
     let mut dependents = vec![0; components.len()];
-    for (place, component) in components.iter().enumerate() {
-        if system.roles[place] == Role::Program && !is_tool(component) {
+    for place in system.places().filter(|place| components[*place].tool().is_none()) {
+        let called = system.stated[place].iter().copied();
+        if system.roles[place] == Role::Program {
             programs += 1;
-            addressed.extend(system.addressed[place].iter().copied());
-            addressed.extend(component.backends.iter().flat_map(|backend| system.find(&backend.host, place)));
+            addressed.extend(called);
             let mut needed = system.awaited(place);
             needed.extend(system.addressed[place].iter().copied());
             needed.iter().for_each(|other| dependents[*other] += 1);
+        } else {
+            routed.extend(called);
         }
     }
-    // A `registry` may hold gifts or images. It is one of services if most programs need it, or if that is its whole
-    // name and none has its address.
+    // A `registry` may hold gifts or images, and an `admin` may be a page for the staff. It is a tool if most programs
+    // or three need it, or if none does and its name is the usual one of the tool.
     for place in system.places().filter(|place| products::may_be_registry(system.name(*place))) {
-        if dependents[place] >= 2 && 2 * dependents[place] > programs {
+        let name = system.name(place);
+        let is_usual = match products::may_be_monitor(name) {
+            true => name == "admin-server" && !routed.contains(&place),
+            false => !name.contains(['-', '_']),
+        };
+        if dependents[place] >= 2 && 2 * dependents[place] > programs.min(5) {
             addressed.remove(&place);
-        } else if dependents[place] > 0 || system.name(place).contains(['-', '_']) {
+        } else if dependents[place] > 0 || !is_usual {
             addressed.insert(place);
         }
     }
@@ -110,12 +116,13 @@ pub(super) fn graph(mut inventory: Inventory) -> Graph {
         graph.about.push(format!("Several services share these addresses, so who calls which is a guess: {lists}."));
     }
     system.guess_by_names(&mut graph);
+    let basis = system.note_evidence(&mut graph);
     system.let_proxies_choose(&mut graph);
     system.connect_consumers(&mut graph, &entered);
     system.note_inner_proxies(&mut graph);
     system.note_unknown_hosts(&mut graph);
     system.find_clients(&mut graph, &entries);
-    graph.about.insert(0, too_little.unwrap_or_else(|| ABOUT.to_owned()));
+    graph.about.insert(0, too_little.unwrap_or(basis));
     let note = "A guess: set how often your clients ask.".to_owned();
     graph.pace = Pace { is_guess: true, per_thousand_seconds: 50_000, note };
     graph
@@ -135,6 +142,7 @@ impl<'i> System<'i> {
             directory,
             sharing: Sharing::default(),
             addressed: Vec::new(),
+            stated: Vec::new(),
         };
         for (place, Component { name, is_consumer, .. }) in components.iter().enumerate() {
             let is_program = system.roles[place] == Role::Program;
@@ -151,6 +159,11 @@ impl<'i> System<'i> {
         system.sharing = Sharing::of(&system);
         let addressed = |place| system.used_addresses(place).filter_map(|address| address.target).collect();
         system.addressed = system.places().map(addressed).collect();
+        for (place, component) in components.iter().enumerate() {
+            let backends = component.backends.iter().flat_map(|backend| system.find(&backend.host, place));
+            let stated: OrderedSet<usize> = backends.chain(system.addressed[place].iter().copied()).collect();
+            system.stated.push(stated);
+        }
         system
     }
 

@@ -2,8 +2,9 @@
 
 use crate::declared::addresses::{hosts, is_variable};
 use crate::declared::directory::Directory;
-use crate::declared::{Component, SharedSettings};
+use crate::declared::{Component, SharedSettings, products};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use std::borrow::Cow;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -11,13 +12,23 @@ use std::rc::Rc;
 pub(super) struct Address<'i> {
     pub(super) name: &'i str,
     pub(super) value: &'i str,
-    pub(super) host: &'i str,
+    /// For a store that runs elsewhere, this is its [`store_alias`](Self::store_alias).
+    pub(super) host: Cow<'i, str>,
     /// The first component that has this host.
     pub(super) target: Option<usize>,
     /// The name of the shared settings in which it stands.
     pub(super) source: Option<&'i str>,
     /// The components that have it, in ascending order.
     pub(super) holders: Vec<usize>,
+}
+
+impl Address<'_> {
+    /// The product of the store that it leads to, and a name for that. One host may have a database and a cache.
+    pub(super) fn store_alias(&self) -> Option<(&'static str, String)> {
+        let scheme = self.value.split_once("://").map_or("", |(scheme, _)| scheme);
+        let product = [scheme, &self.host, self.name].into_iter().find_map(products::store)?;
+        Some((product, format!("{}#{:?}", self.host, products::role(product, product))))
+    }
 }
 
 /// All addresses. A setting that many components have is parsed and stored once.
@@ -67,7 +78,16 @@ impl<'i> Addresses<'i> {
         let first = self.all.len();
         for (name, value) in settings {
             for host in hosts(name, value) {
-                self.all.push(Address { name, value, host, target: find(host), source, holders: Vec::new() });
+                let mut address =
+                    Address { name, value, host: host.into(), target: find(host), source, holders: Vec::new() };
+                if address.target.is_none()
+                    && let Some((_, alias)) = address.store_alias()
+                    && let Some(store) = find(&alias)
+                {
+                    address.host = alias.into();
+                    address.target = Some(store);
+                }
+                self.all.push(address);
             }
         }
         first..self.all.len()

@@ -4,7 +4,7 @@
 //! say whom it calls. Only the outermost readers are taken to call the programs in such a list.
 
 use super::System;
-use crate::declared::products::{self};
+use crate::declared::{Component, products};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// What a group of addresses has in common.
@@ -47,14 +47,13 @@ impl Sharing {
         let programs = named.iter().filter(|place| !system.is_store(**place)).count();
         let named_readers = named.iter().filter(|place| readers.contains(*place)).count();
         // A program often has its own address in order to listen there, so a copy needs more evidence.
+        let is_of_all = matches!(list, List::Named(_)) || named_readers >= 2;
         let name = match list {
             List::Named(name) if readers.len() >= 2 => (*name).to_owned(),
-            List::CopiedTo(holders) if readers.len() >= 3 && named_readers >= 2 => {
-                format!("the environment of {}", system.name(holders[0]))
-            }
+            List::CopiedTo(holders) if readers.len() >= 3 => format!("the environment of {}", system.name(holders[0])),
             _ => return,
         };
-        if programs >= 2 || named.len() >= 2 && readers.len() >= 3 {
+        if is_of_all && (programs >= 2 || named.len() >= 2 && readers.len() >= 3) {
             self.doubtful.insert(name);
         }
         let readers_that = |fits: &dyn Fn(usize) -> bool| -> OrderedSet<usize> {
@@ -62,17 +61,39 @@ impl Sharing {
         };
         let fronts = readers_that(&|place| system.is_front(place));
         let gateways = readers_that(&|place| products::is_facade(system.name(place)));
-        let proxies = readers_that(&|place| products::is_proxy_image(&system.components[place].image));
+        let proxies = readers_that(&|place| {
+            let Component { name, image, .. } = &system.components[place];
+            products::is_proxy_image(image) || products::is_proxy_image(name)
+        });
         let unnamed = readers_that(&|place| !named.contains(&place) && !system.is_worker(place));
         let outermost = [&gateways, &fronts].into_iter().find(|places| !places.is_empty()).unwrap_or(&unnamed);
         let with_data = readers_that(&|place| !system.keeps_no_data(place));
+        let awaited: OrderedMap<usize, _> = readers.iter().map(|place| (*place, system.awaited(*place))).collect();
         for (index, target) in addresses {
-            let users = if system.is_store(*target) {
+            let waiting = readers_that(&|place| awaited[&place].contains(target));
+            let users = if !is_of_all {
+                // A proxy that is started from the image of the application gets its settings too.
+                match (system.is_store(*target), readers.contains(target) && !proxies.is_empty()) {
+                    (true, _) => readers_that(&|place| !proxies.contains(&place)),
+                    (false, true) => proxies.iter().chain(&waiting).copied().collect(),
+                    (false, false) => continue,
+                }
+            } else if system.is_store(*target) {
                 let owner = system.owner(*target).filter(|owner| readers.contains(owner));
                 // The only database of a list is that of all its readers, whatever its name.
                 let is_one_of_many =
                     named.iter().any(|other| other != target && system.roles[*other] == system.roles[*target]);
-                owner.filter(|_| is_one_of_many).map_or_else(|| with_data.clone(), |owner| [owner].into())
+                match owner.filter(|_| is_one_of_many) {
+                    Some(owner) => [owner].into(),
+                    // If most readers start after the store, the others are known not to need it.
+                    None if 2 * waiting.len() > with_data.len() => {
+                        let follows = |place| awaited[&place].iter().any(|other| waiting.contains(other));
+                        readers_that(&|place| {
+                            with_data.contains(&place) && (waiting.contains(&place) || follows(place))
+                        })
+                    }
+                    None => with_data.clone(),
+                }
             } else if system.is_front(*target) {
                 proxies.clone()
             } else if programs < 2 || named_readers == 0 {

@@ -6,6 +6,7 @@
 use crate::declared::{Inventory, Route};
 use crate::document::Node;
 use crate::kubernetes::injection::ISTIO;
+use crate::kubernetes::services::main_port;
 use crate::kubernetes::{Manifests, Object};
 use crate::policy::{Budget, Ejection, Policy};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -119,18 +120,6 @@ fn most_specific<'m>(rules: &OrderedMap<String, Vec<&'m Object>>, host: &str) ->
     };
     let anywhere = || within(None, &patterns[..1]);
     within(namespace, &patterns).or_else(anywhere).or_else(|| within(Some(ROOT), &patterns)).unwrap_or_default()
-}
-
-/// The port to which calls are taken to go.
-pub(super) fn main_port(service: &Object) -> Option<&Node> {
-    let is_aside =
-        |name: &str| ["metric", "admin", "health", "monitor", "prom", "debug"].iter().any(|it| name.contains(it));
-    service
-        .node
-        .items_at("spec.ports")
-        .iter()
-        .map(|port| &**port)
-        .min_by_key(|port| port.text_at("name").is_some_and(is_aside))
 }
 
 /// Where the sections of a policy are looked for, in this order.

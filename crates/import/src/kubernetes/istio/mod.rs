@@ -6,7 +6,7 @@ pub(super) use destinations::Subset;
 
 use super::injection::ISTIO;
 use super::matching::{self, Reach, Rule};
-use super::{Manifests, Object};
+use super::{Manifests, Object, services};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::Node;
 use crate::policy::{Backoff, Failures, Policy};
@@ -55,7 +55,7 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
 fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec<Rule<'m>> {
     let service =
         object.node.items_at("spec.hosts").iter().find_map(|host| manifests.service(&object.host(host.text()?)));
-    let is_opaque = in_mesh && destinations::is_opaque(service.and_then(destinations::main_port));
+    let is_opaque = in_mesh && destinations::is_opaque(service.and_then(services::main_port));
     if is_opaque {
         object
             .node

@@ -155,8 +155,8 @@ impl<'n> Reader<'n> {
             return once;
         }
         let default = if is_stream { "on" } else { "error timeout" };
-        let conditions = setting("next_upstream").and_then(|node| node.parsed(failures));
-        let mut kinds = conditions.or(failures(default)).unwrap_or_default();
+        let conditions = setting("next_upstream").and_then(|node| node.parsed(Failures::of_nginx));
+        let mut kinds = conditions.or(Failures::of_nginx(default)).unwrap_or_default();
         // This bounds when the last attempt begins, and cuts none short.
         let window = setting("next_upstream_timeout").and_then(time).filter(|window| !window.is_zero());
         kinds.retain(|kind| *kind != "timeout" || window.is_none_or(|window| window > timeout));
@@ -213,20 +213,4 @@ fn address(target: &str) -> &str {
     }
     let end = ["/", "$request_uri", "$uri", "$1"].iter().filter_map(|path| rest.find(path)).min();
     rest[..end.unwrap_or(rest.len())].rsplit('@').next().unwrap_or_default()
-}
-
-/// The kinds of failures that a `next_upstream` names.
-fn failures(conditions: &str) -> Option<Vec<&'static str>> {
-    let mut kinds = Vec::new();
-    for condition in conditions.split(' ') {
-        match condition {
-            "off" => return Some(Vec::new()),
-            "on" => kinds.push("refused"),
-            "error" => kinds.extend(["refused", "reset"]),
-            "timeout" => kinds.push("timeout"),
-            "invalid_header" | "non_idempotent" => {}
-            status => kinds.extend(Failures::of_status(status.strip_prefix("http_")?)),
-        }
-    }
-    Some(kinds)
 }

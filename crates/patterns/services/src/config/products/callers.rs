@@ -142,6 +142,9 @@ fn linkerd() -> ProfileInfo {
         .value("budget", "controller/api/destination/profile_translator.go", "the budget of a ServiceProfile")
         .unset("eject", ANNOTATIONS, "only with the annotation failure-accrual")
         .difference("Retries that annotations configure have a limit and no budget.")
+        .difference(
+            "All calls add to the budget. In Linkerd failed calls add nothing, so it retries less in an outage.",
+        )
         .difference("`budget` and `eject` work together. In Linkerd a ServiceProfile switches ejection off.")
         .difference("If all instances are ejected, calls fail at once. Linkerd holds them for 3s first.")
         .difference(

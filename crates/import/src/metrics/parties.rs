@@ -1,0 +1,76 @@
+//! Which callers and servers of the series are one service. Labels give each a name, and often a namespace and a workload.
+
+use super::series::Series;
+use crate::numbers::list;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+
+/// One end of a call. What no label says is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Party {
+    pub(super) service: String,
+    pub(super) namespace: String,
+    workload: String,
+}
+
+impl Party {
+    pub(super) fn of(service: &str, series: &Series, namespace: &[&str], workload: &[&str]) -> Self {
+        let label = |names| series.label(names).unwrap_or_default().to_owned();
+        Self { service: service.to_owned(), namespace: label(namespace), workload: label(workload) }
+    }
+}
+
+/// The service of a party in the scenario.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Named {
+    pub(super) name: String,
+    pub(super) namespace: String,
+    pub(super) note: Option<String>,
+}
+
+/// Tells whether the manifests have these workloads as different services, as when a route gives each its own share.
+pub(crate) type AreApart<'a> = &'a dyn Fn(&[&str]) -> bool;
+
+/// Calls that reach no pod have no label of one. Up to this share of them count for the busiest workload.
+const UNLABELLED: f64 = 0.01;
+
+/// Names all parties, each of which is given with its calls.
+pub(super) fn name<'p>(calls: &OrderedMap<&'p Party, f64>, are_apart: AreApart) -> OrderedMap<&'p Party, Named> {
+    let mut services: OrderedMap<&str, Vec<&Party>> = OrderedMap::new();
+    calls.keys().for_each(|party| services.entry(&party.service).or_default().push(party));
+    let busiest = |parties: &[&'p Party], label: fn(&'p Party) -> &'p str| {
+        let labelled = parties.iter().filter(|party| !label(party).is_empty());
+        labelled.max_by(|one, other| calls[*one].total_cmp(&calls[*other])).map_or("", |party| label(party))
+    };
+    let mut names = OrderedMap::new();
+    for (service, parties) in services {
+        let usual = busiest(&parties, |party| &party.namespace);
+        let mut namespaces: OrderedMap<&str, Vec<&Party>> = OrderedMap::new();
+        for party in parties {
+            namespaces
+                .entry(if party.namespace.is_empty() { usual } else { &party.namespace })
+                .or_default()
+                .push(party);
+        }
+        for (namespace, parties) in &namespaces {
+            let workloads = parties.iter().map(|party| &*party.workload).filter(|workload| !workload.is_empty());
+            let workloads = Vec::from_iter(OrderedSet::from_iter(workloads));
+            let all: f64 = parties.iter().map(|party| calls[party]).sum();
+            let unlabelled: f64 = parties.iter().filter(|it| it.workload.is_empty()).map(|party| calls[party]).sum();
+            let has_versions = workloads.len() > 1;
+            let is_split = has_versions && unlabelled <= UNLABELLED * all && are_apart(&workloads);
+            let note = (has_versions && !is_split).then(|| {
+                format!("Its workloads are one service here, and stand in for each other: {}.", list(&workloads))
+            });
+            for party in parties {
+                let name = match &*party.workload {
+                    _ if !is_split => service,
+                    "" => busiest(parties, |party| &party.workload),
+                    workload => workload,
+                };
+                let name = if namespaces.len() > 1 { format!("{name}.{namespace}") } else { name.to_owned() };
+                names.insert(*party, Named { name, namespace: (*namespace).to_owned(), note: note.clone() });
+            }
+        }
+    }
+    names
+}
