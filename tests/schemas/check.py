@@ -22,10 +22,12 @@ from typing import Any
 
 import yaml
 from fields import Field, Place
-from published import fields_by_kind
+from published import STRUCTS, fields_by_kind
 
 HERE = Path(__file__).parent
 READERS = HERE / "../../crates/import/src"
+# The readers of the documents that are not objects of Kubernetes.
+CONFIGURED = {"Envoy": "configured/proxies/envoy", "go-zero": "configured/go_zero"}
 UNREADABLE = "${UNSET}"
 
 
@@ -55,8 +57,9 @@ class Imported:
 def imported(system: list[Any]) -> Imported:
     files: defaultdict[str, str] = defaultdict(str)
     for document in system:
+        kind = kind_of(document)
         # Each document is one line, so that no change moves the line numbers in notes.
-        files["envoy.yaml" if kind_of(document) == "Envoy" else "manifests.yaml"] += f"---\n{json.dumps(document)}\n"
+        files[f"{kind.lower()}.yaml" if kind in CONFIGURED else "manifests.yaml"] += f"---\n{json.dumps(document)}\n"
     with TemporaryDirectory() as folder:
         for file, text in files.items():
             Path(folder, file).write_text(text)
@@ -65,7 +68,7 @@ def imported(system: list[Any]) -> Imported:
     if result.returncode != 0:
         sys.exit(f"This system was not imported:\n{''.join(files.values())}{result.stderr}")
     comments = result.stdout.partition("\n# Ignored")[2].partition("\n\n")[0]
-    notes = re.findall(r" - (\w+) ?([^\s:(]*)(:?)", comments.replace("\n#", ""))
+    notes = re.findall(r" - ([\w-]+) ?([^\s:(]*)(:?)", comments.replace("\n#", ""))
     ignored = tuple(f"{kind}:{path}" for kind, path, _ in notes)
     unread = tuple(f"{kind}:{path}" for kind, path, colon in notes if colon)
     return Imported(result.stdout, ignored, unread)
@@ -84,7 +87,7 @@ def loosely(text: str) -> str:
 
 @cache
 def harmless(kind: str) -> set[str]:
-    reader = "configured/proxies/envoy" if kind == "Envoy" else "kubernetes"
+    reader = CONFIGURED.get(kind, "kubernetes")
     return set(loosely(re.sub(r"(?m)^#.*", "", (READERS / reader / "harmless.txt").read_text())).split())
 
 
@@ -133,7 +136,7 @@ def judge(field: Field, system: list[Any], document: Any, prefix: Place, unread:
 
 
 def check(field: Field, kind: str, systems: list[list[Any]], unread: set[str]) -> Verdict:
-    documents = [(system, document) for system in systems for document in system if kind_of(document) == kind]
+    documents = [(system, document) for system in systems for document in system if has_schema(document, kind)]
     sites = [(system, document, prefix) for system, document in documents for prefix in field.prefixes(document)]
     written = [site for site in sites if len(site[-1]) == len(field.steps)]
     for site in written or [max(sites, key=lambda site: len(site[-1]))]:
@@ -144,7 +147,11 @@ def check(field: Field, kind: str, systems: list[list[Any]], unread: set[str]) -
 
 
 def kind_of(document: Any) -> str:
-    return str(document.get("kind", "Envoy"))
+    return str(document.get("kind", "Envoy" if "static_resources" in document else "go-zero"))
+
+
+def has_schema(document: Any, kind: str) -> bool:
+    return STRUCTS[kind][1] in document if kind in STRUCTS else kind_of(document) == kind
 
 
 def name_of(document: Any, place: Place) -> str:
@@ -164,9 +171,13 @@ def read_systems() -> Iterator[list[Any]]:
 def main() -> int:
     systems = list(read_systems())
     fields = fields_by_kind()
-    unread: set[str] = set()
+    if "ServiceProfile" not in fields:
+        print("ServiceProfile: not checked, because LINKERD names no clone of github.com/linkerd/linkerd2")
+    if unknown := set(sys.argv[2:]) - set(fields):
+        sys.exit(f"There is no schema of {', '.join(sorted(unknown))}. The kinds are {', '.join(fields)}.")
     total: Counter[Verdict] = Counter()
     for kind in sys.argv[2:] or fields:
+        unread: set[str] = set()
         counts: Counter[Verdict] = Counter()
         for field in fields[kind]:
             verdict = check(field, kind, systems, unread)

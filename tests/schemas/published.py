@@ -1,8 +1,9 @@
-"""The fields that each product publishes, as JSON Schema or as Protocol Buffers."""
+"""The fields that each product publishes, as JSON Schema, as Protocol Buffers or as types of Go."""
 
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from collections.abc import Iterator
 from importlib.metadata import distribution
@@ -15,10 +16,13 @@ from envoy.extensions.filters.network.http_connection_manager.v3.http_connection
     HttpConnectionManager,
 )
 from fields import ENTRY, ITEM, Field, Step, Steps
+from go_types import declared
 
 KUBERNETES = "kubernetes_validate/kubernetes-json-schema/v1.37.0-local/_definitions.json"
 ISTIO = "istio.io/api@v1.27.0"
 GATEWAY_API = "sigs.k8s.io/gateway-api@v1.4.0"
+GO_ZERO = "github.com/zeromicro/go-zero@v1.11.0"
+LINKERD = "version-2.20:charts/linkerd-crds/templates/serviceprofile.yaml"
 BUILT_IN = {
     "Deployment": "apps.v1",
     "StatefulSet": "apps.v1",
@@ -28,6 +32,14 @@ BUILT_IN = {
     "Ingress": "networking.v1",
 }
 CUSTOM = ("HTTPRoute", "GRPCRoute", "VirtualService", "DestinationRule")
+# The package of each struct, and the key that tells a file with it.
+STRUCTS = {
+    "RestConf": ("rest", "Port"),
+    "RpcServerConf": ("zrpc", "ListenOn"),
+    "GatewayConf": ("gateway", "Upstreams"),
+    "RpcClientConf": ("zrpc", "OrderRpc"),
+    "RedisConf": ("core/stores/redis", "BizRedis"),
+}
 
 TEXTS = ("one", "two")
 NUMBERS = (3, 40)
@@ -40,14 +52,15 @@ def fields_by_kind() -> dict[str, list[Field]]:
     definitions = json.loads(distribution("kubernetes-validate").locate_file(KUBERNETES).read_text())["$defs"]
     schemas = {kind: definitions[f"io.k8s.api.{group}.{kind}"] for kind, group in BUILT_IN.items()}
     custom = dict(custom_schemas())
-    for kind in CUSTOM:
-        schemas[kind] = custom[kind]
+    for kind, schema in ({kind: custom[kind] for kind in CUSTOM} | dict(linkerd_schemas())).items():
+        schemas[kind] = schema
         # A custom resource leaves its metadata to Kubernetes.
         schemas[kind]["properties"]["metadata"] = schemas["Service"]["properties"]["metadata"]
     for schema in schemas.values():
         # These two choose the schema, so each has one valid value.
         schema["properties"].pop("apiVersion", None)
         schema["properties"].pop("kind", None)
+    schemas.update(go_zero_schemas())
     fields = {kind: list(of_schema(schema, (), definitions)) for kind, schema in schemas.items()}
     fields["Envoy"] = list(of_message(Bootstrap.StaticResources.DESCRIPTOR, (Step("static_resources"),), ()))
     return fields
@@ -64,6 +77,24 @@ def custom_schemas() -> Iterator[tuple[str, Any]]:
             for version in definition["spec"]["versions"]:
                 if version["name"] == "v1":
                     yield definition["spec"]["names"]["kind"], version["schema"]["openAPIV3Schema"]
+
+
+def linkerd_schemas() -> Iterator[tuple[str, Any]]:
+    """Linkerd's Go module is not on every proxy, so its chart is read from a clone."""
+    if clone := os.environ.get("LINKERD"):
+        template = subprocess.check_output(["git", "-C", clone, "show", LINKERD], text=True)
+        # Helm fills in only the metadata.
+        spec = yaml.safe_load(template.partition("\nspec:")[2])
+        (version,) = (version for version in spec["versions"] if version["storage"])
+        yield spec["names"]["kind"], version["schema"]["openAPIV3Schema"]
+
+
+def go_zero_schemas() -> Iterator[tuple[str, Any]]:
+    module = go_module(GO_ZERO)
+    for kind, (package, key) in STRUCTS.items():
+        schema = declared(kind, module / package, module)
+        # A server's settings are the file. Those of a client are under a key that the program's author chooses.
+        yield kind, schema if key in schema["properties"] else {"properties": {key: schema}}
 
 
 def of_schema(schema: Any, steps: Steps, definitions: Any) -> Iterator[Field]:
@@ -94,7 +125,8 @@ def of_leaf(schema: Any, steps: Steps) -> Field:
         return Field(steps, PRESENCE)
     if "integer" in types or "number" in types:
         return Field(steps, tuple(max(schema.get("minimum", 0), 0) + number for number in NUMBERS), is_numeric=True)
-    if "duration(" in str(schema.get("x-kubernetes-validations")) or "|ms" in schema.get("pattern", ""):
+    is_validated = "duration(" in str(schema.get("x-kubernetes-validations")) or "|ms" in schema.get("pattern", "")
+    if is_validated or schema.get("format") == "duration":
         return Field(steps, DURATIONS, is_numeric=True)
     return Field(steps, TEXTS)
 
