@@ -350,3 +350,28 @@ fn a_pod_with_dapr_calls_the_stores_that_are_scoped_to_it() {
         workload("web", "").replace("labels: {app: web", annotated) + &component("a", "it") + &component("b", "other");
     assert_at(&table_of(&[&text]), "config.services.web.calls", "['a']");
 }
+
+#[test]
+fn all_ingresses_pass_through_their_controller() {
+    let controller =
+        workload("edge", "").replace("image: a", "image: 'registry.k8s.io/ingress-nginx/controller:v1@sha256:0'");
+    let settings =
+        "---\n{kind: ConfigMap, metadata: {name: ingress-nginx-controller}, data: {proxy-next-upstream: 'off'}}\n";
+    let ingress = |name| object("Ingress", name, &format!("defaultBackend: {{service: {{name: {name}}}}}"));
+    let table = table_of(&[&shop(&(controller + settings + &ingress("web") + &ingress("stock")))]);
+    assert_at(
+        &table,
+        "config.services.edge.calls",
+        "[{ one_of = { web = 1, stock = 1 }, timeout = '60s', retries = 0 }]",
+    );
+    assert_at(&table, "workload.ask", "");
+}
+
+#[test]
+fn a_store_that_a_recording_lacks_is_named() {
+    let text = workload("web", "env: [{name: DB, value: 'postgres://db.example.com/shop'}]") + &workload("stock", "");
+    let mut importer = faultlab::import::Importer::new(None);
+    [&text, &series(&[("default", "stock", 9)])].iter().for_each(|text| importer.add("file", text).unwrap());
+    let notes = importer.import(&|_| None).unwrap().notes().concat();
+    assert!(notes.contains("the recording lacks: web calls external-postgres."), "{notes}");
+}

@@ -217,3 +217,25 @@ fn rates_and_quantiles_are_those_of_prometheus() {
     let output = Command::new("promtool").args(["test", "rules"]).arg(file.path()).output().expect("promtool");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
 }
+
+#[test]
+fn a_call_is_optional_only_if_its_caller_often_saw_it_fail() {
+    let calls = |ends: &[(&str, u32, u32)]| {
+        let line = |(reporter, code, count): &(&str, u32, u32)| {
+            let labels =
+                format!(r#"source_app="web",destination_app="cart",reporter="{reporter}",response_code="{code}""#);
+            format!("istio_requests_total{{{labels}}} {count}\n")
+        };
+        let web = "istio_requests_total{destination_app=\"web\"} 10000\n\
+                   istio_request_duration_milliseconds_bucket{destination_app=\"web\",le=\"+Inf\"} 10000\n";
+        table_of(&[&(ends.iter().map(line).collect::<String>() + web)])
+    };
+    let path = "config.services.web.calls";
+    assert_at(&calls(&[("source", 200, 9_999), ("source", 503, 1)]), path, "['cart']");
+    assert_at(
+        &calls(&[("source", 200, 10_000), ("destination", 200, 10_000), ("destination", 503, 2_500)]),
+        path,
+        "['cart']",
+    );
+    assert_at(&calls(&[("source", 200, 9_000), ("source", 503, 1_000)]), path, "[{ to = 'cart', optional = true }]");
+}

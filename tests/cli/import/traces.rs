@@ -402,3 +402,16 @@ fn three_digits_are_enough() {
     let text = imported("traces.json", &zipkin(&[span(1, 0, "shop", "SERVER", 0, 0)]));
     assert!(text.contains("# 1 span of 1 request.") && text.contains("time = \"1us\""), "{text}");
 }
+
+#[test]
+fn the_spans_of_sidecars_give_way_to_those_of_their_programs() {
+    for sidecars in [["web.shop", "cart.shop"], ["linkerd-proxy"; 2]] {
+        let own = [span(1, 0, "web", "SERVER", 0, 9_000), span(2, 1, "web", "CLIENT", 1_000, 7_000)];
+        let proxies =
+            [span(3, 2, sidecars[0], "CLIENT", 1_100, 6_800), span(4, 3, sidecars[1], "SERVER", 1_200, 6_600)];
+        let cart = |parent| span(5, parent, "cart", "SERVER", 1_300, 6_400);
+        let tagged = zipkin(&proxies).replace(r#""tags":{}"#, r#""tags":{"component":"proxy"}"#);
+        let meshed = table_of(&[&zipkin(&own), &tagged, &zipkin(&[cart(4)])]);
+        assert_eq!(meshed["config"], table_of(&[&zipkin(&own), &zipkin(&[cart(2)])])["config"]);
+    }
+}

@@ -1,7 +1,8 @@
 //! With traces or metrics, the calls are known. The files then only add sizes and policies.
 
 use super::directory::{self, Directory};
-use super::{Component, Inventory, Route};
+use super::products::{self, Role};
+use super::{Component, Inventory, Route, calls};
 use crate::graph::{Graph, Service, Way};
 use crate::numbers::list;
 use crate::policy::{Failures, Policy};
@@ -23,6 +24,7 @@ impl Inventory {
         let found: Vec<Vec<usize>> =
             graph.services.iter_mut().map(|service| self.components_of(service, &directory)).collect();
         let seen: OrderedSet<usize> = found.iter().flatten().copied().collect();
+        self.about.extend(self.unrecorded_stores(graph, &found));
         let mut unseen = Vec::new();
         for (_, component) in self.components.iter_mut().enumerate().filter(|(place, _)| !seen.contains(place)) {
             component.sources.iter().for_each(|source| source.dismiss());
@@ -41,13 +43,33 @@ impl Inventory {
         self.add_policies(graph, &found, &directory);
         let mut lists = self.routes.iter().map(|route| &route.to).chain(self.entries.iter().map(|entry| &entry.to));
         if lists.any(|to| to.iter().filter(|(_, weight)| *weight > 0).count() > 1) {
-            graph
-                .about
-                .push("Calls have the shares that were recorded, and not the weights of your routes.".to_owned());
+            graph.about.push(
+                "The weights of your routes are not used, because the calls are those of the recording.".to_owned(),
+            );
         }
         if !unseen.is_empty() {
             graph.about.push(format!("Left out, declared but in no recorded request: {}.", list(&unseen)));
         }
+    }
+
+    /// A note on the calls of stores that the files state and the recording lacks. A mesh counts no calls over plain TCP.
+    fn unrecorded_stores(&self, graph: &Graph, found: &[Vec<usize>]) -> Option<String> {
+        let stores = calls::stores(&self.components);
+        let mut missing = OrderedSet::new();
+        for (service, places) in graph.services.iter().zip(found) {
+            let called = || service.calls().map(|call| &found[call.to.service]);
+            // A recording may know a store under any name.
+            let undeclared = called().filter(|places| places.is_empty()).count();
+            let own = places.iter().flat_map(|place| &stores[*place]);
+            let own: Vec<_> = own.filter(|(store, _)| called().all(|places| !places.contains(store))).collect();
+            if own.len() > undeclared {
+                missing.extend(own.iter().map(|(_, store)| format!("{} calls {store}", service.name)));
+            }
+        }
+        (!missing.is_empty()).then(|| {
+            let calls = list(&Vec::from_iter(missing));
+            format!("Left out, calls of stores that your files state and the recording lacks: {calls}. Add those that requests make.")
+        })
     }
 
     /// The components that a recorded name means. Those of several namespaces are separate systems.
@@ -99,6 +121,9 @@ impl Inventory {
             service.notes.extend(component.notes.iter().cloned());
             service.is_stateful = component.is_stateful();
             service.has_primary = component.has_primary();
+            service.event_driven |= component.role() == Role::Proxy
+                && products::is_proxy_image(&component.image)
+                && products::is_event_driven(&component.image);
             let instances = places.iter().filter_map(|place| self.components[*place].instances);
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);
             service.instances = instances.filter(|sum| *sum > 0).or(service.instances);

@@ -144,6 +144,12 @@ pub(super) fn report_loose_ends(inventory: &mut Inventory) {
                 && !is_misplaced(route, &directory)
     });
     report_unused(&inventory.routes, used);
+    let mut directed = OrderedMap::new();
+    for route in inventory.routes.iter().filter(|route| !route.to.is_empty()) {
+        if !Rc::ptr_eq(directed.entry((route.mesh, &route.host)).or_insert(&route.source), &route.source) {
+            route.source.ignore("an earlier route has the same host, and takes its calls here");
+        }
+    }
     inventory.routes.retain(|route| !is_misplaced(route, &directory));
     let lost = inventory.destinations().filter(|(host, weight)| *weight > 0 && !runs(host));
     let lost: OrderedSet<String> =

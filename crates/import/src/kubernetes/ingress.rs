@@ -2,20 +2,37 @@
 
 use super::pods::seconds;
 use super::{Manifests, Object, annotation};
-use crate::declared::{Entry, Inventory};
+use crate::declared::{Backend, Component, Entry, Inventory};
 use crate::document::Node;
-use crate::policy::{Failures, Policy};
-use faultlab_core::engine::ordered::OrderedMap;
+use crate::policy::{Failures, NO_TIMEOUT, Policy};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
+/// The ends of the images of the programs that follow Ingresses.
+const CONTROLLERS: [&str; 6] = [
+    "ingress-nginx/controller",
+    "nginx-ingress-controller",
+    "nginx-ingress",
+    "traefik",
+    "haproxy-ingress",
+    "kubernetes-ingress",
+];
+
+/// The weight of a route. No file says how many requests take it, so all count alike.
+const ROUTE: u64 = 1_000_000;
+
+/// Adds the entries to an inventory that has the workloads.
 pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     let is_canary = |object: &&Object| of_nginx(object, "canary").is_some_and(|flag| flag.text() == Some("true"));
+    let defaults = manifests.all("ConfigMap").find(|map| is_of_controller(map));
+    let defaults = defaults.and_then(|map| map.node.at("data"));
+    let mut entries = Vec::new();
     let mut places = OrderedMap::new();
     for object in manifests.all("Ingress").filter(|object| !is_canary(object)) {
-        let policy = policy(object).unwrap_or_default();
+        let policy = policy(object, defaults).unwrap_or_default();
         for (address, host) in paths(object) {
-            places.insert(address, inventory.entries.len());
-            inventory.entries.push(Entry::to(host, policy));
+            places.insert(address, entries.len());
+            entries.push(Entry::to(host, policy));
         }
     }
     // A canary of ingress-nginx takes a share of the requests for the same host and path.
@@ -23,7 +40,7 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
         let number = |name| of_nginx(object, name)?.number();
         let weight = number("canary-weight").unwrap_or(0);
         for (address, host) in paths(object) {
-            let Some(entry) = places.get(&address).map(|place| &mut inventory.entries[*place]) else {
+            let Some(entry) = places.get(&address).map(|place| &mut entries[*place]) else {
                 object.node.ignore("no other Ingress has the host and the path of this canary");
                 continue;
             };
@@ -31,6 +48,8 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
             entry.to.push((host, weight));
         }
     }
+    pass_through_controller(&mut entries, &mut inventory.components);
+    inventory.entries.extend(entries);
     for object in manifests.all("Route") {
         let others = object.node.items_at("spec.alternateBackends").iter().map(|backend| &**backend);
         let backends = object.node.at("spec.to").into_iter().chain(others);
@@ -42,30 +61,68 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     let type_of = |service: &'m Object| service.node.at("spec.type")?.one_of(&types);
     for object in manifests.all("Service").filter(|service| type_of(service) == Some("LoadBalancer")) {
         let host = object.host(&object.name);
-        if inventory.entries.iter().flat_map(|entry| &entry.to).all(|(known, _)| *known != host) {
+        let is_known = inventory.components.iter().any(|it| is_controller(it) && it.aliases.contains(&host));
+        if !is_known && inventory.entries.iter().flat_map(|entry| &entry.to).all(|(known, _)| *known != host) {
             inventory.entries.push(Entry::to(host, Policy::default()));
         }
     }
 }
 
-/// How ingress-nginx calls the backends of an Ingress that is meant for it.
-fn policy(ingress: &Object) -> Option<Policy> {
+/// Whether a ConfigMap has the settings of ingress-nginx. Its program asks the API for it.
+pub(super) fn is_of_controller(map: &Object) -> bool {
+    map.name.ends_with("nginx-controller") || map.name == "nginx-configuration"
+}
+
+fn is_controller(component: &Component) -> bool {
+    let image =
+        component.image.split([':', '@']).rfind(|part| part.contains('/')).or(component.image.split(':').next());
+    component.absent.is_none() && CONTROLLERS.iter().any(|end| image.unwrap_or_default().ends_with(end))
+}
+
+/// If the files have the controller, clients ask that, and the entries become its routes. Of several, none is known to have a route.
+fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component]) {
+    let hosts: OrderedSet<String> = components.iter().flat_map(|component| component.aliases.clone()).collect();
+    let mut controllers: Vec<&mut Component> = components.iter_mut().filter(|it| is_controller(it)).collect();
+    let [controller] = &mut *controllers else {
+        return controllers.iter_mut().for_each(|it| it.absent = Some("one of several controllers of Ingresses"));
+    };
+    for Entry { to, policy } in entries.extract_if(.., |entry| entry.to.iter().all(|(host, _)| hosts.contains(host))) {
+        let total = to.iter().map(|(_, weight)| u128::from(*weight)).sum::<u128>().max(1);
+        for (host, weight) in to {
+            let weight = (u128::from(weight) * u128::from(ROUTE) / total) as u64;
+            controller.backends.push(Backend { name: host.clone(), host, weight, policy, ..Backend::default() });
+        }
+    }
+    controller.is_proxy = !controller.backends.is_empty();
+    if controller.is_proxy {
+        let policy = Policy { timeout: Some(NO_TIMEOUT), ..Policy::default() };
+        entries.push(Entry::to(controller.name.clone(), policy));
+    }
+}
+
+/// How ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in its ConfigMap.
+fn policy(ingress: &Object, defaults: Option<&Node>) -> Option<Policy> {
     let annotations = ingress.node.at("metadata.annotations").map_or(&[][..], Node::entries);
     let class = annotation(&ingress.node, "kubernetes.io/ingress.class").and_then(|class| class.text());
-    let is_its = match ingress.node.text_at("spec.ingressClassName").or(class) {
-        Some(class) if class.contains("nginx") => true,
-        _ => annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress.")),
-    };
-    let number = |name: &str| of_nginx(ingress, name)?.number();
-    let conditions = of_nginx(ingress, "proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
+    let class = ingress.node.text_at("spec.ingressClassName").or(class).unwrap_or_default();
+    let is_of_other =
+        ["alb", "gce", "azure", "traefik", "haproxy", "kong", "istio"].iter().any(|it| class.starts_with(it));
+    let has_annotations = annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress."));
+    if is_of_other || !class.contains("nginx") && !has_annotations && defaults.is_none() {
+        return None;
+    }
+    let setting = |name: &str| of_nginx(ingress, name).or_else(|| defaults?.get(name));
+    let conditions = setting("proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
     let retry_on = Failures::named(&conditions.or(Failures::of_nginx("error timeout"))?);
     // Zero tries stand for no limit.
-    let tries = of_nginx(ingress, "proxy-next-upstream-tries")
+    let tries = setting("proxy-next-upstream-tries")
         .and_then(|tries| tries.parsed(|text| text.parse::<u64>().ok().filter(|tries| *tries > 0)));
-    is_its.then(|| Policy {
-        timeout: Some(seconds(number("proxy-read-timeout").unwrap_or(60))),
+    let balancer = setting("load-balance").and_then(|name| name.one_of(&["round_robin", "ewma"]));
+    Some(Policy {
+        timeout: Some(seconds(setting("proxy-read-timeout").and_then(|timeout| timeout.number()).unwrap_or(60))),
         retries: Some(retry_on.map_or(0, |_| tries.unwrap_or(3) - 1)),
         retry_on,
+        balancer: (balancer == Some("ewma")).then_some("peak-ewma"),
         ..Policy::default()
     })
 }

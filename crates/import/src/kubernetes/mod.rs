@@ -107,8 +107,8 @@ impl Manifests {
         let subsets = istio::declare(&self, inventory);
         gateway_api::declare(&self, meshes.any(), inventory);
         linkerd::services(&self, inventory);
-        ingress::declare(&self, inventory);
         workloads::declare(&self, &subsets, &meshes, inventory);
+        ingress::declare(&self, inventory);
     }
 
     /// An object without a namespace gets that of the command that applies it. That is taken to be the most frequent one of the others.

@@ -1,6 +1,6 @@
 //! The settings of a pod: its variables, its command line, and the ConfigMaps and Secrets that it reads. They are only searched for addresses.
 
-use super::{Manifests, Object, pods};
+use super::{Manifests, Object, ingress, pods};
 use crate::configured::report_tuning;
 use crate::declared::{Component, Mounted, SharedSettings};
 use crate::document::Node;
@@ -61,7 +61,8 @@ pub(super) struct Maps<'m>(OrderedMap<[&'m str; 3], Map>);
 
 impl<'m> Maps<'m> {
     pub(super) fn of(manifests: &'m Manifests) -> Self {
-        let objects = manifests.all("ConfigMap").chain(manifests.all("Secret"));
+        let objects =
+            manifests.all("ConfigMap").filter(|map| !ingress::is_of_controller(map)).chain(manifests.all("Secret"));
         Self(objects.map(|it| ([&*it.kind, &it.namespace, &it.name], Map::of(it))).collect())
     }
 

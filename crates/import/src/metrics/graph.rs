@@ -4,7 +4,7 @@
 //! part of its calls is taken off. That is an estimate, and the command shows how well it fits.
 
 use super::parties::{self, AreApart, Named, Party};
-use super::{CLIENTS, Edge, Metrics};
+use super::{CALLED, CALLER, CLIENTS, Edge, Metrics};
 use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Takes, Target, Way, Work};
 use crate::names::{distinct, valid};
 use crate::numbers::{count, length};
@@ -17,6 +17,11 @@ const HOP: Span = Span::from_micros(1);
 
 /// From this share on, failed requests change how much load reaches the services behind.
 const FREQUENT: f64 = 0.03;
+
+/// Rarer failures of a call do not show that requests go on without it: a scrape may have missed those of the requests.
+const RARE: f64 = 0.005;
+
+const RETRIED: &str = "It got more requests than its callers sent, probably their sidecars' retries. It has only the errors that callers saw.";
 
 /// Rates and counts become whole numbers in thousandths.
 fn whole(number: f64) -> u64 {
@@ -57,9 +62,14 @@ impl Edge {
     }
 }
 
+/// Whether the caller's end has all calls. It has only the last attempt of each, and the other end has the earlier ones too.
+fn is_whole([caller, called]: &[Edge; 2]) -> bool {
+    caller.calls > 0.0 && called.calls - called.failed <= (1.0 + FREQUENT) * caller.calls
+}
+
 /// One edge from what both ends report. The caller also counts calls that never arrived; the times of the called one lack the network.
-fn joined([caller, called]: &[Edge; 2]) -> Edge {
-    let counted = if caller.calls > called.calls { caller } else { called };
+fn joined(ends @ [caller, called]: &[Edge; 2]) -> Edge {
+    let counted = if is_whole(ends) { caller } else { called };
     let timed = if called.buckets.is_empty() { caller } else { called };
     Edge { buckets: timed.buckets.clone(), ..counted.clone() }
 }
@@ -85,6 +95,10 @@ impl Metrics {
     /// The graph of all edges.
     pub(crate) fn graph(&self, are_apart: AreApart) -> Result<Graph, Refusal> {
         let (named, edges) = self.named(are_apart);
+        let is_retried =
+            |ends: &[Edge; 2]| is_whole(ends) && ends[CALLED].calls > (1.0 + FREQUENT) * ends[CALLER].calls;
+        let retried: OrderedSet<&str> =
+            edges.iter().filter(|(_, ends)| is_retried(ends)).map(|([_, to], _)| &**to).collect();
         let edges = edges.iter().map(|([from, to], ends)| (&**from, &**to, joined(ends)));
         let edges: Vec<(&str, &str, Edge)> = edges.filter(|(.., edge)| edge.calls > 0.0).collect();
         if edges.is_empty() {
@@ -118,13 +132,17 @@ impl Metrics {
             graph.asked.insert(Target::service(place), whole(requests.calls));
             is_complete = false;
         }
+        let all_names: Vec<&str> = names.iter().copied().collect();
         let written = distinct(names.iter().map(|name| valid(name, "service")));
         for (place, (known_as, name)) in names.iter().zip(written).enumerate() {
             // A request ends with its first failed call. The order is not recorded, so those that often fail come last.
             made[place].order_by_key(|(_, edge)| edge.failing() > FREQUENT);
             let mut work = work(&received[place], &made[place]);
+            let mut notes = doubts(&work, &received[place], &made[place], &all_names);
+            notes.extend(retried.contains(known_as).then(|| RETRIED.to_owned()));
+            notes.extend(make_up_for_errors(&mut work));
             let Named { name: known_as, namespace, note } = named[*known_as].clone();
-            let notes = note.into_iter().chain(make_up_for_errors(&mut work)).collect();
+            notes.extend(note);
             graph.services.push(Service { name, known_as, namespace, work, notes, ..Service::default() });
         }
         graph.has_times = graph.services.iter().any(|service| service.work.time.is_some());
@@ -192,7 +210,8 @@ fn work(requests: &Edge, made: &[(usize, &Edge)]) -> Work {
         }
         let share = call.share as f64 / ALWAYS as f64;
         // If far more calls fail than requests do, requests go on without them.
-        let optional = edge.failed > 2.0 * requests.failed && !(requests.failed == 0.0 && requests.buckets.is_empty());
+        let optional = edge.failed > 2.0 * requests.failed.max(RARE / 2.0 * requests.calls)
+            && !(requests.failed == 0.0 && requests.buckets.is_empty());
         if !optional {
             good *= 1.0 - share * (1.0 - libm::pow(1.0 - edge.failing(), call.times as f64));
         }
@@ -219,6 +238,27 @@ fn work(requests: &Edge, made: &[(usize, &Edge)]) -> Work {
         if at_once && !calls.is_empty() { vec![calls] } else { calls.into_iter().map(|call| vec![call]).collect() };
     stages.extend(choices.into_iter().chain(queued));
     Work { time, errors: (errors * ALWAYS as f64 + 0.5) as u64, stages }
+}
+
+/// What was concluded about calls, and what does not fit.
+fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str]) -> Vec<String> {
+    let mut notes = Vec::new();
+    for (to, edge) in made {
+        let Some(call) = work.stages.iter().flatten().find(|call| call.to.service == *to) else { continue };
+        let name = names[*to];
+        if call.optional {
+            notes.push(format!(
+                "Its call of {name} is guessed to be optional, because that fails more often than its requests."
+            ));
+        }
+        let outlasts = requests.quantile(0.99).is_some_and(|slowest| edge.quantile(0.5) > Some(2.0 * slowest));
+        if outlasts && call.way != Way::Queued && call.share > ALWAYS / 10 {
+            notes.push(format!(
+                "Its call of {name} takes longer than its requests, so they cannot wait for it. Here they do."
+            ));
+        }
+    }
+    notes
 }
 
 /// In a run, a request that fails by itself makes no call, so the others must make more. Returns a note if they cannot make them all.

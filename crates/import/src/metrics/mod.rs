@@ -31,6 +31,8 @@ pub(super) struct Metrics {
     lacks_check: bool,
     /// The names and labels of all rates so far.
     seen: OrderedSet<(String, BTreeMap<String, String>)>,
+    /// The label `cluster` of the first series that has one.
+    cluster: Option<String>,
     /// How series without names were read, and which labels they lack.
     notes: OrderedSet<&'static str>,
     /// How many series were not used, by reason and name.
@@ -46,6 +48,9 @@ const NO_REPORTER: &str = "Istio counts each request at both ends, and some seri
     their rates are twice too high.";
 const NO_STATUS: &str =
     "Some series have no label for the status, such as `response_code`, so their errors are not known.";
+
+const OUTSIDE: &str = "count calls of hosts outside the mesh";
+const CLUSTERS: &str = "The series are from several clusters, and are added up. Ask for one, as in `{cluster=\"eu\"}`.";
 
 /// The caller of what clients ask.
 const CLIENTS: &str = "";
@@ -112,6 +117,8 @@ impl Metrics {
                     "may be the load from outside the mesh, but lack the label `tls`"
                 }
                 Some("inbound") => "count probes, or calls that their callers count too",
+                _ if series.label(&["destination_service_name"]) == Some("PassthroughCluster") => OUTSIDE,
+                Some("outbound") => OUTSIDE,
                 _ => "are not the calls or times of a service graph",
             });
             if let Err(reason) = reading.and_then(|reading| self.add(&series, &reading)) {
@@ -148,6 +155,9 @@ impl Metrics {
         if is_rate && !self.seen.insert((series.name.clone(), labels)) {
             return Err("repeat an earlier one");
         }
+        if reading.from.service.starts_with("prometheus") {
+            return Err("count the scrapes of Prometheus");
+        }
         // Requests of gateways and load generators are those of clients.
         let caller = &reading.from.service;
         let is_outside =
@@ -162,6 +172,9 @@ impl Metrics {
             let ends = self.counted.entry(reading.to.service.clone()).or_default();
             ends[reading.end].record(&reading.measure, counted.unwrap_or(0.0));
             self.lacks_check |= counted.is_none();
+        }
+        if let Some(cluster) = series.label(&["cluster", "destination_cluster"]) {
+            self.notes.extend((self.cluster.get_or_insert_with(|| cluster.to_owned()) != cluster).then_some(CLUSTERS));
         }
         self.notes.extend(series.name.is_empty().then_some(if_nameless));
         let has_status =

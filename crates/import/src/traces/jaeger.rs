@@ -103,5 +103,5 @@ fn take(object: &Object<'_>, processes: &BTreeMap<String, Process<'_>>, recordin
         follows: within.is_some_and(|reference| &*reference.kind == "FOLLOWS_FROM"),
         link,
     };
-    recording.add(span, object.tags.is_outside());
+    recording.add(span, &object.tags);
 }

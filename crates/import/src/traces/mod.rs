@@ -1,7 +1,7 @@
 //! Traces: the best source, because they were measured.
 //!
 //! 1. `otlp`, `jaeger` and `zipkin` read their notations into the same [`Span`]s.
-//! 2. `visits` puts spans together to requests: what one service did for one caller, and which calls it made meanwhile.
+//! 2. `sidecars` takes out those of a mesh, and `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 3. `operations` finds the endpoints of services, `retries` the attempts of a call, and `tally` counts and measures.
 //! 4. `work` and `graph` make services of it.
 
@@ -10,6 +10,7 @@ pub(super) mod jaeger;
 mod operations;
 pub(super) mod otlp;
 mod retries;
+mod sidecars;
 mod tags;
 mod tally;
 mod visits;
@@ -104,6 +105,8 @@ pub(super) struct Recording {
     spans: Vec<Span>,
     /// The traces and identifiers of spans outside of all services.
     outside: OrderedSet<(u128, u128)>,
+    /// The services whose spans say that they are proxies.
+    proxies: OrderedSet<Name>,
     /// The first time of the present file that cannot be read.
     unreadable: Option<String>,
 }
@@ -140,8 +143,9 @@ impl Recording {
     }
 
     /// Adds a span, unless it lies outside of all services.
-    fn add(&mut self, span: Span, is_outside: bool) {
-        if is_outside {
+    fn add(&mut self, span: Span, tags: &tags::Tags) {
+        self.proxies.extend(tags.is_of_proxy().then_some(span.service));
+        if tags.is_outside() {
             self.outside.insert((span.trace, span.id));
         } else {
             self.spans.push(Span { length: span.length.min(LONGEST), ..span });

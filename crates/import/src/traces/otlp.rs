@@ -123,7 +123,7 @@ fn take(document: &Document<'_>, recording: &mut Recording) {
                 follows: false,
                 link,
             };
-            recording.add(written, span.attributes.is_outside());
+            recording.add(written, &span.attributes);
         }
     }
 }

@@ -23,6 +23,7 @@ const INSTANCES: &[&str] =
 const STATUS: &[&str] = &["http.response.status_code", "http.status_code"];
 const OTHERS: &[&str] = &[
     CLIENT,
+    "component",
     "span.kind",
     "error",
     "otel.status_code",
@@ -75,6 +76,11 @@ impl<'t> Tags<'t> {
     /// Whether a simulated client did the work. Its requests come from outside.
     pub(super) fn is_outside(&self) -> bool {
         self.first(&[CLIENT]) == Some("true")
+    }
+
+    /// Whether Envoy wrote the span.
+    pub(super) fn is_of_proxy(&self) -> bool {
+        self.first(&["component"]) == Some("proxy")
     }
 
     pub(super) fn side(&self) -> Side {

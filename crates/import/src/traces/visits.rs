@@ -104,6 +104,7 @@ struct Tree<'r> {
 
 /// All visits of a recording.
 pub(super) fn visits(recording: &mut Recording) -> Vec<Visit> {
+    super::sidecars::remove(recording);
     recording.sort();
     let spans = &recording.spans;
     let (parents, missing) = parents(spans);

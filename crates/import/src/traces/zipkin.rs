@@ -116,7 +116,7 @@ fn add(recording: &mut Recording, span: &Written<'_>, side: Side, begin: u64, le
         }
         false => Some(remote.service_name.to_string()),
     };
-    let is_outside = span.tags.is_outside();
+    let tags = &span.tags;
     let names = &mut recording.names;
     let span = Span {
         trace: id(&span.trace_id),
@@ -136,7 +136,7 @@ fn add(recording: &mut Recording, span: &Written<'_>, side: Side, begin: u64, le
         follows: false,
         link: None,
     };
-    recording.add(span, is_outside);
+    recording.add(span, tags);
 }
 
 /// The product that usually listens there.

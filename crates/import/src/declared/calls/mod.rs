@@ -78,6 +78,16 @@ pub(super) fn addressed(components: &[Component]) -> OrderedSet<usize> {
     addressed
 }
 
+/// For each component, the indexes and names of the stores that it has addresses of. Those that run elsewhere come after all components.
+pub(super) fn stores(components: &[Component]) -> Vec<Vec<(usize, String)>> {
+    let all = [components, &System::of(components, &[]).managed_stores()].concat();
+    let system = System::of(&all, &[]);
+    let stores = |stated: &OrderedSet<usize>| {
+        stated.iter().filter(|to| system.is_store(**to)).map(|to| (*to, all[*to].name.clone())).collect()
+    };
+    system.stated.iter().map(stores).collect()
+}
+
 /// The graph of an inventory in which all components take part in requests.
 pub(super) fn graph(mut inventory: Inventory) -> Graph {
     let managed = System::of(&inventory.components, &[]).managed_stores();

@@ -18,6 +18,12 @@ pub(super) const MESH: &str = "mesh";
 
 /// Adds routes and entries, and returns the subsets to which they lead.
 pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<Subset> {
+    for map in manifests.all("ConfigMap").filter(|map| map.name.starts_with(ISTIO)) {
+        let mesh = map.node.at("data.mesh").filter(|mesh| mesh.peek().is_some_and(|it| it.contains("RetryPolicy")));
+        mesh.inspect(|mesh| {
+            mesh.ignore("its `defaultHttpRetryPolicy` is not read, so routes have Istio's own default")
+        });
+    }
     let mut routed = OrderedSet::new();
     for object in manifests.all("VirtualService") {
         let gateways: Vec<&str> = object.node.items_at("spec.gateways").iter().filter_map(|name| name.text()).collect();
