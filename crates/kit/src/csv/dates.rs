@@ -76,13 +76,16 @@ pub(super) fn offset(zone: &str) -> Option<i128> {
     Some(hours * HOUR)
 }
 
-/// Spells out `20260301` and `20260301t123000z`. Unix times of this age have other lengths.
+/// Spells out `20260301`, `2026030112` and `20260301t123000z`. Unix times of this age have other lengths.
 fn with_separators(text: String) -> String {
     // Web servers log `01/mar/2026:12:30:00`.
     if matches!(text.as_bytes().get(6..12), Some([b'/', b'2', b'0', b'0'..=b'9', _, b':'])) {
         return text.replacen(':', " ", 1);
     }
     let mut compact = text.replacen('t', "", 1);
+    if compact.len() == 10 && compact.bytes().all(|byte| byte.is_ascii_digit()) {
+        compact.push_str("00");
+    }
     let digits = compact.bytes().take_while(u8::is_ascii_digit).count();
     if !text.starts_with("20") || ![8, 12, 14].contains(&digits) {
         return text;

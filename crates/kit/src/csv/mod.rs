@@ -182,11 +182,16 @@ impl<'t> Csv<'t> {
     /// What `1,200` means in a column. Its own numbers come first, then those of the file.
     fn separator(&self, column: usize) -> Separator {
         let numbers: Vec<_> = self.values(column).map(|cell| numbers::split_unit(cell).0).collect();
-        let proved = Separator::proved_by(numbers.iter().copied()).or(self.proved);
-        proved.unwrap_or_else(|| match (Separator::implied_by(&numbers), self.customary) {
-            (Some(implied), Some(customary)) if implied != customary => Separator::Unknown,
-            (implied, customary) => implied.or(customary).unwrap_or(Separator::Unknown),
-        })
+        if let Some(proved) = Separator::proved_by(numbers.iter().copied()) {
+            return proved;
+        }
+        // Another column may hold lists such as `1,2` or versions such as `1.5`, so it cannot overrule this one.
+        match (self.proved, Separator::implied_by(&numbers), self.customary) {
+            (Some(proved), ..) if proved.shrinks(&numbers) => Separator::Unknown,
+            (Some(proved), ..) => proved,
+            (_, Some(implied), Some(customary)) if implied != customary => Separator::Unknown,
+            (_, implied, customary) => implied.or(customary).unwrap_or(Separator::Unknown),
+        }
     }
 
     fn read<T>(&self, column: usize, parse: impl Fn(&str) -> Result<T, CellError>) -> Result<Vec<Option<T>>, CsvError> {

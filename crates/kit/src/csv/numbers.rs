@@ -74,6 +74,16 @@ impl Separator {
         })
     }
 
+    /// Whether the numbers with decimals would be far smaller than the whole ones, as 1.405 is beside 713.
+    pub(super) fn shrinks(self, numbers: &[&str]) -> bool {
+        let mark = if self == Self::Comma { ',' } else { '.' };
+        let wholes = || numbers.iter().filter_map(|number| number.parse::<u16>().ok());
+        let mut marked = numbers.iter().filter_map(|number| number.split_once(mark)).peekable();
+        2 * wholes().filter(|whole| *whole >= 100).count() > wholes().count()
+            && marked.peek().is_some()
+            && marked.all(|(whole, _)| whole.len() <= 2)
+    }
+
     /// The number in a cell.
     pub(super) fn read(self, cell: &str) -> Result<f64, CellError> {
         self.choose(cell).map(|(number, _)| number)

@@ -10,9 +10,9 @@ use faultlab_core::engine::{Rate, Span};
 const CURE: &str = "write a time and a rate in each line, such as `60,250` or `1m,250/s`";
 const MAX_COLUMNS: usize = 100;
 
-/// The rates of a table in the order of their times, without the rows that have none.
+/// The rates of a table in the order of their times, without the rows that have none; and the column of the rates, in words.
 #[doc(hidden)]
-pub fn rates_over_time(text: &str) -> Result<Vec<(Span, Rate)>, CsvError> {
+pub fn rates_over_time(text: &str) -> Result<(Vec<(Span, Rate)>, String), CsvError> {
     let mut csv = table(text)?;
     csv.join_date_and_clock();
     let (time, rate) = csv.time_and_rate()?;
@@ -28,7 +28,7 @@ pub fn rates_over_time(text: &str) -> Result<Vec<(Span, Rate)>, CsvError> {
             "keep one or add them up; if the clocks were put back, export in UTC",
         ));
     }
-    Ok(points.into_iter().map(|(time, _, rate)| (time, rate)).collect())
+    Ok((points.into_iter().map(|(time, _, rate)| (time, rate)).collect(), csv.describe(rate)))
 }
 
 fn table(text: &str) -> Result<Csv<'_>, CsvError> {
@@ -175,8 +175,10 @@ impl Csv<'_> {
 
     /// Other columns of words are ignored, so none may change what the times or the rates mean.
     fn refuse_units_apart(&self, used: [usize; 2]) -> Result<(), CsvError> {
-        let matters =
-            |cell: &str| cell == "PM" || !cell.starts_with('/') && units::period(cell).is_some_and(|it| it != SECOND);
+        let matters = |cell: &str| {
+            matches!(cell, "PM" | "CEST" | "EDT" | "PDT")
+                || !cell.starts_with('/') && units::period(cell).is_some_and(|it| it != SECOND)
+        };
         let mut others = (0..self.names().len()).filter(|column| !used.contains(column));
         match others.find_map(|column| Some((self.cells(column).take(SAMPLE).position(matters)?, column))) {
             Some((row, column)) => {
@@ -197,14 +199,25 @@ impl Csv<'_> {
                 "write the hours too, as in 00:01:30",
             ));
         }
+        let is_clock = |cell: &str| times::may_be_clock(cell, &name);
+        if self.cells(column).all(|cell| numbers::is_number(cell)) && self.cells(column).any(is_clock) {
+            let row = self.cells(column).position(is_clock).unwrap_or(0);
+            return Err(self.error(row, column, "can mean seconds, or a time of day or of the year", times::CURE));
+        }
         let required = |(row, time): (usize, Option<Span>)| {
             time.ok_or_else(|| self.error(row, column, "is not a time", times::CURE))
         };
         let mut times = self.times(column)?.into_iter().enumerate().map(required).collect::<Result<Vec<_>, _>>()?;
-        if self.cells(column).all(|cell| Timestamp::in_any_order(cell).is_some_and(|stamp| stamp.date.is_none())) {
+        let has_clocks =
+            self.cells(column).all(|cell| Timestamp::in_any_order(cell).is_some_and(|stamp| stamp.date.is_none()));
+        if has_clocks {
             let cause = "can be on the same day as the row above, or beyond midnight";
             times::pass_midnight(&mut times)
                 .map_err(|row| self.error(row, column, cause, "add dates, or sort the rows"))?;
+        }
+        if let Some(row) = times::wrap(&times).filter(|_| has_clocks || units::length_in_name(&name).is_some()) {
+            let cause = "can be before the rows above, or after a clock has begun anew";
+            return Err(self.error(row, column, cause, "count on, as in 13:00 or 25, or sort the rows"));
         }
         // A spreadsheet saves a date without a format as the days since 1900. These are the years 2009 to 2036.
         let serial_dates = Span::from_secs(40_000)..Span::from_secs(50_000);
@@ -225,8 +238,12 @@ impl Csv<'_> {
             let cause = format!("{} can count each second or a longer time", self.describe(column));
             return Err(CsvError::new(self.header.line, cause, "name it as in `requests per minute`"));
         }
+        if units::has_unknown_scale(name) && self.has_numbers(column) {
+            let cause = format!("{} can count single requests or multiples", self.describe(column));
+            return Err(CsvError::new(self.header.line, cause, "write whole numbers under a name such as `requests`"));
+        }
         // Kibana writes `@timestamp per 30 seconds` beside `Count`.
-        let of_times = units::period(self.header.cell(time)).filter(|_| name.starts_with("Count"));
+        let of_times = units::period(self.header.cell(time)).filter(|_| name.split(' ').next() == Some("Count"));
         let period = units::period(name).or(of_times).unwrap_or(SECOND);
         let of_column = units::thousandths(name);
         let rate = |quantity: numbers::Quantity| {

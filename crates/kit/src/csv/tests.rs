@@ -43,6 +43,7 @@ fn what_cannot_be_read_has_a_line_and_a_cause() {
         ("kind,size\nrose,1\r\n\r\nlily\r\n", "line 4: the header in line 1 has 2 cells, and this row has 1"),
         ("kind,size\nrose,12 cm\n", "line 2: `12 cm` in the column `size` is not a number"),
         ("kind,size\nrose,1e999\n", "line 2: `1e999` in the column `size` is not a number"),
+        ("answers;size\n1,2;713\n3;1,405\n", "line 3: `1,405` in the column `size` can mean 1405 or 1.405"),
         ("kind;size\nrose;1,234\n", "line 2: `1,234` in the column `size` can mean 1234 or 1.234"),
     ] {
         let said = sizes(text).unwrap_err();
@@ -71,8 +72,11 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "minute (UTC),rps\n0,250\n1,1200",
         "@timestamp per 2 seconds,Count\n10:00:00,500\n10:01:00,2400",
         "23:59,250\n00:00,1200",
+        "09:00-09:01,250\n09:01-09:02,1200",
+        "time,rate(rpm_downloads_total[5m])\n0,250\n60,1200",
+        "Zeit,Anfragen je Minute\n0,15000\n60,72000",
     ] {
-        let points = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}"));
+        let (points, _) = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}"));
         let points: Vec<_> = points.iter().map(|(time, rate)| format!("{time} {rate}")).collect();
         assert_eq!(points, ["0s 250/s", "60s 1200/s"], "{text}");
     }
@@ -93,6 +97,14 @@ fn rates_over_time_are_not_guessed() {
         ("Last,Zeit\n9,0\n5,1\n7,2", 1, "the time can be in"),
         ("time,value,unit\n0,5,req/min", 2, "belongs to another column"),
         ("time,sum(increase(x[1m]))\n0,5", 1, "or a longer time"),
+        ("11:00,1\n12:00,2\n1:00,3", 3, "a clock has begun anew"),
+        ("hour,rps\n22,1\n23,2\n0,3", 4, "a clock has begun anew"),
+        ("0900,1\n0930,2", 1, "or a time of day"),
+        ("month,rps\n1,1\n2,2", 2, "or of the year"),
+        ("time,requests per month\n0,5", 1, "or a longer time"),
+        ("time,件/分\n0,5", 1, "or a longer time"),
+        ("time,rps (x1000)\n0,5", 1, "or multiples"),
+        ("3/31/69,1\n3/31/68,2", 2, "in the 21st century"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {

@@ -2,13 +2,15 @@
 
 use super::dates::{Order, Timestamp, offset};
 use super::numbers::{self, Quantity, Separator};
-use super::units::{self, DAY, HOUR, SECOND};
+use super::units::{self, DAY, HOUR, MINUTE, SECOND};
 use super::{Csv, CsvError, is_missing};
 use faultlab_core::engine::Span;
 
 pub(super) const CURE: &str = "write it as `90s`, `12:30:15` or `2026-03-01 12:30:15`";
 /// Unix times begin here, in 2001. No run is that long.
 pub(super) const UNIX: i128 = 1_000_000_000 * SECOND;
+
+const YEAR_2040: i128 = 70 * 365 * DAY;
 
 /// Nanoseconds for each row that has a time.
 type Times = Vec<Option<i128>>;
@@ -64,6 +66,20 @@ impl Csv<'_> {
         }
         let instants = self.instants(column, &stamps)?;
         let earliest = instants.iter().min().unwrap_or(&0);
+        // POSIX lets two digits stand for 1969 to 2068, which tears dates of birth apart.
+        let is_torn = |((row, _), instant): &(&(usize, Timestamp), &i128)| {
+            let has_century = units::tokens(self.rows[*row].cell(column))
+                .any(|token| token.len() >= 4 && token.starts_with(char::is_numeric));
+            **instant > YEAR_2040 && *instant - earliest > YEAR_2040 / 2 && !has_century
+        };
+        if let Some(((row, _), _)) = stamps.iter().zip(&instants).find(is_torn) {
+            return Err(self.error(
+                *row,
+                column,
+                "can be in the 20th or in the 21st century",
+                "write years with four digits",
+            ));
+        }
         for ((row, _), instant) in stamps.iter().zip(&instants) {
             times[*row] = Some(instant - earliest);
         }
@@ -74,7 +90,7 @@ impl Csv<'_> {
     fn instants(&self, column: usize, stamps: &[(usize, Timestamp)]) -> Result<Vec<i128>, CsvError> {
         // Only differences count, so a single zone need not be known.
         let mut zones = stamps.iter().map(|(_, stamp)| &stamp.zone).filter(|zone| !zone.is_empty());
-        let zones_differ = zones.next().is_some_and(|first| zones.any(|zone| zone != first));
+        let zones_differ = zones.next().is_some_and(|first| zones.any(|zone| zone != first)) && !are_slots(stamps);
         let has_dates = stamps.iter().any(|(_, stamp)| stamp.date.is_some());
         let instant = |(row, stamp): &(usize, Timestamp)| {
             if has_dates && stamp.date.is_none() {
@@ -87,6 +103,30 @@ impl Csv<'_> {
         };
         stamps.iter().map(instant).collect()
     }
+}
+
+/// Whether what looks like a zone is the end of a slot, as in `09:00-09:15`. Each ends as long after its beginning.
+fn are_slots(stamps: &[(usize, Timestamp)]) -> bool {
+    let length = |stamp: &Timestamp| Some((-offset(&stamp.zone)? - stamp.clock?).rem_euclid(DAY));
+    let mut lengths = stamps.iter().map(|(_, stamp)| length(stamp).filter(|_| stamp.zone.starts_with('-')));
+    // The last slot of a day may end at 23:59.
+    lengths
+        .next()
+        .flatten()
+        .is_some_and(|first| lengths.all(|other| other.is_some_and(|it| (it - first).abs() <= MINUTE)))
+}
+
+/// Whether a number, under this name in lower case, may be a time such as `0930` or `09.30`, or a month.
+pub(super) fn may_be_clock(cell: &str, name: &str) -> bool {
+    let is_padded = matches!(cell.as_bytes(), [b'0', b'1'..=b'9', b'0'..=b'5', _] | [b'0', _, b'.', b'0'..=b'5', _]);
+    let names = ["uhrzeit", "clock", "hhmm", "time of day", "time_of_day", "month", "monat", "year", "jahr"];
+    is_padded && units::length_in_name(name).is_none() || cell.len() <= 6 && names.contains(&name)
+}
+
+/// The row at which times that rise begin anew below the first, as the hours `11, 12, 1` do.
+pub(super) fn wrap(times: &[Span]) -> Option<usize> {
+    let mut falls = (1..times.len()).filter(|row| times[*row] < times[row - 1]);
+    falls.next().filter(|_| falls.next().is_none() && times.len() > 2 && times.last() < times.first())
 }
 
 fn nanoseconds(quantity: &Quantity, unit_of_column: Option<i128>) -> Option<i128> {

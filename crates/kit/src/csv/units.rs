@@ -49,7 +49,7 @@ pub(super) fn period(text: &str) -> Option<i128> {
         "rps" | "qps" | "tps" | "cps" | "wps" | "reqps" | "iops" | "hz" => Some(SECOND),
         "ops" if words.len() == 1 => Some(SECOND),
         "rpm" | "qpm" | "tpm" | "cpm" | "wpm" | "opm" => Some(MINUTE),
-        "per" | "pro" | "par" | "por" => match word(index + 1).parse::<u16>() {
+        "per" | "pro" | "je" | "par" | "por" => match word(index + 1).parse::<u16>() {
             Ok(count @ 1..) => Some(i128::from(count) * length(word(index + 2))?),
             _ => length(word(index + 1)),
         },
@@ -59,10 +59,26 @@ pub(super) fn period(text: &str) -> Option<i128> {
     })
 }
 
+/// Words for a longer time than a second, in the languages of the usual spreadsheets. Those with a `*` may go on.
+const LONGER_TIMES: &str = "increase rph min minut* минут* hour* hr stund* stündlich heure* hora hore ora uur час* day days daily \
+    tag täglich jour día dia giorno dag день сутки week weekly woche month monthly monat mois mes year jahr";
+
 /// Whether a name says that its numbers are counts within a time, as `increase(x[1m])` and `hourly requests` do, and not in which.
 pub(super) fn is_name_of_counts(name: &str) -> bool {
-    let is_of_counts = words(name).iter().any(|word| ["increase", "hourly", "daily"].contains(&word.as_str()));
-    is_of_counts && period(name).is_none() && !name.rsplit(')').next().is_some_and(|end| end.contains('/'))
+    let is_time = |word: &String| {
+        let fits = |known: &str| known.strip_suffix('*').map_or(word == known, |start| word.starts_with(start));
+        LONGER_TIMES.split_whitespace().any(fits) || word.contains(['分', '時', '时', '日', '天', '月', '분'])
+    };
+    // `increase(x[1m]) / 60` counts each second.
+    let is_divided = name.contains(')') && name.rsplit(')').next().is_some_and(|end| end.contains('/'));
+    words(name).iter().any(is_time) && period(name).is_none() && !is_divided
+}
+
+/// Whether a name has a factor, as in `rps (x1000)`, that [`thousandths`] does not know.
+pub(super) fn has_unknown_scale(name: &str) -> bool {
+    let factors = ["k", "000", "1000", "thousand", "tsd", "tausend", "million", "millions", "millionen", "mio", "mln"];
+    let is_factor = |word: &String| factors.contains(&word.as_str()) || word.contains(['万', '千']);
+    thousandths(name) == 1_000 && words(name).iter().any(is_factor)
 }
 
 /// How many thousandths of a request each one stands for, by a name or a unit such as `requests (thousands)` or `kreq/s`.
@@ -82,6 +98,8 @@ pub(super) fn thousandths(text: &str) -> i128 {
 /// The words and numbers of a name, in lower case. What only names a series has no unit: `{path="/m"}`, `GET /hours` and `tpm-api`.
 fn words(name: &str) -> Vec<String> {
     let name = name.split('{').next().unwrap_or(name);
+    // The name of a metric says nothing about the unit of its rate.
+    let name = name.find("rate(").map_or(name, |start| &name[..start]);
     let has_method = tokens(name).any(|token| ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(&token));
     let is_path = |part: &str| part.starts_with('/') && (has_method || part.matches('/').count() > 1);
     let is_service =

@@ -78,6 +78,26 @@ fn settings_and_data_that_cannot_be_are_refused_with_a_reason() {
 }
 
 #[test]
+fn a_column_that_numbers_the_rows_is_no_feature() {
+    let plain = plants(',', '.');
+    let row = |(index, line): (usize, &str)| {
+        format!("{},{line}\n", if index == 0 { "index".into() } else { index.to_string() })
+    };
+    let text: String = plain.lines().enumerate().map(row).collect();
+    let said = remarks(&format!("[workload]\nlabel = 'kind'\nclient = 'garden'\ndata = '''{text}'''"));
+    assert!(said.starts_with("20 rows, 4 features") && said.contains("`index` only numbers the rows"), "{said}");
+}
+
+#[test]
+fn ranges_are_categories_like_any_words() {
+    let of = |[first, second, third]: [&str; 3]| {
+        let text = plants(',', '.').replace("clay", first).replace("sand", second).replace("loam", third);
+        remarks(&format!("[workload]\nlabel = 'kind'\nclient = 'garden'\ndata = '''{text}'''"))
+    };
+    assert_eq!(of(["18-24", "25-64", "65+"]), of(["a", "b", "c"]));
+}
+
+#[test]
 fn a_model_that_overflows_is_a_finding_and_no_point_in_the_picture() {
     let settings = "config = { rounds = 3, clients = 2, proximal = 1000, learning_rate = 1000, local_steps = 80 }\nworkload.rows = 20";
     let report = crate::load(&Federated, settings).unwrap().run(&RunOptions { seed: None, trace: true });

@@ -1,5 +1,6 @@
 //! A load that changes over time: points that are joined by straight lines.
 
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Span};
 use faultlab_kit::csv;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -10,11 +11,19 @@ use std::fmt;
 use std::sync::Arc;
 
 /// Rates by time. Before its first point and after its last one the rate is constant.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 pub struct Curve {
     /// At least one, in the order of their times.
     points: Arc<[(Span, Rate)]>,
     peak: Rate,
+    /// Where a file has the rates.
+    column: Option<Arc<str>>,
+}
+
+impl PartialEq for Curve {
+    fn eq(&self, other: &Self) -> bool {
+        self.points == other.points
+    }
 }
 
 const FASTEST: Rate = Rate::per_second(1_000_000);
@@ -30,12 +39,21 @@ impl Curve {
         if peak > FASTEST {
             return Err(format!("the curve rises to {peak}, and {FASTEST} is the most: choose lower rates"));
         }
-        Ok(Self { points: points.into(), peak })
+        Ok(Self { points: points.into(), peak, column: None })
     }
 
     /// Its highest rate.
     pub fn peak(&self) -> Rate {
         self.peak
+    }
+
+    /// How its file was read, so that a wrong column or unit shows.
+    pub(crate) fn as_read(&self) -> Option<String> {
+        let column = self.column.as_ref()?;
+        let (end, _) = self.points.last()?;
+        let (time, peak) = self.points.iter().find(|(_, rate)| *rate == self.peak)?;
+        let rates = count(self.points.len() as u64, "rate");
+        Some(format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}"))
     }
 
     /// How long it takes from `now` until as many requests have come as would come within `gap` at the peak. `Span::MAX` if they never do.
@@ -110,7 +128,8 @@ impl<'de> Visitor<'de> for Points {
             return Err(E::invalid_value(de::Unexpected::Str(text), &self));
         }
         let explain = |error: csv::CsvError| format!("line {} of the CSV: {}: {}", error.line, error.cause, error.cure);
-        csv::rates_over_time(text).map_err(explain).and_then(Curve::new).map_err(E::custom)
+        let (points, column) = csv::rates_over_time(text).map_err(explain).map_err(E::custom)?;
+        Ok(Curve { column: Some(column.into()), ..Curve::new(points).map_err(E::custom)? })
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Curve, A::Error> {

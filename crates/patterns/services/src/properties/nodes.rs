@@ -10,6 +10,7 @@ use super::releases::{self, Release, Users};
 use super::scaling::{self, Autoscaler};
 use crate::activator::Activator;
 use crate::client::Client;
+use crate::config::Curve;
 use crate::config::Service;
 use crate::controller::Controller;
 use crate::healing::properties::Healing;
@@ -43,19 +44,21 @@ pub(crate) struct Nodes {
     piles: Piles,
     tally: Tally,
     answered: bool,
+    /// How the file of the curve was read.
+    curve: Option<String>,
 }
 
 impl Nodes {
     /// Watches a graph, whose load may follow a curve.
-    pub(crate) fn new(topology: &Topology, has_curve: bool) -> Self {
-        let mut nodes = Self { tally: Tally::new(topology), ..Self::default() };
+    pub(crate) fn new(topology: &Topology, curve: Option<&Curve>) -> Self {
+        let mut nodes = Self { tally: Tally::new(topology), curve: curve.and_then(Curve::as_read), ..Self::default() };
         for same in topology.tables().chunk_by(|one, other| std::ptr::eq(one.1, other.1)) {
             nodes.service_of.resize(same[0].0.index() + same.len(), nodes.services.len());
             nodes.services.push(same[0].1.clone());
         }
         nodes.recovery = Recovery::new(&nodes.services);
         let period = nodes.services.iter().filter_map(|service| service.load.as_ref()?.0.every).max();
-        nodes.piles = Piles::new(has_curve, period);
+        nodes.piles = Piles::new(curve.is_some(), period);
         nodes
     }
 
@@ -111,6 +114,9 @@ impl Monitor<Msg> for Nodes {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if let Some(curve) = &self.curve {
+            findings.remark(Remark::new("Curve", curve));
+        }
         let pile = self.piles.highest(world, self.recovery.disturbed());
         self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);
         if let Some(pile) = &pile {

@@ -2,7 +2,7 @@
 
 use crate::federated::Load;
 use crate::federated::config::Scale;
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_kit::Real;
 use faultlab_kit::csv::{Csv, CsvError};
@@ -93,13 +93,9 @@ impl Data {
         for name in &load.ignore {
             ignored.push(csv.column(name).map_err(|error| explain(error, "ignore"))?);
         }
-        // pandas and R write their index as a first column without a name. pandas names it when it saves the file again.
-        ignored.extend(
-            csv.names()
-                .enumerate()
-                .take_while(|(column, name)| name.is_empty() && *column == 0 || name.starts_with("Unnamed: 0"))
-                .map(|(column, _)| column),
-        );
+        let indexes = csv.names().enumerate().take_while(|(column, name)| is_index(csv, *column, name));
+        let indexes: Vec<(usize, &str)> = indexes.filter(|(column, _)| !ignored.contains(column)).collect();
+        ignored.extend(indexes.iter().map(|(column, _)| *column));
         let mut columns = Vec::new();
         let mut filled = 0;
         let max_features = (MAX_VALUES / kept.len()).min(MAX_WEIGHTS / classes.len());
@@ -128,6 +124,8 @@ impl Data {
             [(labels.len() - kept.len(), "rows without a label skipped"), (filled, "empty cells filled with the mean")];
         let mut repairs: String =
             counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}")).collect();
+        let named = indexes.iter().filter(|(_, name)| !name.is_empty() && !name.starts_with("Unnamed"));
+        repairs.extend(named.map(|(_, name)| format!("; `{name}` only numbers the rows, and is left out")));
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
         let width = columns.len() + 1;
         let mut features = Vec::with_capacity(kept.len() * width);
@@ -143,6 +141,17 @@ impl Data {
             repairs,
         })
     }
+}
+
+/// pandas and R write their index as a first column without a name. They name it when they save the file again.
+fn is_index(csv: &Csv, column: usize, name: &str) -> bool {
+    let numbers_rows = || {
+        let numbers: Option<OrderedSet<u64>> = csv.texts(column).map(|cell| cell?.parse().ok()).collect();
+        numbers.is_some_and(|numbers| numbers.len() == csv.lines().len())
+    };
+    name.is_empty() && column == 0
+        || name.starts_with("Unnamed: 0")
+        || ["index", "level_0", "...1", "#", "row", "id"].contains(&&*name.to_lowercase()) && numbers_rows()
 }
 
 /// Adds the setting that names the column.
@@ -189,12 +198,13 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
     let or_ignore = |error: CsvError| {
         CsvError::new(error.line, error.cause, format!("{}; or name the column in `ignore`", error.cure))
     };
-    if !csv.has_numbers(column) {
+    let has_ranges = csv.texts(column).flatten().any(is_range);
+    if has_ranges || !csv.has_numbers(column) {
         let (words, places) = categories(csv, column);
         // As words, `12 kg` and `13 kg` would have nothing in common.
         let is_amount =
             |word: &String| word.trim_start_matches(['-', '$', '€', '£', '¥']).starts_with(char::is_numeric);
-        let has_amounts = words.iter().any(is_amount);
+        let has_amounts = !has_ranges && words.iter().any(is_amount);
         if !has_amounts && words.len() <= MOST_CATEGORIES {
             let one_hot = |word| places.iter().map(|place| Some(f64::from(u8::from(*place == Some(word))))).collect();
             return Ok((0..words.len()).map(one_hot).collect());
@@ -219,6 +229,14 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
         }
         None => Ok(vec![numbers]),
     }
+}
+
+/// Whether a cell names a class such as `18-24`. A month such as `2024-01` is none.
+fn is_range(cell: &str) -> bool {
+    let bound = |text: &str| text.trim().parse::<u32>().ok();
+    cell.split_once(['-', '–'])
+        .and_then(|(low, high)| bound(low).zip(bound(high)))
+        .is_some_and(|(low, high)| low < high)
 }
 
 fn owners(csv: &Csv, column: usize, kept: &[usize]) -> Result<Vec<usize>, CsvError> {
