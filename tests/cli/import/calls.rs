@@ -120,3 +120,21 @@ fn the_notes_say_what_each_call_rests_on() {
     );
     assert!(notes[2].ends_with("may only order starts: cart calls db."), "{notes:?}");
 }
+
+#[test]
+fn the_alias_of_a_link_holds_for_its_caller() {
+    let linked = |store| format!("{{links: ['{store}:data'], environment: [DB_HOST=data]}}");
+    let (table, notes) =
+        import(&format!("a: {}, b: {}, one: {{image: mysql}}, two: {{image: mysql}}", linked("one"), linked("two")));
+    assert_at(&table, "config.services.a.calls", "['one']");
+    assert_at(&table, "config.services.b.calls", "['two']");
+    assert!(notes[0].starts_with("Calls: 2 from addresses"), "{notes:?}");
+}
+
+#[test]
+fn a_container_that_a_proxy_lists_twice_runs_once() {
+    let nginx = "upstream u { server api:80 max_conns=4; server api:81 max_conns=4; } server { location / { proxy_pass http://u; } }";
+    let table = table_of(&["services: {api: {image: a}, edge: {image: nginx}}", nginx]);
+    assert_at(&table, "config.services.api.instances", "");
+    assert_eq!(table["config"]["services"]["edge"]["calls"][0]["at_once_each"].as_integer(), Some(4));
+}

@@ -207,3 +207,26 @@ fn the_file_of_a_profile_is_known_by_its_name() {
     let scenario = scenario_of(&[("application.properties", &base), ("application-k8s.properties", profile)]);
     assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "['stock-shop-svc-cluster-local']");
 }
+
+#[test]
+fn a_file_of_go_zero_joins_the_container_of_its_folder_and_keeps_one_connection() {
+    let compose = "services: {api: {build: ./api}, user: {build: ./user/rpc, scale: 3}}";
+    let table = scenario_of(&[
+        ("compose.yml", compose),
+        ("api/etc/shop.yaml", "Name: shop-api\nPort: 80\nUserRpc: {Endpoints: ['user:81']}"),
+        ("user/rpc/etc/user.yaml", "Name: user.rpc\nListenOn: :81"),
+    ]);
+    let calls = "[{ to = 'user', profile = 'go-zero', balancer = 'per-connection' }]";
+    assert_at(&table.parse().unwrap(), "config.services.api.calls", calls);
+    assert_at(&table.parse().unwrap(), "config.services.user.profile", "'go-zero'");
+}
+
+#[test]
+fn the_gateway_for_spring_mvc_holds_threads() {
+    let table = table_of(&[
+        "spring.application.name: edge\nspring.cloud.gateway.mvc.routes: [{uri: 'lb://a', filters: [Retry=3]}]",
+    ]);
+    assert_at(&table, "config.services.edge.profile", "'tomcat'");
+    assert_at(&table, "config.services.edge.blocking", "");
+    assert_eq!(table["config"]["services"]["edge"]["calls"][0]["retries"].as_integer(), Some(2));
+}

@@ -280,3 +280,13 @@ fn the_file_of_a_proxy_joins_the_container_of_its_folder() {
     assert_at(&table, "config.services.web.calls", "[{ to = 'a', timeout = '60s' }]");
     assert_at(&table, "config.services.admin.calls", "[{ to = 'b', timeout = '60s' }]");
 }
+
+#[test]
+fn an_override_in_a_folder_comes_last() {
+    let place = Place::new();
+    place.write("compose.yml", "services: {shop: {image: a, scale: 2}}");
+    place.write("compose.override.yml", "services: {shop: {scale: 4}}");
+    let import = |path| place.run(&["import", path, "--no-check"]).exits(code::PASSED);
+    assert_at(&import(".").out.parse().unwrap(), "config.services.shop.instances", "4");
+    assert!(import("compose.yml").err.contains("would: compose.override.yml"));
+}

@@ -171,5 +171,5 @@ fn conditions_and_differences_are_read_or_reported() {
     assert_cases("server { location / { proxy_pass http://a; if (%) { proxy_pass http://b; } } }", cases);
     assert_cases("server { set $u a; if ($arg_x) { set % b; } proxy_pass $u; }", "$u => chooses\n$v => !chooses");
     let file = "upstream u { least_conn; server a weight=3 max_conns=1; server b %; } server { proxy_pass u; }";
-    assert_cases(file, "max_conns=5 max_fails=0 => sum of their|of the first server|only with round robin");
+    assert_cases(file, "max_conns=5 max_fails=0 => the greatest limit|of the first server|only with round robin");
 }

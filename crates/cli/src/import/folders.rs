@@ -35,7 +35,8 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>, skipped: &mut Vec<PathBuf>) 
         return Ok(());
     }
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
-    entries.order_by_key(fs::DirEntry::file_name);
+    // A later file changes an earlier one, so `compose.yml` must come before `compose.override.yml`.
+    entries.order_by_key(|entry| (entry.path().file_stem().map(ToOwned::to_owned), entry.file_name()));
     for entry in entries.iter().filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b".")) {
         let path = entry.path();
         let name = entry.file_name().to_string_lossy().into_owned();

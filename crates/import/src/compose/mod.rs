@@ -104,6 +104,12 @@ impl Project {
             let files = list(&self.overriding);
             about.push(format!("The compose files are merged, and these change the ones before them: {files}. If they are alternatives, name only one."));
         }
+        let names = beside("./").unwrap_or_default();
+        let is_unread =
+            |name: &&str| name.contains("compose.override.") && !self.files.iter().any(|file| file.ends_with(name));
+        if let Some(name) = names.lines().find(is_unread) {
+            about.push(format!("Not read, although `docker compose up` would: {name}. To have it, name it last."));
+        }
         if !elsewhere.is_empty() {
             about.push(format!(
                 "Not read, although the file refers to them: {elsewhere}. Import them together with this one."
@@ -118,6 +124,7 @@ impl Project {
         let ended: OrderedSet<String> = awaited.filter(|(_, ends)| *ends).map(|(name, _)| name).collect();
         let mut components: Vec<Component> =
             self.services.iter().map(|service| service.component(ended.contains(&service.name))).collect();
+        self.add_aliases_of_links(&mut components);
         // A service without an image is only there to be extended.
         let extends = self.services.iter().flat_map(|service| &service.parts).filter_map(|part| part.get("extends"));
         let bases: OrderedSet<&str> =
@@ -137,6 +144,17 @@ impl Project {
             about.push("Variables that grow too large by referring to each other are taken as empty.".to_owned());
         }
         Ok(())
+    }
+
+    /// The alias of a link holds for one caller, as the short name of a Service does for one namespace. So the caller gets its own.
+    fn add_aliases_of_links(&self, components: &mut [Component]) {
+        for (index, caller) in self.services.iter().enumerate() {
+            for (service, alias) in caller.links().filter(|(service, alias)| service != alias) {
+                components[index].namespace = format!("links{index}");
+                let target = components.iter_mut().find(|component| component.name == service);
+                target.into_iter().for_each(|target| target.aliases.push(format!("{alias}.links{index}.svc")));
+            }
+        }
     }
 }
 

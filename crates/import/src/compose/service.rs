@@ -121,12 +121,12 @@ impl Declared {
         mounts
     }
 
-    /// The innermost folder of what it is built from.
+    /// The folder that it is built from, or that has its Dockerfile.
     fn built_from(&self) -> Option<String> {
         let build = self.all("build").next()?;
         let dockerfile = build.text_at("dockerfile").map_or("", folder_of);
         let folder = direct(&format!("{}/{dockerfile}", build.text().or(build.text_at("context")).unwrap_or(".")));
-        folder.rsplit('/').next().map(str::to_owned)
+        Some(folder.trim_start_matches(['.', '/']).to_owned())
     }
 
     /// The other names under which it is reached.
@@ -170,7 +170,7 @@ impl Declared {
             sources: self.parts.clone(),
             mounted: self.mounted.clone(),
             shared: self.files.clone(),
-            depends_on: started.chain(self.links()).collect(),
+            depends_on: started.chain(self.links().map(|(service, _)| service.to_owned())).collect(),
             absent,
             ..Component::default()
         }
@@ -203,10 +203,10 @@ impl Declared {
         names
     }
 
-    /// The services that it is linked to, without what it calls them.
-    fn links(&self) -> impl Iterator<Item = String> {
+    /// The services that it is linked to, each with what it calls that.
+    pub(super) fn links(&self) -> impl Iterator<Item = (&str, &str)> {
         let links = self.all("links").flat_map(|links| links.items()).filter_map(|link| link.text());
-        links.filter_map(|link| link.split(':').next()).map(str::to_owned)
+        links.map(|link| link.split_once(':').unwrap_or((link, link)))
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) use address::{Address, port_alias};
 use crate::declared::{Component, Inventory};
 use crate::document::{Harmless, Ledger, Node};
 use crate::kind::{self, Found};
+use crate::numbers::list;
 use crate::{Kind, Refusal};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use proxies::Proxies;
@@ -109,8 +110,16 @@ impl Configured {
                 inventory.components[runner].forget_lines(&file.text);
             }
         }
+        let containers = inventory.components.len();
         spring::declare(of_kind(Kind::Spring), inventory, ledger)?;
         let deadlines = go_zero::declare(of_kind(Kind::GoZero), inventory, ledger)?;
+        let unmatched = inventory.components[containers..].iter().filter(|program| program.absent.is_none());
+        let unmatched = list(&Vec::from_iter(unmatched.map(|program| &program.name)));
+        if containers > 0 && !unmatched.is_empty() {
+            inventory
+                .about
+                .push(format!("No container has the name of these, so each is a service of its own: {unmatched}."));
+        }
         let has_containers = !inventory.components.is_empty();
         let replicas = inventory.replicas();
         let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();

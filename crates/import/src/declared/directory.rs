@@ -47,7 +47,7 @@ impl Directory {
         let host = host.trim_end_matches('.').to_lowercase();
         let labels: Vec<&str> = host.split('.').collect();
         let (name, home) = match (labels.iter().position(|label| *label == "svc"), &*labels) {
-            _ if self.places.contains_key(&host) => (&*host, None),
+            _ if labels.len() == 1 || self.places.contains_key(&host) => (&*host, None),
             (Some(at), _) if at >= 2 => (labels[at - 2], Some(labels[at - 1])),
             (_, [name, home] | [_, name, home]) if self.namespaces.contains(*home) => (*name, Some(*home)),
             // One pod of a StatefulSet, as in `kafka-0.kafka`.

@@ -14,9 +14,8 @@ const ENDINGS: [&str; 5] = ["-container", "-deployment", "-app", "-svc", "servic
 impl Inventory {
     /// The container that has the first of these names which fits only one. `orders` also fits `orders-service`, and an image `orders`.
     pub(crate) fn runner_named(&self, names: &[&str]) -> Option<usize> {
-        let spellings: [fn(&Component) -> &str; 4] = [
+        let spellings: [fn(&Component) -> &str; 3] = [
             |container| &container.name,
-            |container| &container.built_from,
             |container| container.image.rsplit('/').next().and_then(|last| last.split(':').next()).unwrap_or_default(),
             |container| ENDINGS.iter().fold(&*container.name, |name, ending| name.trim_end_matches(ending)),
         ];
@@ -39,10 +38,21 @@ impl Inventory {
         exact.or_else(|| names.find_map(by_end))
     }
 
-    /// The container after which a folder of a file is named, as in `storefront/conf/nginx.conf`.
+    /// The container that is built from the innermost folder around a file.
+    pub(crate) fn runner_built_from(&self, file: &str) -> Option<usize> {
+        let file = format!("/{}", file.replace('\\', "/"));
+        let end = |container: &Component| {
+            let folder = format!("/{}/", container.built_from);
+            file.rfind(&folder).map(|start| start + folder.len()).filter(|_| !container.built_from.is_empty())
+        };
+        let innermost = self.components.iter().filter_map(end).max()?;
+        self.only(|container| end(container) == Some(innermost))
+    }
+
+    /// The container that runs the proxy of a file: that which is built from its folder, or after which a folder is named.
     pub(crate) fn runner_of_file(&self, file: &str) -> Option<usize> {
         let folders: Vec<&str> = file.rsplit(['/', '\\']).skip(1).take(3).collect();
-        self.runner_named(&folders).filter(|place| {
+        self.runner_built_from(file).or_else(|| self.runner_named(&folders)).filter(|place| {
             let container = &self.components[*place];
             container.mounted.is_empty() && products::may_be_proxy(&container.name, &container.image)
         })
@@ -225,7 +235,7 @@ impl Backend {
 
 impl Component {
     /// Whether more than its own configuration declares it.
-    fn has_container(&self) -> bool {
+    pub(crate) fn has_container(&self) -> bool {
         self.operation.pod.is_some() || self.origin.as_ref().is_some_and(|origin| origin.starts_with("compose/"))
     }
 
@@ -263,7 +273,8 @@ impl Component {
     /// Takes what the file of a caller says about it. What is known already counts more, and a note names the difference.
     fn learn(&mut self, backend: &Backend, caller: &str) {
         let told = &backend.operation;
-        self.instances = self.instances.or(backend.instances);
+        // A proxy may list one container several times.
+        self.instances = self.instances.or(backend.instances.filter(|_| !self.has_container()));
         let own = &mut self.operation;
         own.complete(told);
         let is_weighted = backend.policy.balancer == Some("weighted-round-robin");

@@ -1,7 +1,7 @@
 //! With traces or metrics, the calls are known. The files then only add sizes and policies.
 
 use super::directory::{self, Directory};
-use super::products::{self, Role};
+use super::products;
 use super::{Component, Inventory, Route, calls};
 use crate::graph::{Graph, Service, Way};
 use crate::numbers::list;
@@ -121,9 +121,7 @@ impl Inventory {
             service.notes.extend(component.notes.iter().cloned());
             service.is_stateful = component.is_stateful();
             service.has_primary = component.has_primary();
-            service.event_driven |= component.role() == Role::Proxy
-                && products::is_proxy_image(&component.image)
-                && products::is_event_driven(&component.image);
+            service.event_driven |= products::is_proxy_image(&component.image) && component.is_event_driven();
             let instances = places.iter().filter_map(|place| self.components[*place].instances);
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);
             service.instances = instances.filter(|sum| *sum > 0).or(service.instances);

@@ -51,7 +51,7 @@ pub(super) struct Component {
     pub(super) image: String,
     /// Whether the project builds the image itself.
     pub(super) is_built: bool,
-    /// The name of the folder from which it does, if a file says so.
+    /// The folder from which it does, if a file says so.
     pub(super) built_from: String,
     pub(super) instances: Option<u64>,
     pub(super) operation: Operation,
@@ -120,6 +120,8 @@ pub(super) struct Backend {
     pub(super) operation: Operation,
     /// Whether the caller has a fallback for it.
     pub(super) is_optional: bool,
+    /// Whether the caller keeps one connection to the host, however many instances are behind that.
+    pub(super) is_pinned: bool,
     /// Whether a proxy asks it about each request, before it takes a route.
     pub(super) is_filter: bool,
     /// Its part of a proxy's requests. A proxy has one backend for each route, so a host may come several times.
@@ -167,6 +169,10 @@ impl Component {
     fn tool(&self) -> Option<Tool> {
         let is_job = !self.listens && products::is_job(&self.name) && !self.is_stateful();
         products::tool(&self.name, &self.image, self.is_built).or(is_job.then_some(Tool::ByName))
+    }
+
+    fn is_event_driven(&self) -> bool {
+        self.role() == Role::Proxy && products::is_event_driven(&self.image) && self.operation.profile != Some("tomcat")
     }
 
     fn has_primary(&self) -> bool {

@@ -90,7 +90,7 @@ impl Clients<'_> {
         let target = node.at("~Endpoints").and_then(|list| self.addresses(list));
         let target = target.or_else(|| self.address(node.at("~Target")?).filter(|target| !target.is_empty()));
         let backend = match target {
-            Some(target) => server(&target, name),
+            Some(target) => Backend { is_pinned: !target.contains(['/', ',']), ..server(&target, name) },
             None => {
                 let key = self.address(node.at("~Etcd.Key")?)?;
                 Backend { host: key.clone(), name: key, ..Backend::default() }

@@ -71,7 +71,11 @@ pub(super) fn declare<'f>(
         }
         seen.extend(keys.into_iter().map(|key| (key, programs.len())));
         let with_suffix = format!("{name}-{}", if is_http(root) { "api" } else { "rpc" });
-        let named = || inventory.runner_named(&[&with_suffix, name]).filter(|runner| taken.insert(*runner));
+        let named = || {
+            let runner =
+                inventory.runner_named(&[&with_suffix, name]).or_else(|| inventory.runner_built_from(&file.name));
+            runner.filter(|runner| taken.insert(*runner))
+        };
         let runner = file.runner.or_else(named);
         programs.push((program(name, root, runner.map(|runner| &inventory.components[runner])), runner, root));
     }
@@ -84,10 +88,16 @@ pub(super) fn declare<'f>(
     Ok(deadlines)
 }
 
-/// A scenario has timeouts only at callers, so each of them gets the deadline of its server.
+/// A scenario has timeouts only at callers, so each of them gets the deadline of its server. One with a single address reaches
+/// one of its instances.
 pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: &mut Inventory) {
     let mut called = OrderedSet::new();
+    let has_several = |it: &Component| it.instances > Some(1) || it.operation.scale.is_some();
+    let have_several: Vec<bool> = inventory.components.iter().map(has_several).collect();
     for (backend, reached) in inventory.backends_mut() {
+        if backend.is_pinned && reached.iter().any(|place| have_several[*place]) {
+            backend.policy.balancer = Some("per-connection");
+        }
         for deadline in reached.iter().filter_map(|place| deadlines.get(place)) {
             shorten(&mut backend.policy, deadline.after);
         }

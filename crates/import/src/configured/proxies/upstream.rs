@@ -86,6 +86,16 @@ impl Upstream {
     }
 }
 
+/// The limit of connections that each of several servers has, from the limits with their sources. A scenario has one for all.
+pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u64> {
+    let max = limits.iter().map(|(limit, _)| *limit).max().filter(|_| limits.len() > 1)?;
+    let lower = limits.iter().filter(|(limit, _)| *limit < max);
+    lower.for_each(|(_, source)| {
+        source.ignore("each server may have as many as the greatest limit here, within their sum")
+    });
+    Some(max)
+}
+
 /// The host of an address such as `shop:80`, if it can be the name of a service.
 pub(super) fn host(address: &str) -> Option<&str> {
     let host = address.split(':').next()?;

@@ -70,7 +70,9 @@ impl<'f> Parsed<'f> {
     /// The folder of its project.
     fn module(&self) -> &[&'f str] {
         let sources = self.folder.windows(2).rposition(|pair| pair == ["src", "main"]);
-        &self.folder[..sources.unwrap_or(self.folder.len())]
+        // Spring also looks in a folder `config` beside the program.
+        let is_beside = self.is_standard() && self.folder.len() > 1 && self.folder.last() == Some(&"config");
+        &self.folder[..sources.unwrap_or(self.folder.len() - usize::from(is_beside))]
     }
 
     fn has(&self, path: &str) -> bool {
@@ -103,7 +105,8 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     for index in 0..all.len() {
         let first = all[index].layers[0].parsed;
         let module = first.module().last().filter(|_| first.is_standard()).unwrap_or(&first.stem);
-        let runner = inventory.runner_named(&[&all[index].name, module]);
+        let by_folder = || inventory.runner_built_from(&first.file.name).filter(|_| first.is_standard());
+        let runner = inventory.runner_named(&[&all[index].name, module]).or_else(by_folder);
         all[index].runner = runner.filter(|_| all.iter().all(|other| other.runner != runner));
     }
     mounted.into_iter().for_each(|file| add_mounted(&mut all, file, inventory));

@@ -16,6 +16,11 @@ const ROUTE: u64 = 1_000;
 /// Parts of the names of filters that change only the content of a request or an answer.
 const REWRITING: [&str; 7] = ["Path", "Prefix", "Header", "Parameter", "Body", "TokenRelay", "SaveSession"];
 
+/// Whether the gateway is the one for Spring MVC, which holds a thread for each request.
+pub(super) fn is_servlet(root: &Setting) -> bool {
+    root.at("spring.cloud.gateway").any(&["server.webmvc", "mvc"]).is_set()
+}
+
 pub(super) fn routes(root: &Setting, peers: &Peers, own_name: &str) -> Vec<Backend> {
     let gateway =
         root.at("spring.cloud").any(&["gateway.server.webflux", "gateway.server.webmvc", "gateway.mvc", "gateway"]);
@@ -109,7 +114,7 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
     // The last filter is the innermost.
     for filter in filters.into_iter().rev().filter_map(|(_, filter)| Step::of(filter)) {
         match &*filter.name {
-            "Retry" if policy.retries.is_none() => policy = retry(&filter).or(policy),
+            "Retry" if policy.retries.is_none() => policy = retry(&filter, is_servlet(root)).or(policy),
             "CircuitBreaker" => add_breaker(root, route, &filter, &mut policy),
             "Retry" => filter.setting.ignore("only the innermost `Retry` of a route is simulated"),
             "RequestRateLimiter" => {
@@ -138,7 +143,7 @@ fn add_breaker(root: &Setting, route: &Setting, filter: &Step, policy: &mut Poli
 }
 
 /// The defaults and the order of arguments are those of `RetryGatewayFilterFactory`.
-fn retry(filter: &Step) -> Policy {
+fn retry(filter: &Step, is_servlet: bool) -> Policy {
     let args = filter.setting.at("args");
     let methods = filter.words(2, "methods");
     if !methods.is_empty() && !methods.iter().any(|method| method.eq_ignore_ascii_case("GET")) {
@@ -168,7 +173,9 @@ fn retry(filter: &Step) -> Policy {
     if filter.inline.len() > 7 {
         filter.setting.ignore("the jitter and the timeout of `Retry` are not read");
     }
-    let retries = filter.parsed(0, "retries", |number| number.parse().ok()).unwrap_or(3);
+    let retries = filter.parsed(0, "retries", |number| number.parse::<u64>().ok()).unwrap_or(3);
+    // The gateway for Spring MVC counts the first attempt too.
+    let retries = retries.saturating_sub(is_servlet.into());
     Policy {
         retries: Some(if kinds.is_empty() { 0 } else { retries }),
         retry_on: Failures::named(&kinds),

@@ -18,7 +18,6 @@ use super::address::{Address, port_alias};
 use crate::Refusal;
 use crate::declared::{Backend, Component, Inventory};
 use crate::document::{Harmless, Ledger};
-use crate::numbers::list;
 use crate::operation::Operation;
 use applications::Parsed;
 use clients::Peers;
@@ -60,7 +59,6 @@ pub(super) fn declare<'f>(
     let files = files.map(Parsed::of).collect::<Result<Vec<_>, _>>()?;
     let mut configured = Vec::new();
     let common = inventory.common_settings();
-    let containers = inventory.components.len();
     for application in applications::group(&files, inventory) {
         let container = application.runner.map(|runner| &inventory.components[runner]);
         let environment = container.map(|container| Environment::of(container.environment())).unwrap_or_default();
@@ -69,13 +67,6 @@ pub(super) fn declare<'f>(
         let place = inventory.join(program, application.runner);
         inventory.components[place].keep_variables(&common, |variable| application.mentions(variable));
         configured.push((place, tree, environment));
-    }
-    let (declared, added) = inventory.components.split_at(containers);
-    let unmatched: Vec<&str> = added.iter().filter(|it| it.absent.is_none()).map(|it| &*it.name).collect();
-    if !unmatched.is_empty() && !declared.is_empty() {
-        let note =
-            format!("No container has the name of these, so each is a service of its own: {}.", list(&unmatched));
-        inventory.about.push(note);
     }
     for (_, tree, environment) in &configured {
         leave_out_registries(&Setting::root(tree, environment), inventory);
@@ -163,6 +154,9 @@ fn configure(component: &mut Component, root: &Setting, peers: &Peers) {
         }
     } else {
         component.is_proxy = true;
+        if gateway::is_servlet(root) {
+            component.operation.complete(&tomcat(root));
+        }
         // Its Redis usually counts requests or keeps sessions. A rate limiter lets requests through if that fails.
         let is_optional = !root.at("spring.session").is_set();
         let redis = stores::redis(root).filter(|_| root.any(&["spring.data.redis", "spring.redis"]).is_own());
@@ -178,7 +172,7 @@ fn tomcat(root: &Setting) -> Operation {
         ["server.netty", "server.jetty", "server.undertow", "spring.webflux", "spring.r2dbc", "spring.cloud.gateway"];
     let is_reactive =
         root.at("spring.main.web-application-type").text().is_some_and(|kind| kind.to_lowercase() == "reactive");
-    if is_reactive || root.any(&others).is_set() && !tomcat.is_set() {
+    if is_reactive || root.any(&others).is_set() && !tomcat.is_set() && !gateway::is_servlet(root) {
         return Operation::default();
     }
     let connections = tomcat.at("max-connections").positive().unwrap_or(8_192);

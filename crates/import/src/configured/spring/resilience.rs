@@ -94,6 +94,12 @@ impl<'s> Instance<'s> {
         }
     }
 
+    fn percent(&self, key: &str) -> Option<u64> {
+        self.at(key)
+            .parsed(|text| text.parse::<f64>().ok().filter(|it| *it > 0.0))
+            .map(|percent| percent.round() as u64)
+    }
+
     fn breaker(&self) -> Breaker {
         let size = self.at("sliding-window-size").positive().unwrap_or(100);
         let window = self.at("sliding-window-type").parsed(|kind| match &*relaxed(kind) {
@@ -104,10 +110,10 @@ impl<'s> Instance<'s> {
         let window = window.unwrap_or(Window::Calls(size));
         let least = self.at("minimum-number-of-calls").positive().unwrap_or(100);
         let slow_call = self.at("slow-call-duration-threshold").duration();
-        let slow_rate = self.at("slow-call-rate-threshold").positive();
+        let slow_rate = self.percent("slow-call-rate-threshold");
         let slow = (slow_call.unwrap_or(Span::from_secs(60)), slow_rate.unwrap_or(100));
         Breaker {
-            failure_percent: self.at("failure-rate-threshold").positive().unwrap_or(50),
+            failure_percent: self.percent("failure-rate-threshold").unwrap_or(50),
             slow: (slow_call.is_some() || slow_rate.is_some()).then_some(slow),
             window,
             least: if window == Window::Calls(size) { least.min(size) } else { least },

@@ -48,6 +48,8 @@ pub struct Plan {
     pub hedge: Option<Span>,
     /// How many calls it has open at once.
     pub at_once: u32,
+    /// With how many open requests it passes over an instance.
+    pub(crate) at_once_each: Option<u32>,
     /// Whether a call ends when what needs it has no time left.
     pub deadline: bool,
     /// Whether it says so when it no longer needs an answer.
@@ -184,7 +186,7 @@ impl Route {
             (outliers, self.listed.clone())
         });
         self.zones = zones;
-        self.plain = choice.is_none() && self.slow_start.is_none();
+        self.plain = choice.is_none() && self.slow_start.is_none() && self.plan.at_once_each.is_none();
         self.choice = choice.map(Box::new);
         self.list_usable();
         self
@@ -351,6 +353,10 @@ impl Route {
     ) -> u32 {
         if candidates.len() > 1 {
             candidates.retain(|place| Some(*place) != other);
+        }
+        let has_room = |place: &u32| self.plan.at_once_each.is_none_or(|max| self.balancer.open(*place as usize) < max);
+        if candidates.iter().any(has_room) {
+            candidates.retain(has_room);
         }
         if let Some(slow_start) = &mut self.slow_start {
             slow_start.thin(now, &mut candidates, rng);

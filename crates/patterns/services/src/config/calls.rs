@@ -121,6 +121,8 @@ call_settings! {
     eject: Brief<Ejection>;
     /// How many calls of a service a caller has open at once; it fails the others immediately: no bound.
     at_once: u32;
+    /// With how many open requests a caller passes over an instance, as long as another has fewer: never.
+    at_once_each: u32;
     /// The connections that a caller keeps to a service, as in 10 or { size = 10, wait = "30s", lifetime = "30m" }: a new one for each
     /// request. A connection carries one request at a time, and stays with its instance.
     pool: Brief<Pool>;

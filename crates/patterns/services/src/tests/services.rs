@@ -119,6 +119,19 @@ fn only_so_many_retries_are_under_way_at_once() {
     assert!((78..=90).contains(&three), "{three}");
 }
 
+/// A silent instance holds only its own four requests at a time, each for the timeout of a second.
+#[test]
+fn an_instance_with_many_open_requests_is_passed_over() {
+    let failed = |bound: &str| {
+        let text = format!(
+            "[config.calls]\n{bound}\n[config.services]\nshop = {{ instances = 2 }}\n[[fault]]\nat = '10s'\npause = 'shop-1'"
+        );
+        run(1, &text).stats.failed
+    };
+    assert!(failed("") > 1_300, "{}", failed(""));
+    assert!((104..=120).contains(&failed("at_once_each = 4")), "{}", failed("at_once_each = 4"));
+}
+
 /// What a file says counts more than its product, and what it leaves out is the product's.
 #[test]
 fn a_product_fills_in_what_a_file_leaves_out() {

@@ -156,6 +156,7 @@ impl<'t, 'c> Ways<'t, 'c> {
             backoff: settings.backoff.map(|backoff| backoff.0.policy()),
             hedge: settings.hedge,
             at_once: settings.at_once.unwrap_or(u32::MAX),
+            at_once_each: settings.at_once_each,
             budget: settings.budget.as_ref().map(|budget| budget.0),
             breaker: settings.breaker.as_ref().map(|breaker| breaker.0),
             deadline: settings.deadline.unwrap_or(false),

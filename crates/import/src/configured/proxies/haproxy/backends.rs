@@ -1,6 +1,6 @@
 //! A backend of HAProxy: its servers, how they are checked, and how they are called.
 
-use super::super::upstream::{MAX_SERVERS, Server, Upstream, host};
+use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
 use super::super::{Replicas, all};
 use super::{Section, Settings};
 use crate::operation::Probe;
@@ -36,12 +36,8 @@ pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstrea
         timeout: settings.time("timeout-server").or(Some(NO_TIMEOUT)),
         balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).flatten(),
         slow_start,
-        pool: pool(settings, &active),
-        ..retries(settings, active.len())
+        ..retries(settings, active.len()).or(limits(settings, &active).unwrap_or_default())
     };
-    if policy.balancer == Some("first") && policy.pool.is_some() {
-        settings.get("balance").inspect(|node| node.ignore("the first server gets requests beyond its `maxconn` here"));
-    }
     let mut upstream = Upstream::new(name, servers, policy, probe);
     upstream.image = store.unwrap_or_default();
     upstream
@@ -132,14 +128,20 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
 }
 
 /// Requests wait in a queue when all servers have reached their `maxconn`.
-fn pool(settings: &Settings, servers: &[&Settings]) -> Option<Pool> {
-    let limits: Option<Vec<_>> = servers.iter().map(|server| server.get("maxconn")).collect();
-    let limits: Option<Vec<u64>> = limits?.iter().map(|limit| limit.number().filter(|max| *max > 0)).collect();
-    let size = limits?.into_iter().reduce(u64::saturating_add)?;
+fn limits(settings: &Settings, servers: &[&Settings]) -> Option<Policy> {
+    let limits = servers.iter().map(|server| {
+        let source = server.get("maxconn")?;
+        Some((source.number().filter(|max| *max > 0)?, source))
+    });
+    let Some(limits) = limits.collect::<Option<Vec<_>>>() else {
+        let stated = servers.iter().filter_map(|server| server.get("maxconn")).filter(|max| max.peek() != Some("0"));
+        stated.for_each(|limit| limit.ignore("a server without a limit takes the other requests"));
+        return None;
+    };
+    let mut policy = Policy { at_once_each: limit_of_each(&limits), ..Policy::default() };
+    policy.limit_connections(limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
     let wait = settings.time("timeout-queue").or_else(|| settings.time("timeout-connect"));
-    let mut limited = Policy::default();
-    limited.limit_connections(size, None);
-    limited.pool.map(|pool| Pool { wait: wait.or(pool.wait), ..pool })
+    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.or(pool.wait), ..pool }), ..policy })
 }
 
 fn retries(settings: &Settings, servers: usize) -> Policy {

@@ -1,7 +1,7 @@
 //! An `upstream` of nginx.
 
 use super::super::all;
-use super::super::upstream::{MAX_SERVERS, Server, Upstream, host};
+use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
 use super::syntax::time;
 use crate::document::Node;
 use crate::policy::{Ejection, Policy};
@@ -26,19 +26,18 @@ pub(super) fn read(name: &str, block: &Node) -> Upstream {
         });
     }
     let active = servers.iter().filter(|server| server.priority == 0);
-    let limits: Vec<u64> = active.map(|server| server.source.number_at("max_conns").unwrap_or(0)).collect();
-    let is_limited = !limits.contains(&0);
-    for server in servers.iter().filter(|_| !is_limited) {
+    let limits = active.map(|server| {
+        let source = server.source.at("max_conns")?;
+        Some((source.number().filter(|max| *max > 0)?, source))
+    });
+    let limits = limits.collect::<Option<Vec<_>>>().unwrap_or_default();
+    for server in servers.iter().filter(|_| limits.is_empty()) {
         server.source.ignore_at("max_conns", "a server without a limit takes the other requests");
-    }
-    if is_limited && limits.iter().any(|limit| *limit != limits[0]) {
-        servers
-            .iter()
-            .for_each(|server| server.source.ignore_at("max_conns", "the servers share the sum of their limits here"));
     }
     let policy = Policy {
         balancer: balancer(block),
-        at_once: limits.into_iter().reduce(u64::saturating_add).filter(|_| is_limited),
+        at_once: limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add),
+        at_once_each: limit_of_each(&limits),
         // nginx never leaves out an only server. One that is `down` counts as a second.
         eject: all(block, "server").nth(1).and_then(|_| ejection(&servers)),
         ..Policy::default()
