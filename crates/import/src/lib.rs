@@ -48,7 +48,7 @@ use configured::{Configured, Source};
 use declared::Inventory;
 use document::{Harmless, Ledger};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use graph::Graph;
+use graph::{Graph, Pace, Target};
 use kind::Found;
 use std::cell::RefCell;
 
@@ -196,16 +196,31 @@ impl Importer {
                 graph.about.push(format!("Not used: {name}. The calls are those of {best}."));
                 continue;
             }
-            // Traces are often a sample, and metrics count every request.
             graph.about.push(format!("The rate is that of {name}. The calls are those of {best}."));
-            // Their first note is about their calls, and the others are about what their rate rests on.
-            graph.about.extend(other.about.into_iter().skip(1));
-            graph.recorded.iter_mut().for_each(|own| own.rate = other.recorded.and_then(|other| other.rate));
-            graph.pace = other.pace;
+            take_rate(&mut graph, other);
         }
         inventory.complete(&mut graph);
         Ok(graph)
     }
+}
+
+/// Gives a graph the rate at which the clients of another ask its services. Traces are often a sample, and metrics count every request.
+fn take_rate(graph: &mut Graph, other: Graph) {
+    let name = |target: &Target| &other.services[target.service].known_as;
+    let is_known = |target: &Target| graph.services.iter().any(|own| declared::is_alike(&own.known_as, name(target)));
+    let (known, unknown): (Vec<_>, Vec<_>) = other.asked.iter().partition(|(target, _)| is_known(target));
+    let sum = |asked: &[(&Target, &u64)]| asked.iter().map(|(_, weight)| **weight as f64).sum::<f64>();
+    let mut part = 1.0;
+    if !known.is_empty() && !unknown.is_empty() {
+        part = sum(&known) / (sum(&known) + sum(&unknown));
+        let names = numbers::list(&Vec::from_iter(unknown.iter().map(|(target, _)| name(target))));
+        graph.about.push(format!("The rate leaves out the requests for services that no trace has: {names}."));
+    }
+    // Their first note is about their calls, and the others are about what their rate rests on.
+    graph.about.extend(other.about.into_iter().skip(1));
+    graph.recorded.iter_mut().for_each(|own| own.rate = other.recorded.and_then(|other| Some(other.rate? * part)));
+    let per_thousand_seconds = (other.pace.per_thousand_seconds as f64 * part) as u64;
+    graph.pace = Pace { per_thousand_seconds, ..other.pace };
 }
 
 fn name_of(file: &str) -> &str {

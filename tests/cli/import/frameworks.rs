@@ -75,7 +75,7 @@ fn settings_of_spring_are_followed_or_reported() {
         ("resilience4j.ratelimiter.instances.stock.limitRefreshPeriod=10s", r#"rate = "5/s", burst = 50"#),
         ("resilience4j.circuitbreaker.instances.stock.baseConfig=small", "window = 6, least = 6"),
         ("#---\nspring.config.activate.on-profile=!(a | b)\nserver.tomcat.max-threads=9", "workers = 9"),
-        ("#---\nspring.config.activate.on-profile=a\nserver.port=9", "no active profile"),
+        ("#---\nspring.config.activate.on-profile=a\nserver.port=9", "for another profile"),
     ];
     let base = "stock.url=http://stock:80\nresilience4j.circuitbreaker.configs.small.slidingWindowSize=6\n";
     assert_brings(&format!("{SHOP}{base}"), &cases);
@@ -229,4 +229,57 @@ fn the_gateway_for_spring_mvc_holds_threads() {
     assert_at(&table, "config.services.edge.profile", "'tomcat'");
     assert_at(&table, "config.services.edge.blocking", "");
     assert_eq!(table["config"]["services"]["edge"]["calls"][0]["retries"].as_integer(), Some(2));
+}
+
+#[test]
+fn a_client_of_a_registry_and_a_config_server_is_neither() {
+    let compose =
+        "services: {shop: {image: a, environment: ['EUREKA_SERVER_ADDRESS=http://eureka']}, db: {image: mysql}}";
+    let table = scenario_of(&[
+        ("compose.yml", compose),
+        ("shop/src/main/resources/application.properties", &format!("{SHOP}spring.config.import=configserver:")),
+        ("config/application.properties", "spring.datasource.url=jdbc:mysql://db/all"),
+    ]);
+    assert_eq!(
+        table.parse::<toml::Table>().unwrap()["config"]["services"]["shop"]["calls"][0]["to"].as_str(),
+        Some("db")
+    );
+}
+
+#[test]
+fn a_mounted_file_of_spring_has_the_profile_of_its_name_in_the_container() {
+    for (mount, workers) in
+        [("application-prod.yml:/config/application.yml", "7"), ("application-prod.yml:/application-eu.yml", "5")]
+    {
+        let table = scenario_of(&[
+            ("compose.yml", &format!("services: {{shop: {{image: a, volumes: ['./deploy/{mount}']}}}}")),
+            ("shop/application.properties", &format!("{SHOP}server.tomcat.threads.max=5")),
+            ("deploy/application-prod.yml", "server.tomcat.threads.max: 7"),
+        ]);
+        assert_at(&table.parse().unwrap(), "config.services.shop.workers", workers);
+    }
+}
+
+#[test]
+fn all_containers_of_one_program_have_its_files() {
+    let compose =
+        "services: {shop: {build: ./shop}, two: {build: ./shop}, other: {build: {context: ./shop, target: b}}}";
+    let spring = ("shop/application.properties", &*format!("{SHOP}spring.redis.host=cache"));
+    for file in [spring, ("shop/etc/shop.yaml", "Name: shop\nPort: 80\nRedis: {Host: cache}")] {
+        let table: toml::Table = scenario_of(&[("compose.yml", compose), file]).parse().unwrap();
+        let calls = |name: &str| table["config"]["services"][name].get("calls");
+        assert!(calls("shop").is_some() && calls("two") == calls("shop") && calls("other").is_none(), "{table}");
+    }
+}
+
+#[test]
+fn a_mounted_file_of_go_zero_replaces_that_of_its_module() {
+    let file = |millis| format!("Name: shop\nPort: 80\nStock: {{Target: 'dns:///stock:1', Timeout: {millis}}}");
+    let compose = "services: {shop: {image: a, volumes: ['./prod.yaml:/etc/shop.yaml']}}";
+    let table = scenario_of(&[("compose.yml", compose), ("etc/shop.yaml", &file(500)), ("prod.yaml", &file(900))]);
+    assert_at(
+        &table.parse().unwrap(),
+        "config.services.shop.calls",
+        "[{ to = 'stock', profile = 'go-zero', timeout = '900ms' }]",
+    );
 }

@@ -375,3 +375,37 @@ fn a_store_that_a_recording_lacks_is_named() {
     let notes = importer.import(&|_| None).unwrap().notes().concat();
     assert!(notes.contains("the recording lacks: web calls external-postgres."), "{notes}");
 }
+
+#[test]
+fn the_test_of_a_chart_is_no_instance() {
+    let test = "---\n{kind: Pod, metadata: {name: it, labels: {app: web}, annotations: {helm.sh/hook: test}}, spec: {containers: [{image: a}]}}";
+    assert_at(&table_of(&[&shop(test)]), "config.services.web.instances", "2");
+}
+
+#[test]
+fn a_pod_without_the_named_port_is_not_behind_a_service() {
+    let worker = workload("jobs", "").replace("labels: {app: jobs", "labels: {app: web");
+    let web = workload("web", "ports: [{name: http}]").replace("{port: 80", "{targetPort: http, port: 80");
+    assert_at(&table_of(&[&(web + &worker)]), "config.services.web.instances", "2");
+}
+
+#[test]
+fn the_policy_of_a_subset_is_not_that_of_a_recorded_service() {
+    let limit = |max| format!("trafficPolicy: {{connectionPool: {{http: {{http2MaxRequests: {max}}}}}}}");
+    let subsets = format!("subsets: [{{name: new, labels: {{version: new}}, {}}}]", limit(7));
+    let canary = workload("canary", "").replace("labels: {app: canary", "labels: {version: new, app: stock");
+    let rules = object("DestinationRule", "it", &format!("host: stock, {}, {subsets}", limit(100)))
+        + &virtual_service("{route: [{destination: {host: stock, subset: new}}]}");
+    let table = table_of(&[&shop(&(canary + &rules)), r#"[{"parent":"web","child":"stock","callCount":9}]"#]);
+    assert_at(&table, "config.services.web.calls", "[{ to = 'stock', at_once = 100 }]");
+}
+
+#[test]
+fn a_controller_in_the_mesh_calls_pods_past_its_rules() {
+    let controller = workload("nginx", "").replace("image: a", "image: ingress-nginx/controller");
+    let ingress = object("Ingress", "it", "defaultBackend: {service: {name: stock}}");
+    let text = shop(&(controller + &ingress + &virtual_service(&format!("{{timeout: 2s, {TO_STOCK}}}"))));
+    assert_at(&table_of(&[&text]), "config.services.nginx.calls", "['stock']");
+    let recorded = table_of(&[&text, r#"[{"parent":"nginx","child":"stock","callCount":9}]"#]);
+    assert_at(&recorded, "config.services.nginx.blocking", "false");
+}

@@ -239,3 +239,22 @@ fn a_call_is_optional_only_if_its_caller_often_saw_it_fail() {
     );
     assert_at(&calls(&[("source", 200, 9_000), ("source", 503, 1_000)]), path, "[{ to = 'cart', optional = true }]");
 }
+
+#[test]
+fn meshed_callers_that_the_series_lack_are_clients() {
+    let inbound =
+        |to, count| format!("response_total{{deployment=\"{to}\",direction=\"inbound\",client_id=\"a.b\"}} {count}\n");
+    let text =
+        inbound("web", 100) + &inbound("cart", 500) + "response_total{deployment=\"web\",dst_deployment=\"cart\"} 200";
+    let table = table_of(&[&text]);
+    assert_at(&table, "config.services.web.calls", "[{ to = 'cart', times = 2 }]");
+    assert_at(&table, "workload.ask", "{ cart = 750, web = 250 }");
+}
+
+#[test]
+fn traces_get_the_rate_of_the_services_that_they_have() {
+    let rate = |to, rate| (format!(r#""destination_app":"{to}""#), format!(r#""value":[1,"{rate}"]"#));
+    let metrics = answer(&[rate("web", "100.5"), rate("search", "904.5")]);
+    let table = table_of(&[&zipkin(&[span(1, 0, "web.shop", "SERVER", 0, 900)]), &metrics]);
+    assert_at(&table, "workload.pace.rate", "'101/s'");
+}

@@ -154,7 +154,10 @@ fn proxies_are_read_with_the_containers_around_them() {
         ("listen l\nserver-template s 20 a:1 maxconn 10", "size = 40|!Not used|!one address"),
         ("listen l\nserver s a:1", "one address"),
         ("listen l\nserver s b:1", "matches no container|!one address"),
-        ("stream { upstream u { server a; server b backup; } server { proxy_pass u; } }", "!= first|no call fails"),
+        (
+            "stream { upstream u { server a; server b backup; } server { proxy_pass u; } }",
+            "!= first|a standby of lower priority",
+        ),
         (&logical, "Envoy sees one host|!matches no container"),
     ] {
         assert_has(&[("file", file), ("compose.yaml", compose)], expected);
@@ -172,4 +175,20 @@ fn conditions_and_differences_are_read_or_reported() {
     assert_cases("server { set $u a; if ($arg_x) { set % b; } proxy_pass $u; }", "$u => chooses\n$v => !chooses");
     let file = "upstream u { least_conn; server a weight=3 max_conns=1; server b %; } server { proxy_pass u; }";
     assert_cases(file, "max_conns=5 max_fails=0 => the greatest limit|of the first server|only with round robin");
+}
+
+#[test]
+fn each_replica_behind_a_name_is_a_server_of_nginx() {
+    let nginx = "upstream u { server shop max_conns=10; } server { location / { proxy_pass http://u; } }";
+    let compose = "services: {edge: {image: nginx}, shop: {image: a, scale: 3}}";
+    assert_has(&[("compose.yml", compose), ("nginx.conf", nginx)], "retries = 2|at_once = 30, at_once_each = 10");
+}
+
+#[test]
+fn a_route_that_no_request_passes_gets_none() {
+    let nginx = "server { location /a { proxy_pass http://a; } location /b { % proxy_pass http://b; } }";
+    assert_cases(nginx, "deny all; => !b = 1\nrewrite ^ /a permanent; => !b = 1\nallow ::1; deny all; => b = 1");
+    let haproxy = "frontend f¶acl new path_beg %¶use_backend a if { path_beg /api }¶use_backend b if new¶\
+                   backend a¶server a a:80¶backend b¶server b b:80";
+    assert_cases(haproxy, "/api/v2 => !b = 1|takes all its requests\n/api/v2 /v2 => b = 1");
 }

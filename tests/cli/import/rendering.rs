@@ -48,6 +48,18 @@ fn what_is_not_rendered_is_named_with_its_command() {
 }
 
 #[test]
+#[cfg(unix)]
+fn helm_renders_a_chart_only_if_the_user_agrees() {
+    use std::os::unix::fs::PermissionsExt as _;
+    let place = place();
+    place.write("bin/helm", "#!/bin/sh\n[ \"$*\" = 'template ./app/chart' ] && /bin/cat k8s/base/old.yaml\n");
+    std::fs::set_permissions(place.path("bin/helm"), std::fs::Permissions::from_mode(0o755)).unwrap();
+    let import = |more: &[&str]| place.run_with(&[&["import", "app", "--no-check"], more].concat(), &[("PATH", "bin")]);
+    assert!(import(&["--render"]).exits(code::PASSED).out.contains("Deployment/old"));
+    assert!(!import(&[]).exits(code::PASSED).out.contains("Deployment/old"));
+}
+
+#[test]
 #[ignore = "needs kubectl"]
 fn kubectl_applies_the_patches_of_an_overlay() {
     let place = place();

@@ -144,8 +144,10 @@ impl Project {
             let config = self.configs.get(&source).filter(|_| is_config);
             if let Some((file, content)) = config.and_then(|(file, node)| Some((file, node.at("content")?))) {
                 let text = self.variables.fill(content.text().unwrap_or_default()).into();
-                files
-                    .push((source, Mounted { file: file.clone(), lines_before: content.line.saturating_sub(1), text }));
+                files.push((
+                    source,
+                    Mounted { file: file.clone(), lines_before: content.line.saturating_sub(1), target, text },
+                ));
                 continue;
             }
             // An absolute path belongs to the machine, and a bare name is a volume.
@@ -156,11 +158,15 @@ impl Project {
             let Some(path) = path.filter(|path| !path.starts_with('/')) else { continue };
             let path = joined(&service.folder, path.trim_end_matches('/'));
             let is_of_proxy = OF_PROXIES.iter().any(|folder| target.contains(folder));
+            let is_of_framework = matches!(target.trim_end_matches('/').rsplit('/').next(), Some("config" | "etc"));
             let is_file = is_configuration(&path) || is_configuration(&target);
             let paths = if is_file {
                 vec![path]
             } else {
-                let names = is_of_proxy.then(|| text_of(&format!("{path}/"))).flatten().unwrap_or_default();
+                let names = (is_of_proxy || is_of_framework)
+                    .then(|| text_of(&format!("{path}/")))
+                    .flatten()
+                    .unwrap_or_default();
                 let is_site = target.contains("sites-enabled");
                 names
                     .lines()
@@ -171,7 +177,8 @@ impl Project {
             for path in paths {
                 match text_of(&path) {
                     Some(text) => {
-                        let file = Mounted { file: self.shown(&path), lines_before: 0, text };
+                        let target = if is_file { target.clone() } else { path.clone() };
+                        let file = Mounted { file: self.shown(&path), lines_before: 0, target, text };
                         files.push((path, file));
                     }
                     None => missing.extend((is_of_proxy && is_file).then_some(path)),

@@ -129,6 +129,13 @@ impl Declared {
         Some(folder.trim_start_matches(['.', '/']).to_owned())
     }
 
+    fn recipe(&self) -> String {
+        let Some(build) = self.all("build").next() else { return String::new() };
+        let arguments = build.items_at("args").iter().filter_map(|argument| argument.text());
+        let texts = ["context", "dockerfile", "target"].map(|key| build.text_at(key));
+        format!("{:?}", (build.text(), texts, Vec::from_iter(arguments), build.pairs_at("args")))
+    }
+
     /// The other names under which it is reached.
     fn aliases(&self) -> Vec<String> {
         let networks = self.all("networks").flat_map(|networks| networks.entries());
@@ -163,6 +170,7 @@ impl Declared {
             image: self.text("image").unwrap_or_default(),
             is_built: self.all("build").next().is_some(),
             built_from: self.built_from().unwrap_or_default(),
+            recipe: self.recipe(),
             listens: self.listens(),
             instances: replicas.and_then(|node| node.parsed(|text| self.variables.fill(text).trim().parse().ok())),
             operation: Operation { millicores, ..Operation::default() },

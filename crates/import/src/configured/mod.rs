@@ -43,6 +43,8 @@ struct File {
     name: String,
     text: Rc<str>,
     documents: Vec<Rc<Node>>,
+    /// The name under which its program sees it.
+    target: String,
     /// The container that mounts it.
     runner: Option<usize>,
 }
@@ -77,7 +79,14 @@ impl File {
         let is_told = !source.documents.iter().any(is_own);
         let (documents, others): (Vec<_>, Vec<_>) =
             source.documents.iter().cloned().partition(|root| is_told || is_own(root));
-        let file = Self { kind, name: source.file.to_owned(), text: source.text.into(), documents, runner: None };
+        let file = Self {
+            kind,
+            name: source.file.to_owned(),
+            target: source.file.to_owned(),
+            text: source.text.into(),
+            documents,
+            runner: None,
+        };
         match kind {
             Kind::GoZero => file.documents.iter().try_for_each(|root| go_zero::name(root).map(drop))?,
             Kind::Spring => drop(spring::parse(&file.text)?),
@@ -122,6 +131,7 @@ impl Configured {
         }
         let has_containers = !inventory.components.is_empty();
         let replicas = inventory.replicas();
+        let addresses = inventory.addresses();
         let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();
         for file in files.iter().filter(|file| !matches!(file.kind, Kind::Spring | Kind::GoZero)) {
             let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
@@ -135,7 +145,7 @@ impl Configured {
         }
         // Files that nothing mounts come last, and choose among the containers that are left.
         for (runner, proxies) in proxies.into_iter().collect::<Vec<_>>().into_iter().rev() {
-            match proxies.finish(&|host| replicas(host, runner)) {
+            match proxies.finish(&|host| replicas(host, runner), &|host| addresses(host, runner)) {
                 Ok(proxies) => {
                     for proxy in proxies {
                         let runner = runner.or_else(|| inventory.runner_of_proxy(&proxy));
@@ -168,13 +178,15 @@ impl Configured {
             for mounted in &container.mounted {
                 let read = || {
                     let text = "\n".repeat(mounted.lines_before) + &mounted.text;
-                    let (kind, documents) = configuration(&text)?;
+                    let (kind, documents) =
+                        configuration(&text).or_else(|| Some((kind_of_name(&mounted.target, &text)?, Vec::new())))?;
                     let source = Source { file: &mounted.file, text: &text, documents: &documents };
                     let file = File::checked(kind, &source, ledger);
                     file.map_err(|refusal| inventory.about.push(unreadable(&refusal.of(&mounted.file)))).ok()
                 };
                 let key = (&*mounted.file, mounted.lines_before, &*mounted.text);
-                files.extend(known.entry(key).or_insert_with(read).clone());
+                let file = known.entry(key).or_insert_with(read).clone();
+                files.extend(file.map(|file| File { target: mounted.target.clone(), ..file }));
             }
             for file in &files {
                 if is_own(file, &files, container) {

@@ -95,6 +95,12 @@ pub(super) fn is_named(one: &str, other: &str) -> bool {
     service(one) == service(other)
 }
 
+/// Whether two recordings mean one service, as with `CartService`, `cart.shop` and `cart`.
+pub(crate) fn is_alike(one: &str, other: &str) -> bool {
+    let stem = |name: &str| letters(first_label(name)).trim_end_matches("service").to_owned();
+    is_named(one, other) || stem(one) == stem(other)
+}
+
 fn first_label(name: &str) -> &str {
     name.split('.').next().unwrap_or_default()
 }

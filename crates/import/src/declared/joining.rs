@@ -46,7 +46,25 @@ impl Inventory {
             file.rfind(&folder).map(|start| start + folder.len()).filter(|_| !container.built_from.is_empty())
         };
         let innermost = self.components.iter().filter_map(end).max()?;
-        self.only(|container| end(container) == Some(innermost))
+        let mut places = (0..self.components.len()).filter(|place| end(&self.components[*place]) == Some(innermost));
+        let first = places.next()?;
+        let twins = self.twins(first);
+        places.all(|place| twins.contains(&place)).then_some(first)
+    }
+
+    /// The other containers that run the same program as one, perhaps with other options.
+    pub(crate) fn twins(&self, place: usize) -> Vec<usize> {
+        fn program(container: &Component) -> Option<(&str, Vec<&str>)> {
+            // An image without a publisher, such as `openjdk`, runs whatever is mounted.
+            let source = if container.is_built { &container.recipe } else { &container.image };
+            let lines = container.settings.iter().filter(|(name, _)| name.is_empty());
+            let words = lines.flat_map(|(_, line)| line.split_whitespace()).filter(|word| !word.starts_with('-'));
+            (container.has_container() && (container.is_built || source.contains('/')))
+                .then(|| (&**source, words.collect()))
+        }
+        let Some(own) = program(&self.components[place]) else { return Vec::new() };
+        let is_twin = |other: &usize| *other != place && program(&self.components[*other]).as_ref() == Some(&own);
+        (0..self.components.len()).filter(is_twin).collect()
     }
 
     /// The container that runs the proxy of a file: that which is built from its folder, or after which a folder is named.
@@ -107,6 +125,7 @@ impl Inventory {
         runner.aliases.extend(program.aliases);
         runner.listens |= program.listens;
         runner.is_proxy |= program.is_proxy;
+        runner.is_reactive |= program.is_reactive;
         runner.reads_messages |= program.reads_messages;
         runner.is_consumer |= program.is_consumer;
         runner.absent = runner.absent.or(program.absent);

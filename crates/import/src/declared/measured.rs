@@ -1,7 +1,7 @@
 //! With traces or metrics, the calls are known. The files then only add sizes and policies.
 
 use super::directory::{self, Directory};
-use super::products;
+use super::products::{self, Role};
 use super::{Component, Inventory, Route, calls};
 use crate::graph::{Graph, Service, Way};
 use crate::numbers::list;
@@ -48,7 +48,7 @@ impl Inventory {
             );
         }
         if !unseen.is_empty() {
-            graph.about.push(format!("Left out, declared but in no recorded request: {}.", list(&unseen)));
+            graph.about.push(format!("Left out, declared but in none of these calls: {}.", list(&unseen)));
         }
     }
 
@@ -102,6 +102,7 @@ impl Inventory {
         for (service, places) in graph.services.iter_mut().zip(found) {
             let Some(component) = places.first().map(|first| &self.components[*first]) else {
                 undeclared.push(service.name.clone());
+                service.event_driven |= products::role(&service.known_as, "") == Role::Proxy;
                 continue;
             };
             let is_shared = found.iter().filter(|other| *other == places).count() > 1;
@@ -121,14 +122,14 @@ impl Inventory {
             service.notes.extend(component.notes.iter().cloned());
             service.is_stateful = component.is_stateful();
             service.has_primary = component.has_primary();
-            service.event_driven |= products::is_proxy_image(&component.image) && component.is_event_driven();
+            service.event_driven |= component.is_event_driven();
             let instances = places.iter().filter_map(|place| self.components[*place].instances);
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);
             service.instances = instances.filter(|sum| *sum > 0).or(service.instances);
             if places.len() > 1 {
                 service
                     .notes
-                    .push("The recording does not tell its versions apart, so all pods get equal shares.".to_owned());
+                    .push("The recording does not tell its versions apart, so all pods get equal shares, and no settings of their subsets.".to_owned());
             }
         }
         if !undeclared.is_empty() && !self.components.is_empty() {
@@ -152,7 +153,10 @@ impl Inventory {
         let mut routes: Vec<Vec<&Route>> = vec![Vec::new(); names.len()];
         for route in self.routes.iter().filter(|route| !super::routing::is_misplaced(route, directory)) {
             let hosts = route.to.iter().map(|(host, _)| host).chain([&route.host]);
-            hosts.flat_map(|host| named(host)).for_each(|service| routes[service].push(route));
+            // The policy of a subset is not that of all versions.
+            let applies =
+                |service: &usize| !route.host.contains('#') || found[*service] == directory.find(&route.host, "");
+            hosts.flat_map(|host| named(host)).filter(applies).for_each(|service| routes[service].push(route));
         }
         super::routing::report_unused(&self.routes, routes.iter().flatten().copied());
         // A gateway has its own routes, and shares only the policies of destinations with sidecars.

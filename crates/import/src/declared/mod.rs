@@ -13,6 +13,7 @@ mod replicas;
 mod routing;
 
 pub(super) use addresses::{hosts, lines};
+pub(super) use directory::is_alike;
 pub(super) use products::{is_load_generator, is_proxy_image, store};
 
 use super::Refusal;
@@ -53,6 +54,8 @@ pub(super) struct Component {
     pub(super) is_built: bool,
     /// The folder from which it does, if a file says so.
     pub(super) built_from: String,
+    /// All else that says what it builds there.
+    pub(super) recipe: String,
     pub(super) instances: Option<u64>,
     pub(super) operation: Operation,
     /// Its own settings, which may hold addresses. Those of a command line have no name.
@@ -67,6 +70,8 @@ pub(super) struct Component {
     pub(super) listens: bool,
     /// Whether it is known to send each request on to one backend.
     pub(super) is_proxy: bool,
+    /// Whether its framework holds no thread while a request waits.
+    pub(super) is_reactive: bool,
     /// Whether it is known to take its work from a queue.
     pub(super) is_consumer: bool,
     /// Whether its settings say that it reads messages and sends none. It may answer requests too.
@@ -93,6 +98,8 @@ pub(super) struct Mounted {
     /// The file that has the text, and how many of its lines come before that.
     pub(super) file: String,
     pub(super) lines_before: usize,
+    /// Its path or its name in the container.
+    pub(super) target: String,
     pub(super) text: Rc<str>,
 }
 
@@ -167,12 +174,15 @@ impl Component {
     }
 
     fn tool(&self) -> Option<Tool> {
-        let is_job = !self.listens && products::is_job(&self.name) && !self.is_stateful();
+        // A job often has the image of the store that it prepares, but `test-db` is a store.
+        let is_job =
+            !self.listens && products::is_job(&self.name) && !(self.is_stateful() && self.name.contains("test"));
         products::tool(&self.name, &self.image, self.is_built).or(is_job.then_some(Tool::ByName))
     }
 
     fn is_event_driven(&self) -> bool {
-        self.role() == Role::Proxy && products::is_event_driven(&self.image) && self.operation.profile != Some("tomcat")
+        let is_proxy = self.role() == Role::Proxy && products::is_event_driven(&self.image);
+        self.is_reactive || is_proxy && self.operation.profile != Some("tomcat")
     }
 
     fn has_primary(&self) -> bool {
@@ -208,7 +218,7 @@ impl Inventory {
         let outside: Vec<&str> = programs.filter(|it| it.mesh != self.mesh).map(|it| &*it.name).collect();
         if let Some(mesh) = self.mesh.take_if(|_| !outside.is_empty()) {
             self.about.push(format!(
-                "Without the sidecar of {mesh}, so their calls follow none of its rules: {}.",
+                "These have no sidecar of {mesh}, or call pods past it, so they follow none of its rules: {}.",
                 list(&outside)
             ));
         }

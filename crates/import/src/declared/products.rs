@@ -55,7 +55,7 @@ const PRODUCTS: [(Role, &str); 5] = [
 const THREADED: &str = "httpd varnish";
 
 /// Words in names of services that send requests on.
-const GATEWAYS: &str = "gateway apigateway proxy ingress zuul loadbalancer balancer lb router";
+const GATEWAYS: &str = "gateway apigateway ingressgateway proxy ingress zuul loadbalancer balancer lb router";
 
 /// Monitoring, tools for people, and what services ask only when they start. No other program has one of these names.
 const TOOLS: &str = "jaeger jaegertracing zipkin openzipkin prometheus grafana opentelemetry-collector otel-collector otelcol promtail \
@@ -71,7 +71,7 @@ const CONSOLES: &str = "ui gui webui console dashboard admin manager viewer brow
 
 /// Words in the names of programs that run once or now and then, and answer no request.
 const JOBS: &str = "migrator migrate migration migrations init initializer setup seed seeder backup housekeeping configurator \
-    create createbuckets test tests";
+    create creator createbuckets test tests";
 
 /// Where services register and get their settings and schemas. They keep the answers, so that no request waits for these.
 const REGISTRIES: &str = "config-server configserver cloud-config discovery-server discoveryserver service-discovery \

@@ -8,11 +8,20 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 impl Inventory {
     /// Tells how many instances the host has that a container names.
     pub(crate) fn replicas(&self) -> impl Fn(&str, Option<usize>) -> Option<u64> + use<> {
+        self.counter(|container| container.instances)
+    }
+
+    /// The same for the addresses of a host. Docker gives a name those of all replicas, and Kubernetes gives a Service one.
+    pub(crate) fn addresses(&self) -> impl Fn(&str, Option<usize>) -> Option<u64> + use<> {
+        self.counter(|container| container.instances.filter(|_| container.operation.pod.is_none()))
+    }
+
+    fn counter(&self, count: fn(&Component) -> Option<u64>) -> impl Fn(&str, Option<usize>) -> Option<u64> + use<> {
         let directory = Directory::of(&self.components);
         let namespaces: Vec<_> = self.components.iter().map(|container| container.namespace.clone()).collect();
-        let instances: Vec<_> = self.components.iter().map(|container| container.instances).collect();
+        let counts: Vec<_> = self.components.iter().map(count).collect();
         move |host, caller| match *directory.find(host, caller.map_or("", |caller| &namespaces[caller])) {
-            [one] => instances[one],
+            [one] => counts[one],
             _ => None,
         }
     }

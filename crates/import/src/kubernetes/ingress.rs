@@ -48,7 +48,9 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
             entry.to.push((host, weight));
         }
     }
-    pass_through_controller(&mut entries, &mut inventory.components);
+    let flags = manifests.all("Ingress").map(|object| of_nginx(object, "service-upstream"));
+    let mut flags = flags.chain([defaults.and_then(|defaults| defaults.get("service-upstream"))]).flatten();
+    pass_through_controller(&mut entries, &mut inventory.components, flags.any(|flag| flag.text() == Some("true")));
     inventory.entries.extend(entries);
     for object in manifests.all("Route") {
         let others = object.node.items_at("spec.alternateBackends").iter().map(|backend| &**backend);
@@ -76,13 +78,15 @@ pub(super) fn is_of_controller(map: &Object) -> bool {
 fn is_controller(component: &Component) -> bool {
     let image =
         component.image.split([':', '@']).rfind(|part| part.contains('/')).or(component.image.split(':').next());
-    component.absent.is_none() && CONTROLLERS.iter().any(|end| image.unwrap_or_default().ends_with(end))
+    component.operation.pod.is_some() && CONTROLLERS.iter().any(|end| image.unwrap_or_default().ends_with(end))
 }
 
 /// If the files have the controller, clients ask that, and the entries become its routes. Of several, none is known to have a route.
-fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component]) {
-    let hosts: OrderedSet<String> = components.iter().flat_map(|component| component.aliases.clone()).collect();
-    let mut controllers: Vec<&mut Component> = components.iter_mut().filter(|it| is_controller(it)).collect();
+fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component], calls_services: bool) {
+    let hosts: OrderedSet<String> =
+        components.iter().filter(|it| it.absent.is_none()).flat_map(|it| it.aliases.clone()).collect();
+    let mut controllers: Vec<&mut Component> =
+        components.iter_mut().filter(|it| it.absent.is_none() && is_controller(it)).collect();
     let [controller] = &mut *controllers else {
         return controllers.iter_mut().for_each(|it| it.absent = Some("one of several controllers of Ingresses"));
     };
@@ -97,7 +101,11 @@ fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component
     if controller.is_proxy {
         let policy = Policy { timeout: Some(NO_TIMEOUT), ..Policy::default() };
         entries.push(Entry::to(controller.name.clone(), policy));
+    } else {
+        controller.absent = Some("a controller whose Ingresses lead to none of these services");
     }
+    // It calls the addresses of pods, and a mesh has its rules for those of Services.
+    controller.mesh = controller.mesh.filter(|_| calls_services);
 }
 
 /// How ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in its ConfigMap.

@@ -22,6 +22,14 @@ pub(super) fn main_port(service: &Object) -> Option<&Node> {
     ports.min_by_key(|port| port.text_at("name").is_some_and(is_aside))
 }
 
+/// Kubernetes leaves a pod out of a Service that names a port which the pod lacks.
+fn has_port(pod: &Node, service: &Object) -> bool {
+    let target = main_port(service).and_then(|port| port.text_at("targetPort"));
+    let containers = ["spec.containers", "spec.initContainers"].into_iter().flat_map(|path| pod.items_at(path));
+    let mut names = containers.flat_map(|container| container.items_at("ports")).map(|port| port.text_at("name"));
+    target.is_none_or(|target| !target.starts_with(char::is_alphabetic)) || names.any(|name| name == target)
+}
+
 /// Reports the Services of a workload with several pods if all are headless, so that none balances its calls.
 pub(super) fn report_headless(manifests: &Manifests, hosts: &[String]) {
     let services = hosts.iter().filter_map(|host| manifests.service(host));
@@ -53,11 +61,14 @@ impl<'m> Services<'m> {
     }
 
     /// The names of those that select a pod.
-    pub(super) fn selecting(&mut self, namespace: &str, labels: &[Label]) -> Vec<String> {
+    pub(super) fn selecting(&mut self, namespace: &str, pod: &Node, labels: &[Label]) -> Vec<String> {
         let mut names = Vec::new();
         for label in labels {
             for selector in self.0.get_mut(label).into_iter().flatten() {
-                if selector.service.namespace == namespace && has_all(labels, &selector.labels) {
+                if selector.service.namespace == namespace
+                    && has_all(labels, &selector.labels)
+                    && has_port(pod, selector.service)
+                {
                     selector.has_pods = true;
                     names.push(selector.service.name.clone());
                 }
@@ -70,7 +81,10 @@ impl<'m> Services<'m> {
     /// Makes each ExternalName an alias of its target, and reports the Services that lead to no workload.
     pub(super) fn finish(self, manifests: &Manifests, components: &mut [Component]) {
         for selector in self.0.values().flatten().filter(|selector| !selector.has_pods) {
-            selector.service.node.ignore_at("spec.selector", "it matches no imported pod, so real calls may fail");
+            selector
+                .service
+                .node
+                .ignore_at("spec.selector", "it matches no imported pod with its port, so real calls may fail");
         }
         // As the blue version after a switch to the green one.
         let mut served = OrderedSet::new();

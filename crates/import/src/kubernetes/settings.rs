@@ -14,8 +14,8 @@ const LONGEST_VALUE: usize = 2_048;
 /// A ConfigMap or a Secret.
 struct Map {
     shared: Rc<SharedSettings>,
-    /// The values that are files, by their keys.
-    files: Vec<(String, Mounted)>,
+    /// The values that are files.
+    files: Vec<Mounted>,
 }
 
 impl Map {
@@ -38,10 +38,12 @@ impl Map {
                 {
                     shared.settings.extend(crate::declared::lines(&value));
                     let lines_before = node.line.saturating_sub(1);
-                    files.push((
-                        key.to_string(),
-                        Mounted { file: object.file.clone(), lines_before, text: value.into() },
-                    ));
+                    files.push(Mounted {
+                        file: object.file.clone(),
+                        lines_before,
+                        target: key.to_string(),
+                        text: value.into(),
+                    });
                 } else {
                     report_tuning(key, node);
                     shared.settings.push((key.to_string(), value));
@@ -130,17 +132,18 @@ impl<'m> Maps<'m> {
                 let Some((map, reference)) = find(kind, reference, is_needed).zip(reference) else { continue };
                 let keys: Vec<&str> =
                     reference.items_at("items").iter().filter_map(|item| item.text_at("key")).collect();
-                let files = map.files.iter().filter(|(key, _)| keys.is_empty() || keys.contains(&key.as_str()));
+                let files = map.files.iter().filter(|file| keys.is_empty() || keys.contains(&&*file.target));
                 if !of_sidecars.contains(&volume.text_at("name")) {
-                    component.mounted.extend(files.map(|(_, file)| file.clone()));
+                    component.mounted.extend(files.cloned());
                 }
                 component.shared.push(Rc::clone(&map.shared));
             }
         }
         // Spring Cloud Kubernetes asks the API for the ConfigMap with the name of the application.
         let own = self.0.get(&["ConfigMap", namespace, name]).filter(|_| component.mounted.is_empty());
-        let of_spring = own.into_iter().flat_map(|map| &map.files).filter(|(key, _)| key.starts_with("application."));
-        component.mounted.extend(of_spring.map(|(_, file)| file.clone()));
+        let of_spring =
+            own.into_iter().flat_map(|map| &map.files).filter(|file| file.target.starts_with("application"));
+        component.mounted.extend(of_spring.cloned());
     }
 }
 

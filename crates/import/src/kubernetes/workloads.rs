@@ -51,7 +51,8 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         component.mesh = meshes.stated(pod, &object.namespace).or_else(assumed);
 
         let labels = pod.pairs_at("metadata.labels");
-        let names = services.selecting(&object.namespace, &labels);
+        // The pod of a chart's test often has the labels that its Service selects.
+        let names = if is_hook(object) { Vec::new() } else { services.selecting(&object.namespace, pod, &labels) };
         component.listens |= !names.is_empty();
         let hosts: Vec<String> = names.iter().map(|name| object.host(name)).collect();
         component.aliases.extend(names.iter().chain(&hosts).cloned());
@@ -129,6 +130,10 @@ pub(super) fn is_patch(object: &Object) -> bool {
     matches!(&*object.kind, "Deployment" | "StatefulSet" | "DaemonSet") && template(object).is_none()
 }
 
+fn is_hook(object: &Object) -> bool {
+    annotation(&object.node, "helm.sh/hook").is_some()
+}
+
 pub(super) fn has_image(object: &Object) -> bool {
     template(object).into_iter().flat_map(pods::containers).any(|container| container.at("image").is_some())
 }
@@ -147,7 +152,6 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
     let main = pods::main_container(pod, &object.name);
     let replicas =
         object.node.number_at("spec.replicas").or_else(|| object.node.number_at("status.desiredNumberScheduled"));
-    let is_hook = annotation(&object.node, "helm.sh/hook").is_some();
     let mut component = Component {
         name: object.name.clone(),
         namespace: object.namespace.clone(),
@@ -159,8 +163,10 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
         operation: pods::operation(pod, main),
         absent: if PLATFORM.contains(&&*object.namespace) {
             Some("part of the cluster itself")
+        } else if pods::containers(pod).next().is_none() {
+            Some("a gateway of the mesh")
         } else {
-            is_hook.then_some("a hook of Helm")
+            is_hook(object).then_some("a hook of Helm")
         },
         sources: autoscaler.into_iter().chain([object]).map(|source| Rc::clone(&source.node)).collect(),
         ..Component::default()

@@ -4,10 +4,10 @@
 //! part of its calls is taken off. That is an estimate, and the command shows how well it fits.
 
 use super::parties::{self, AreApart, Named, Party};
-use super::{CALLED, CALLER, CLIENTS, Edge, Metrics};
+use super::{CALLED, CALLER, CLIENTS, Edge, MESHED, Metrics};
 use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Takes, Target, Way, Work};
 use crate::names::{distinct, valid};
-use crate::numbers::{count, length};
+use crate::numbers::{count, length, list};
 use crate::{Recorded, Refusal};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -94,13 +94,14 @@ impl Metrics {
 
     /// The graph of all edges.
     pub(crate) fn graph(&self, are_apart: AreApart) -> Result<Graph, Refusal> {
-        let (named, edges) = self.named(are_apart);
+        let (named, by_ends) = self.named(are_apart);
         let is_retried =
             |ends: &[Edge; 2]| is_whole(ends) && ends[CALLED].calls > (1.0 + FREQUENT) * ends[CALLER].calls;
         let retried: OrderedSet<&str> =
-            edges.iter().filter(|(_, ends)| is_retried(ends)).map(|([_, to], _)| &**to).collect();
-        let edges = edges.iter().map(|([from, to], ends)| (&**from, &**to, joined(ends)));
-        let edges: Vec<(&str, &str, Edge)> = edges.filter(|(.., edge)| edge.calls > 0.0).collect();
+            by_ends.iter().filter(|(_, ends)| is_retried(ends)).map(|([_, to], _)| &**to).collect();
+        let edges = by_ends.iter().map(|([from, to], ends)| (&**from, &**to, joined(ends)));
+        let mut edges: Vec<(&str, &str, Edge)> = edges.filter(|(.., edge)| edge.calls > 0.0).collect();
+        let unexplained = add_unknown_callers(&mut edges, &by_ends);
         if edges.is_empty() {
             return Err(Refusal::whole(
                 "the series count no request",
@@ -119,7 +120,7 @@ impl Metrics {
             received[places[to]].add(edge);
             if *from == CLIENTS {
                 asked.add(edge);
-                graph.asked.insert(Target::service(places[to]), whole(edge.calls));
+                *graph.asked.entry(Target::service(places[to])).or_default() += whole(edge.calls);
             } else {
                 made[places[from]].push((places[to], edge));
             }
@@ -167,12 +168,15 @@ impl Metrics {
             }
         };
         graph.about.extend(self.notes());
-        if is_complete && !self.lacks_check {
+        if !unexplained.is_empty() {
+            let note = "The series lack some callers in the mesh, so their requests come from clients here";
+            graph.about.push(format!("{note}: {}.", list(&unexplained)));
+        }
+        if is_complete && !self.lacks_check && unexplained.is_empty() {
             graph.recorded = self.recorded(made.iter().any(|calls| !calls.is_empty()));
         }
         if graph.recorded.is_none() {
-            let note =
-                "Not checked against the metrics: that needs the counters of clients' requests over a range of time.";
+            let note = "Not checked against the metrics: that needs the counters of all requests from outside, over a range of time.";
             graph.about.push(note.to_owned());
         }
         Ok(graph)
@@ -192,6 +196,27 @@ impl Metrics {
             p99: quantile(0.99),
         })
     }
+}
+
+/// Replaces what services count of all their meshed callers by the part that no known caller explains. Returns those services.
+fn add_unknown_callers<'e>(
+    edges: &mut Vec<(&'e str, &'e str, Edge)>,
+    by_ends: &OrderedMap<[String; 2], [Edge; 2]>,
+) -> Vec<&'e str> {
+    let mut sent: OrderedMap<&str, f64> = OrderedMap::new();
+    by_ends.iter().for_each(|([_, to], ends)| *sent.entry(to).or_default() += ends[CALLER].calls);
+    edges.retain_mut(|(from, to, edge)| {
+        let part = if *from == MESHED { 1.0 - sent[*to] / edge.calls } else { 1.0 };
+        [&mut edge.calls, &mut edge.failed].into_iter().chain(edge.buckets.values_mut()).for_each(|it| *it *= part);
+        part > FREQUENT
+    });
+    let unknown = edges.iter_mut().filter(|(from, ..)| *from == MESHED);
+    let mut services = Vec::new();
+    for (from, to, _) in unknown {
+        *from = CLIENTS;
+        services.push(*to);
+    }
+    services
 }
 
 /// What a service does by itself, from all of its requests and the calls that they make.

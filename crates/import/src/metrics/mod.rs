@@ -55,6 +55,9 @@ const CLUSTERS: &str = "The series are from several clusters, and are added up. 
 /// The caller of what clients ask.
 const CLIENTS: &str = "";
 
+/// The caller of all that arrives from within Linkerd's mesh. Most of it is counted by its real callers too.
+const MESHED: &str = "(meshed)";
+
 /// Which end of a call reports it.
 const CALLER: usize = 0;
 const CALLED: usize = 1;
@@ -116,7 +119,7 @@ impl Metrics {
                 Some("inbound") if !series.has("tls") && !series.has("client_id") => {
                     "may be the load from outside the mesh, but lack the label `tls`"
                 }
-                Some("inbound") => "count probes, or calls that their callers count too",
+                Some("inbound") => "count probes",
                 _ if series.label(&["destination_service_name"]) == Some("PassthroughCluster") => OUTSIDE,
                 Some("outbound") => OUTSIDE,
                 _ => "are not the calls or times of a service graph",
@@ -152,6 +155,10 @@ impl Metrics {
         // Two servers of Prometheus that stand in for each other scrape the same pods.
         let mut labels = series.labels.clone();
         labels.remove("prometheus_replica");
+        // So may two jobs.
+        if series.has("instance") {
+            labels.remove("job");
+        }
         if is_rate && !self.seen.insert((series.name.clone(), labels)) {
             return Err("repeat an earlier one");
         }
@@ -244,13 +251,10 @@ fn linkerd(series: &Series) -> Option<Reading> {
     }
     // What arrives from a caller without an identity comes from outside the mesh, unless it is a probe or a scrape.
     let is_own = series.label(&["route_name"]) == Some("probe") || series.label(&["target_port"]) == Some("4191");
-    let is_outside = series.label(&["direction"]) == Some("inbound") && series.label(&["client_id"]).is_none();
-    (is_outside && !is_own && series.has("tls")).then_some(Reading {
-        from: Party::default(),
-        to: own,
-        end: CALLED,
-        measure,
-    })
+    let is_meshed = series.label(&["client_id"]).is_some();
+    let from = Party::of(if is_meshed { MESHED } else { CLIENTS }, series, &[], &[]);
+    let is_inbound = series.label(&["direction"]) == Some("inbound") && (is_meshed || series.has("tls"));
+    (is_inbound && !is_own).then_some(Reading { from, to: own, end: CALLED, measure })
 }
 
 fn connector(series: &Series) -> Option<Reading> {

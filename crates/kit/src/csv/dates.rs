@@ -39,6 +39,8 @@ impl Timestamp {
         let mut zone = String::new();
         for word in after.replace('.', "").split_whitespace() {
             match word {
+                // In `11:30-12:00 PM` it is about the end.
+                "am" | "pm" if !zone.is_empty() => return None,
                 "am" => clock %= 12 * HOUR,
                 "pm" => clock = clock % (12 * HOUR) + 12 * HOUR,
                 // The command `date` writes the year last.

@@ -34,7 +34,8 @@ const DELIMITERS: [char; 4] = ['\t', ';', '|', ','];
 const SAMPLE: usize = 100;
 
 /// What people and programs write for a value that they do not have.
-const MISSING: [&str; 12] = ["", "na", "n/a", "#n/a", "nan", "null", "none", "undefined", "<na>", "?", "-", "\\n"];
+const MISSING: [&str; 13] =
+    ["", "na", "nat", "n/a", "#n/a", "nan", "null", "none", "undefined", "<na>", "?", "-", "\\n"];
 
 /// A table with named columns.
 #[derive(Clone, Debug)]

@@ -59,7 +59,9 @@ impl Separator {
         for (mark, separator) in [('.', Self::Point), (',', Self::Comma)] {
             let marked = || numbers.iter().filter(|number| number.contains(mark));
             if 2 * marked().filter(|number| is_near(number, mark)).count() > marked().count() {
-                return Some(separator);
+                // Real decimals would not all have three digits, so `12` may as well be a dip among thousands.
+                let is_dip = mark == ',' && 2 * marked().count() > numbers.len();
+                return Some(if is_dip { Self::Unknown } else { separator });
             }
         }
         numbers.iter().find(|number| matches!(number.parse(), Ok(100..1000_u16)))?;

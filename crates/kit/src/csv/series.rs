@@ -17,6 +17,7 @@ pub fn rates_over_time(text: &str) -> Result<(Vec<(Span, Rate)>, String), CsvErr
     csv.join_date_and_clock();
     let (time, rate) = csv.time_and_rate()?;
     csv.refuse_units_apart([time, rate])?;
+    csv.refuse_unit_above(text, rate)?;
     let rows = csv.timeline(time)?.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     points.sort_unstable();
@@ -45,6 +46,8 @@ fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
     // Files that were joined repeat their header.
     rows.retain(|row| row.cells != header.cells);
+    // psql ends with a line such as `(24 rows)`.
+    rows.pop_if(|row| row.width() == 1 && row.cell(0).starts_with('(') && row.cell(0).ends_with(" rows)"));
     header.cells.truncate(rows.iter().map(Record::width).fold(2, usize::max));
     let width = header.cells.len().min(MAX_COLUMNS);
     if let Some(row) = rows.iter().find(|row| row.width() > width || row.cells.len() < 2) {
@@ -188,6 +191,18 @@ impl Csv<'_> {
         }
     }
 
+    /// A title such as `Requests per minute` may be about the rates, or about something else.
+    fn refuse_unit_above(&self, text: &str, rate: usize) -> Result<(), CsvError> {
+        if units::period(self.header.cell(rate)).is_some() || !self.has_numbers(rate) {
+            return Ok(());
+        }
+        let has_unit =
+            |line: &str| units::period(line).is_some_and(|it| it != SECOND) || units::thousandths(line) != 1_000;
+        let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
+        let cause = format!("the rates in {} can be per second, or have the unit of this line", self.describe(rate));
+        Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `requests per minute`"))
+    }
+
     /// The time of each row.
     fn timeline(&self, column: usize) -> Result<Vec<Span>, CsvError> {
         let name = self.header.cell(column).to_lowercase();
@@ -203,6 +218,12 @@ impl Csv<'_> {
         if self.cells(column).all(|cell| numbers::is_number(cell)) && self.cells(column).any(is_clock) {
             let row = self.cells(column).position(is_clock).unwrap_or(0);
             return Err(self.error(row, column, "can mean seconds, or a time of day or of the year", times::CURE));
+        }
+        if units::has_unknown_length(&name)
+            && self.cells(column).all(|cell| numbers::is_number(cell) && !is_unix_time(cell))
+        {
+            let cause = format!("{} can count seconds or another unit", self.describe(column));
+            return Err(CsvError::new(self.header.line, cause, "name it as in `time (h)` or `time (ms)`"));
         }
         let required = |(row, time): (usize, Option<Span>)| {
             time.ok_or_else(|| self.error(row, column, "is not a time", times::CURE))

@@ -10,13 +10,13 @@ pub(super) fn length(unit: &str) -> Option<i128> {
     Some(match unit {
         "ns" | "nanoseconds" => 1,
         "us" | "µs" | "μs" | "microseconds" => 1_000,
-        "ms" | "millis" | "milliseconds" | "毫秒" => 1_000_000,
-        "s" | "sec" | "secs" | "second" | "seconds" | "秒" => SECOND,
+        "ms" | "msec" | "millis" | "milliseconds" | "毫秒" => 1_000_000,
+        "s" | "sec" | "secs" | "second" | "seconds" | "sekunde" | "sekunden" | "秒" => SECOND,
         "m" | "min" | "mins" | "minute" | "minutes" | "мин" | "minuten" | "minuto" | "minutos" | "分钟" => MINUTE,
-        "h" | "hr" | "hour" | "hours" | "std" | "stunde" | "stunden" | "heure" | "heures" | "hora" | "horas"
-        | "小时" => HOUR,
+        "h" | "hr" | "hrs" | "hour" | "hours" | "std" | "stunde" | "stunden" | "heure" | "heures" | "hora"
+        | "horas" | "小时" => HOUR,
         "d" | "day" | "days" | "天" => DAY,
-        "week" | "weeks" => 7 * DAY,
+        "wk" | "week" | "weeks" => 7 * DAY,
         _ => return None,
     })
 }
@@ -60,7 +60,7 @@ pub(super) fn period(text: &str) -> Option<i128> {
 }
 
 /// Words for a longer time than a second, in the languages of the usual spreadsheets. Those with a `*` may go on.
-const LONGER_TIMES: &str = "increase rph min minut* минут* hour* hr stund* stündlich heure* hora hore ora uur час* day days daily \
+const LONGER_TIMES: &str = "increase rph rpd min minut* минут* hour* hr stund* stündlich heure* hora hore ora uur час* day days daily \
     tag täglich jour día dia giorno dag день сутки week weekly woche month monthly monat mois mes year jahr";
 
 /// Whether a name says that its numbers are counts within a time, as `increase(x[1m])` and `hourly requests` do, and not in which.
@@ -71,7 +71,17 @@ pub(super) fn is_name_of_counts(name: &str) -> bool {
     };
     // `increase(x[1m]) / 60` counts each second.
     let is_divided = name.contains(')') && name.rsplit(')').next().is_some_and(|end| end.contains('/'));
-    words(name).iter().any(is_time) && period(name).is_none() && !is_divided
+    // As in `requests per shift`, `reqpermin` and Datadog's `as_count()`.
+    let signs = [" per ", " pro ", "permin", "perhour", "perday", "as_count"];
+    let has_sign = signs.iter().any(|sign| name.to_lowercase().contains(sign)) && !name.contains("rate(");
+    (has_sign || words(name).iter().any(is_time)) && period(name).is_none() && !is_divided
+}
+
+/// Whether the name of a column of times has a unit in brackets that is not known.
+pub(super) fn has_unknown_length(name: &str) -> bool {
+    let unit = name.strip_suffix([')', ']']).and_then(|name| name.rsplit_once(['(', '[']));
+    unit.is_some_and(|(_, unit)| !words(unit).iter().any(|word| length(word).is_some() || word == "utc"))
+        || is_name_of_counts(name) && length_in_name(name).is_none()
 }
 
 /// Whether a name has a factor, as in `rps (x1000)`, that [`thousandths`] does not know.

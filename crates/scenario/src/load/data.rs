@@ -43,6 +43,11 @@ fn read(path: &Path) -> Result<String, (String, &'static str)> {
     if bytes.len() > MOST_BYTES {
         return Err((format!("it is larger than {} MiB", MOST_BYTES >> 20), "export fewer lines"));
     }
-    // Spreadsheets save titles in old code pages. The numbers read the same in all of them.
-    Ok(encoding::decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned()))
+    Ok(encoding::decode(&bytes).unwrap_or_else(|_| of_code_page(&bytes)))
+}
+
+/// Spreadsheets save files in old code pages. Numbers read the same in all of them, and different words must stay different.
+fn of_code_page(bytes: &[u8]) -> String {
+    let western = |byte: &u8| if *byte == 0x80 { '€' } else { char::from(*byte) };
+    bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars().chain(chunk.invalid().iter().map(western))).collect()
 }

@@ -49,10 +49,13 @@ pub(super) fn declare<'f>(
     inventory: &mut Inventory,
     ledger: &mut Ledger,
 ) -> Result<OrderedMap<usize, Deadline>, Refusal> {
-    // A service may have a file for each environment. The first counts, so those for developers come last.
+    // A service may have a file for each environment. The first counts, so mounted ones come first, and those for developers last.
     let mut files: Vec<&File> = files.collect();
     files.order_by_key(|file| {
-        file.name.split(['/', '-', '_', '.']).any(|word| matches!(word, "dev" | "test" | "local"))
+        (
+            file.runner.is_none(),
+            file.name.split(['/', '-', '_', '.']).any(|word| matches!(word, "dev" | "test" | "local")),
+        )
     });
     let mut programs: Vec<(Component, _, _)> = Vec::new();
     let mut seen: OrderedMap<_, usize> = OrderedMap::new();
@@ -64,12 +67,15 @@ pub(super) fn declare<'f>(
         let folder = file.name.rsplit_once(['/', '\\']).map_or("", |(folder, _)| folder);
         let signs = port(root).map(port_alias).into_iter().chain([folder.to_owned()]);
         let keys: Vec<_> = signs.map(|sign| (name.replace('.', "-"), is_http(root), file.runner, sign)).collect();
-        if let Some(first) = keys.iter().find_map(|key| seen.get(key)) {
+        let of_mounted = (name.replace('.', "-"), is_http(root), None, "mounted".to_owned());
+        let replacing = seen.get(&of_mounted).filter(|_| file.runner.is_none());
+        if let Some(first) = keys.iter().find_map(|key| seen.get(key)).or(replacing) {
             root.ignore("another file configures the same service");
             programs[*first].0.aliases.push(name.to_owned());
             continue;
         }
-        seen.extend(keys.into_iter().map(|key| (key, programs.len())));
+        seen.extend(keys.into_iter().chain(file.runner.map(|_| of_mounted)).map(|key| (key, programs.len())));
+        taken.extend(file.runner);
         let with_suffix = format!("{name}-{}", if is_http(root) { "api" } else { "rpc" });
         let named = || {
             let runner =
@@ -78,6 +84,13 @@ pub(super) fn declare<'f>(
         };
         let runner = file.runner.or_else(named);
         programs.push((program(name, root, runner.map(|runner| &inventory.components[runner])), runner, root));
+    }
+    for index in 0..programs.len() {
+        let (first, Some(runner), root) = programs[index].clone() else { continue };
+        for twin in inventory.twins(runner).into_iter().filter(|twin| taken.insert(*twin)) {
+            let program = program(&first.name, root, Some(&inventory.components[twin]));
+            programs.push((Component { aliases: Vec::new(), ..program }, Some(twin), root));
+        }
     }
     let has_containers = !inventory.components.is_empty();
     let mut deadlines = OrderedMap::new();

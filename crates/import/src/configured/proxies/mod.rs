@@ -62,8 +62,8 @@ impl Proxies {
         Ok(())
     }
 
-    pub(super) fn finish(self, replicas: Replicas) -> Result<Vec<Component>, Refusal> {
-        Ok([self.envoys, self.nginx.proxies()?, self.haproxy.proxies(replicas)].concat())
+    pub(super) fn finish(self, replicas: Replicas, addresses: Replicas) -> Result<Vec<Component>, Refusal> {
+        Ok([self.envoys, self.nginx.proxies(addresses)?, self.haproxy.proxies(replicas)].concat())
     }
 }
 

@@ -31,6 +31,7 @@ enum Place {
 }
 
 /// A file of an application.
+#[derive(Clone)]
 struct Layer<'f> {
     parsed: &'f Parsed<'f>,
     place: Place,
@@ -38,8 +39,11 @@ struct Layer<'f> {
     is_own: bool,
 }
 
+#[derive(Clone)]
 pub(super) struct Application<'f> {
     pub(super) name: String,
+    /// Whether another container has the same files, and is the one that their name means.
+    pub(super) is_twin: bool,
     pub(super) runner: Option<usize>,
     layers: Vec<Layer<'f>>,
 }
@@ -47,7 +51,8 @@ pub(super) struct Application<'f> {
 impl<'f> Parsed<'f> {
     pub(super) fn of(file: &'f File) -> Result<Self, Refusal> {
         let mut folder: Vec<&str> = file.name.split(['/', '\\']).filter(|part| !matches!(*part, "." | "..")).collect();
-        let last = folder.pop().unwrap_or_default();
+        folder.pop();
+        let last = file.target.rsplit(['/', '\\']).next().unwrap_or_default();
         let stem = last.rsplit_once('.').map_or(last, |(stem, _)| stem);
         let documents = tree::parse(&file.text)?;
         let name = |tree| Setting::root(tree, &Environment::default()).at("spring.application.name").text();
@@ -58,7 +63,13 @@ impl<'f> Parsed<'f> {
     /// Whether it is for tests, or a copy that a build has made.
     pub(super) fn is_spare(&self) -> bool {
         let is_spare = |pair: &[&str]| {
-            matches!(pair, ["src", "test"] | ["target", "classes" | "test-classes"] | ["build", "resources"])
+            matches!(
+                pair,
+                ["src", "test"]
+                    | ["target", "classes" | "test-classes"]
+                    | ["build", "resources"]
+                    | ["bin", "main" | "test"]
+            )
         };
         self.folder.windows(2).any(is_spare)
     }
@@ -70,13 +81,21 @@ impl<'f> Parsed<'f> {
     /// The folder of its project.
     fn module(&self) -> &[&'f str] {
         let sources = self.folder.windows(2).rposition(|pair| pair == ["src", "main"]);
-        // Spring also looks in a folder `config` beside the program.
-        let is_beside = self.is_standard() && self.folder.len() > 1 && self.folder.last() == Some(&"config");
-        &self.folder[..sources.unwrap_or(self.folder.len() - usize::from(is_beside))]
+        &self.folder[..sources.unwrap_or(self.folder.len() - usize::from(self.is_beside()))]
+    }
+
+    /// Whether it lies in a folder `config` beside the program. Such a file counts more than the packaged ones.
+    fn is_beside(&self) -> bool {
+        self.is_standard() && matches!(*self.folder, [.., parent, "config"] if parent != "resources")
     }
 
     fn has(&self, path: &str) -> bool {
         self.documents.iter().any(|tree| Setting::root(tree, &Environment::default()).at(path).is_set())
+    }
+
+    /// Whether it names a config server.
+    fn is_client(&self) -> bool {
+        self.has("spring.cloud.config.uri") || self.file.text.contains("configserver:")
     }
 
     fn layer(&'f self, place: Place) -> Layer<'f> {
@@ -94,7 +113,10 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     named.order_by_key(|file| (file.name.is_none(), file.stem.len()));
     let (standard, served): (Vec<_>, Vec<_>) = named.into_iter().partition(|file| file.is_standard());
     let is_shared = |file: &&Parsed| {
-        served.iter().any(|other| other.folder == file.folder)
+        let is_repository = file.folder.last().is_some_and(|folder| folder.contains("config"))
+            && standard.iter().any(|other| other.is_client())
+            && standard.iter().all(|other| other.folder == file.folder || other.module() != file.module());
+        (is_repository || served.iter().any(|other| other.folder == file.folder))
             && standard.iter().all(|other| other.folder != file.folder || other.name.is_none())
             && file.folder.last() != Some(&"resources")
     };
@@ -109,15 +131,17 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
         let runner = inventory.runner_named(&[&all[index].name, module]).or_else(by_folder);
         all[index].runner = runner.filter(|_| all.iter().all(|other| other.runner != runner));
     }
+    for index in 0..all.len() {
+        for twin in all[index].runner.map_or(Vec::new(), |runner| inventory.twins(runner)) {
+            if all.iter().all(|other| other.runner != Some(twin)) {
+                all.push(Application { runner: Some(twin), is_twin: true, ..all[index].clone() });
+            }
+        }
+    }
     mounted.into_iter().for_each(|file| add_mounted(&mut all, file, inventory));
     for application in &mut all {
         for file in &shared {
-            let is_client = |own: &Parsed| {
-                own.folder == file.folder
-                    || own.has("spring.cloud.config.uri")
-                    || own.file.text.contains("configserver:")
-            };
-            if application.layers.iter().any(|layer| is_client(layer.parsed)) {
+            if application.layers.iter().any(|layer| layer.parsed.folder == file.folder || layer.parsed.is_client()) {
                 application.layers.push(Layer { is_own: false, ..file.layer(Place::ConfigServer) });
             }
         }
@@ -138,7 +162,12 @@ fn add_without_files(all: &mut Vec<Application>, inventory: &mut Inventory) {
         }
         let own = container.shared.iter().filter(|shared| !common.contains(&shared.name));
         if Environment::of(own.flat_map(|shared| &shared.settings).chain(&container.settings)).configures_spring() {
-            all.push(Application { name: container.name.clone(), runner: Some(index), layers: Vec::new() });
+            all.push(Application {
+                name: container.name.clone(),
+                is_twin: false,
+                runner: Some(index),
+                layers: Vec::new(),
+            });
         } else {
             doubtful.push(&*container.name);
         }
@@ -158,12 +187,13 @@ fn add<'f>(all: &mut Vec<Application<'f>>, index: Option<usize>, layer: Layer<'f
             application.runner = application.runner.or(runner);
             application.layers.push(layer);
         }
-        None => all.push(Application { name, runner, layers: vec![layer] }),
+        None => all.push(Application { name, is_twin: false, runner, layers: vec![layer] }),
     }
 }
 
 fn add_packaged<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>) {
-    let layer = file.layer(if file.stem.starts_with("bootstrap") { Place::Bootstrap } else { Place::Packaged });
+    let place = if file.is_beside() { Place::Mounted } else { Place::Packaged };
+    let layer = file.layer(if file.stem.starts_with("bootstrap") { Place::Bootstrap } else { place });
     let index = all.iter().position(|application| {
         let is_other = layer.profile.is_none() && file.name.as_ref().is_some_and(|name| !application.is(name));
         application.layers[0].parsed.module() == file.module() && !is_other
@@ -199,11 +229,6 @@ fn add_mounted<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>, invento
         return;
     }
     let index = all.iter().position(|known| known.runner.map_or_else(|| known.is(name), |known| known == runner));
-    let is_sibling = |layer: &Layer| layer.place == Place::Mounted && layer.parsed.file.name == file.file.name;
-    if index.is_some_and(|index| all[index].layers.iter().any(is_sibling)) {
-        let reason = "its ConfigMap has several files; all of them apply here, whatever profile their names have";
-        file.documents.iter().flat_map(Tree::nodes).for_each(|root| root.ignore(reason));
-    }
     add(all, index, file.layer(Place::Mounted), &container.name);
 }
 
@@ -219,8 +244,8 @@ impl<'f> Application<'f> {
     }
 
     /// All its active documents as one.
-    pub(super) fn settings(&self, environment: &Environment) -> Tree {
-        let unconditional = self.merged(&[]);
+    pub(super) fn settings(&self, environment: &Environment, is_pod: bool) -> Tree {
+        let unconditional = self.merged(&[], is_pod);
         let profiles = Setting::root(&unconditional, environment).at("spring.profiles");
         let names = |key: &str| {
             let setting = profiles.at(key);
@@ -230,10 +255,10 @@ impl<'f> Application<'f> {
         let choices = [[names("include"), names("active")].concat(), names("default")];
         let chosen = choices.into_iter().find(|names| !names.is_empty()).unwrap_or_else(|| vec!["default".to_owned()]);
         let with_group = |name: &String| [vec![name.clone()], names(&format!("group.{name}"))].concat();
-        self.merged(&chosen.iter().flat_map(with_group).collect::<Vec<_>>())
+        self.merged(&chosen.iter().flat_map(with_group).collect::<Vec<_>>(), is_pod)
     }
 
-    fn merged(&self, profiles: &[String]) -> Tree {
+    fn merged(&self, profiles: &[String], is_pod: bool) -> Tree {
         let rank = |layer: &Layer| profiles.iter().position(|profile| Some(&**profile) == layer.profile);
         let mut layers: Vec<_> =
             self.layers.iter().filter(|layer| layer.profile.is_none() || rank(layer).is_some()).collect();
@@ -247,7 +272,9 @@ impl<'f> Application<'f> {
                 let spring = Setting::root(document, &no_variables).at("spring");
                 let conditions = spring.any(&["config.activate.on-profile", "profiles"]).words();
                 let is_met = |condition: &String| !profiles.is_empty() && holds(condition, profiles);
-                if conditions.is_empty() || conditions.iter().any(is_met) {
+                let platform = spring.at("config.activate.on-cloud-platform").text();
+                let is_here = platform.is_none_or(|platform| is_pod && platform.eq_ignore_ascii_case("kubernetes"));
+                if is_here && (conditions.is_empty() || conditions.iter().any(is_met)) {
                     merged.merge(document, layer.is_own);
                 }
             }

@@ -62,8 +62,9 @@ pub(super) fn declare<'f>(
     for application in applications::group(&files, inventory) {
         let container = application.runner.map(|runner| &inventory.components[runner]);
         let environment = container.map(|container| Environment::of(container.environment())).unwrap_or_default();
-        let tree = application.settings(&environment);
-        let program = program(&application.name, &Setting::root(&tree, &environment));
+        let tree = application.settings(&environment, container.is_some_and(|it| it.operation.pod.is_some()));
+        let mut program = program(&application.name, &Setting::root(&tree, &environment));
+        program.aliases.retain(|_| !application.is_twin);
         let place = inventory.join(program, application.runner);
         inventory.components[place].keep_variables(&common, |variable| application.mentions(variable));
         configured.push((place, tree, environment));
@@ -89,7 +90,9 @@ pub(super) fn declare<'f>(
     for parsed in &files {
         for root in parsed.documents.iter().flat_map(|document| &document.groups) {
             if !active.contains(&Rc::as_ptr(root)) && !parsed.is_spare() {
-                root.ignore("no active profile loads this document; `spring.profiles.active` chooses them");
+                root.ignore(
+                    "this document is for another profile or platform; `spring.profiles.active` chooses profiles",
+                );
             } else if !relevant.contains(&Rc::as_ptr(root)) {
                 continue;
             }
@@ -102,11 +105,15 @@ pub(super) fn declare<'f>(
 /// An application as others see it.
 fn program(name: &str, root: &Setting) -> Component {
     let port = root.at("server.port").parsed(|port| port.parse().ok());
-    let is_registry = root.any(&["spring.cloud.config.server", "eureka.server", "spring.boot.admin.ui"]).is_own()
-        || port == Some(8761);
+    // Only its files count, since clients have variables such as `EUREKA_SERVER_ADDRESS`.
+    let sections = ["spring.cloud.config.server", "eureka.server", "spring.boot.admin.ui"];
+    let is_registry = sections.iter().any(|path| root.at(path).is_in_own_file()) || port == Some(8761);
     let has_server =
         root.at("spring.main.web-application-type").text().is_none_or(|kind| kind.to_lowercase() != "none");
     let is_consumer = !has_server || port.is_none_or(|port| port == 0) && stores::only_consumes(root);
+    for key in ["spring.config.location", "spring.config.name"] {
+        root.at(key).ignore("the files of its module apply here, whichever it names");
+    }
     let aliases = [name.to_owned(), port_alias(port.unwrap_or(8080))];
     Component {
         name: name.to_owned(),
@@ -116,6 +123,7 @@ fn program(name: &str, root: &Setting) -> Component {
         listens: !is_consumer,
         reads_messages: stores::only_consumes(root),
         is_consumer,
+        is_reactive: is_reactive(root),
         absent: is_registry.then_some(REGISTRY),
         ..Component::default()
     }
@@ -165,14 +173,16 @@ fn configure(component: &mut Component, root: &Setting, peers: &Peers) {
     }
 }
 
+fn is_reactive(root: &Setting) -> bool {
+    root.at("spring.main.web-application-type").text().is_some_and(|kind| kind.to_lowercase() == "reactive")
+}
+
 /// Tomcat is Spring Boot's server, unless the settings show another.
 fn tomcat(root: &Setting) -> Operation {
     let tomcat = root.at("server.tomcat");
     let others =
         ["server.netty", "server.jetty", "server.undertow", "spring.webflux", "spring.r2dbc", "spring.cloud.gateway"];
-    let is_reactive =
-        root.at("spring.main.web-application-type").text().is_some_and(|kind| kind.to_lowercase() == "reactive");
-    if is_reactive || root.any(&others).is_set() && !tomcat.is_set() && !gateway::is_servlet(root) {
+    if is_reactive(root) || root.any(&others).is_set() && !tomcat.is_set() && !gateway::is_servlet(root) {
         return Operation::default();
     }
     let connections = tomcat.at("max-connections").positive().unwrap_or(8_192);

@@ -105,7 +105,11 @@ impl<'s> Setting<'s> {
     /// Whether it is set for this service, and not only in a file for all.
     pub(super) fn is_own(&self) -> bool {
         let path = relaxed(&self.path);
-        self.tree.is_some_and(|tree| tree.is_own) || self.environment.values.keys().any(|name| name.starts_with(&path))
+        self.is_in_own_file() || self.environment.values.keys().any(|name| name.starts_with(&path))
+    }
+
+    pub(super) fn is_in_own_file(&self) -> bool {
+        self.tree.is_some_and(|tree| tree.is_own)
     }
 
     pub(super) fn children(&self) -> Vec<Self> {

@@ -36,6 +36,8 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         }
         let rules = rules(manifests, object, true);
         let Some(Rule { node, entry, .. }) = matching::of_calls(&rules) else { continue };
+        let written = hosts.iter().filter(|host| host.peek().is_some_and(|host| manifests.service(host).is_some()));
+        written.for_each(|host| host.ignore("Istio takes a host with a dot for a full name; here it is the Service"));
         let own: OrderedSet<String> = hosts.iter().filter_map(|host| Some(object.host(host.text()?))).collect();
         for host in own {
             node.items_at("match").iter().for_each(|it| matching::report_port(it, manifests.service(&host)));

@@ -58,5 +58,10 @@ fn a_curve_is_read_beside_its_scenario() {
     let text = "title = 'A test'\npattern = 'services'\nduration = '4s'\n\
                 [workload]\npace.arrivals = 'constant'\ncurve = 'load.csv'";
     let scenario = Services.load(folder.join("test.toml").to_str().unwrap(), text).unwrap();
-    assert_eq!(scenario.run(&faultlab_scenario::RunOptions { seed: None, trace: false }).stats.ok, 50);
+    let stats = scenario.run(&faultlab_scenario::RunOptions { seed: None, trace: false }).stats;
+    assert_eq!(stats.ok, 50);
+    assert_eq!(
+        stats.remarks()[0].text,
+        "1 rate from the column `Aufträge`, the last at 0s; the highest is 12.5/s at 0s"
+    );
 }

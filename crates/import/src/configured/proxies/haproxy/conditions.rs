@@ -1,9 +1,9 @@
 //! How many requests the condition of a `use_backend` selects.
 
-use super::super::{ROUTE, all};
+use super::super::{MAX_ITEMS, ROUTE, all};
 use crate::configured::CONDITION;
 use crate::document::Node;
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// Parts of the names of tests for the path, the host, the method or the port.
 const ORDINARY: [&str; 7] = ["path", "url", "base", "(host)", "_sni", "method", "dst_port"];
@@ -19,7 +19,7 @@ pub(super) fn weigh<'n>(frontend: &Node, rules: &[&'n Node]) -> Vec<(&'n Node, u
         acls.filter(|(_, test)| !is_ordinary(test)).map(|(name, _)| name).chain(["FALSE", "LOCALHOST"]).collect();
     let mut weighted: Vec<(&Node, u64)> = Vec::new();
     let mut later = 0;
-    for rule in rules.iter().rev() {
+    for rule in reached(frontend, rules).iter().rev() {
         let (_, condition) = rule.peek().and_then(|text| text.split_once(' ')).unwrap_or_default();
         let is_special = !condition.split("{ ").skip(1).all(is_ordinary)
             || condition.split([' ', '!']).any(|word| special.contains(&word));
@@ -36,6 +36,33 @@ pub(super) fn weigh<'n>(frontend: &Node, rules: &[&'n Node]) -> Vec<(&'n Node, u
         weighted.push((rule, weight));
     }
     weighted.into_iter().rev().filter(|(_, weight)| *weight > 0).collect()
+}
+
+/// The rules without those whose paths all begin as those of an earlier one do.
+fn reached<'n>(frontend: &Node, rules: &[&'n Node]) -> Vec<&'n Node> {
+    let mut acls: OrderedMap<&str, Vec<&str>> = OrderedMap::new();
+    for (name, test) in all(frontend, "acl").filter_map(|acl| acl.peek()?.split_once(' ')) {
+        acls.entry(name).or_default().push(test);
+    }
+    let prefixes = |rule: &Node| -> Option<Vec<String>> {
+        let (_, condition) = rule.peek()?.split_once(" if ")?;
+        let inline =
+            condition.strip_prefix("{ ").and_then(|test| test.strip_suffix(" }")).filter(|it| !it.contains('{'));
+        let test = inline.or_else(|| acls.get(condition).filter(|tests| tests.len() == 1).map(|tests| tests[0]))?;
+        let words = test.strip_prefix("path_beg ")?.split(' ');
+        words.map(|word| word.starts_with('/').then(|| word.to_owned())).collect()
+    };
+    let mut taken: Vec<String> = Vec::new();
+    let mut is_reached = |rule: &&Node| {
+        let Some(own) = prefixes(rule).filter(|_| taken.len() < MAX_ITEMS) else { return true };
+        let is_reached = !own.iter().all(|path| taken.iter().any(|prefix| path.starts_with(prefix)));
+        if !is_reached {
+            rule.ignore("an earlier rule takes all its requests");
+        }
+        taken.extend(own);
+        is_reached
+    };
+    rules.iter().copied().filter(&mut is_reached).collect()
 }
 
 /// How many numbers meet `if { rand(100) lt 5 }`, and how many do not.

@@ -4,7 +4,7 @@ mod routes;
 mod syntax;
 mod upstreams;
 
-use super::Source;
+use super::{Replicas, Source};
 use crate::Refusal;
 use crate::declared::Component;
 use crate::document::{Field, Harmless, Ledger, Node};
@@ -44,7 +44,7 @@ impl Files {
 
     /// A proxy for each main file. A file often has another path in a repository than in its container, so the fragments that no `include`
     /// names join the `http` of the first proxy, as those in `conf.d` do.
-    pub(super) fn proxies(self) -> Result<Vec<Component>, Refusal> {
+    pub(super) fn proxies(self, addresses: Replicas) -> Result<Vec<Component>, Refusal> {
         let is_main = |root: &Node| root.get("http").or(root.get("stream")).is_some();
         let (mains, fragments): (Vec<_>, Vec<_>) = self.0.into_iter().partition(|(_, root)| is_main(root));
         let mut includes =
@@ -67,7 +67,7 @@ impl Files {
             let main = Node::of_entries(0, main);
             let mut http = main.at("http").map_or(&[][..], Node::entries).to_vec();
             http.append(&mut loose);
-            routes::proxy(&Node::of_entries(0, http), main.at("stream"))
+            routes::proxy(&Node::of_entries(0, http), main.at("stream"), addresses)
         };
         Ok(mains.into_iter().map(proxy).collect())
     }

@@ -1,7 +1,7 @@
 //! The places in which nginx passes requests on, with the settings that they inherit.
 
 use super::super::upstream::Upstream;
-use super::super::{EXTRA_CALL, MAX_ITEMS, ROUTE, all, component};
+use super::super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, all, component};
 use super::syntax::time;
 use super::upstreams;
 use crate::declared::{Backend, Component};
@@ -25,13 +25,13 @@ struct Reader<'n> {
     zones: Vec<Option<&'n Node>>,
 }
 
-pub(super) fn proxy(http: &Node, stream: Option<&Node>) -> Component {
+pub(super) fn proxy(http: &Node, stream: Option<&Node>, addresses: Replicas) -> Component {
     let mut reader = Reader::default();
     for context in [http].into_iter().chain(stream) {
         let named = all(context, "upstream").filter_map(|block| Some((block.text_at("args")?, block)));
-        reader.upstreams = named.map(|(name, block)| (name, upstreams::read(name, block))).collect();
+        reader.upstreams = named.map(|(name, block)| (name, upstreams::read(name, block, addresses))).collect();
         reader.find_targets(context);
-        reader.visit(context);
+        reader.visit(context, addresses);
     }
     let mut proxy = component("nginx", reader.backends);
     if proxy.backends.iter().any(|backend| backend.policy.eject.is_some()) {
@@ -52,7 +52,7 @@ pub(super) fn proxy(http: &Node, stream: Option<&Node>) -> Component {
 }
 
 impl<'n> Reader<'n> {
-    fn visit(&mut self, block: &'n Node) {
+    fn visit(&mut self, block: &'n Node, addresses: Replicas) {
         let mut scope: OrderedMap<&str, Vec<&Node>> = OrderedMap::new();
         block.entries().iter().for_each(|(key, node)| scope.entry(key).or_default().push(node));
         self.scopes.push(scope);
@@ -60,16 +60,16 @@ impl<'n> Reader<'n> {
         for (key, node) in block.entries() {
             match (&**key, key.strip_suffix("_pass").filter(|module| MODULES.contains(module))) {
                 ("if", _) if is_special_route(node) => {
-                    self.visit(node);
+                    self.visit(node, addresses);
                     node.ignore_at("args", crate::configured::CONDITION);
                 }
-                ("server" | "location" | "if", _) => self.visit(node),
+                ("server" | "location" | "if", _) => self.visit(node, addresses),
                 ("auth_request", _) if node.text() != Some("off") => node.ignore(EXTRA_CALL),
                 ("error_page", _) if node.peek().is_some_and(|text| text.contains("50") && text.contains('=')) => {
                     node.ignore("this answer in place of a failure is not simulated");
                 }
                 (_, Some(_)) if !is_reached => node.ignore("no ordinary request gets here"),
-                (_, Some(module)) if self.backends.len() < MAX_ITEMS => self.pass(module, node),
+                (_, Some(module)) if self.backends.len() < MAX_ITEMS => self.pass(module, node, addresses),
                 _ => {}
             }
         }
@@ -85,7 +85,13 @@ impl<'n> Reader<'n> {
         // The `return` of a server comes before any of its locations.
         let server = self.scopes.get(1).filter(|_| self.scopes[0].contains_key("server"));
         let returns = block.text_at("return").is_some() || server.is_some_and(|server| server.contains_key("return"));
-        !(returns || is_internal && is_aside)
+        let is_denied = all(block, "deny").any(|who| who.peek() == Some("all")) && block.get("allow").is_none();
+        let redirects_all = |rule: &str| {
+            let has_flag = rule.ends_with(" permanent") || rule.ends_with(" redirect");
+            has_flag && matches!(rule.split(' ').next(), Some("^" | "^(.*)$" | "^/(.*)$" | "^/(.*)" | "(.*)"))
+        };
+        let is_redirected = all(block, "rewrite").filter_map(Node::peek).any(redirects_all);
+        !(returns || is_denied || is_redirected || is_internal && is_aside)
     }
 
     fn find_targets(&mut self, block: &'n Node) {
@@ -102,7 +108,7 @@ impl<'n> Reader<'n> {
         self.scopes.iter().rev().filter_map(move |scope| scope.get(key)).flatten().copied()
     }
 
-    fn pass(&mut self, module: &str, pass: &'n Node) {
+    fn pass(&mut self, module: &str, pass: &'n Node, addresses: Replicas) {
         let target = self.substitute(pass.text().unwrap_or_default());
         let address = address(&target);
         // Variables in capitals are those of a template, which the environment of the container fills in.
@@ -110,7 +116,8 @@ impl<'n> Reader<'n> {
         if host.is_empty() || host.contains('$') && host.contains(char::is_lowercase) {
             return pass.ignore("a variable chooses its server: add that call");
         }
-        let upstream = self.upstreams.get(address).cloned().unwrap_or_else(|| upstreams::of_address(pass, address));
+        let upstream =
+            self.upstreams.get(address).cloned().unwrap_or_else(|| upstreams::of_address(pass, address, addresses));
         if upstream.instances == 0 {
             return pass.ignore("its upstream has no server that is up");
         }

@@ -1,16 +1,16 @@
 //! An `upstream` of nginx.
 
-use super::super::all;
 use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
+use super::super::{Replicas, all};
 use super::syntax::time;
 use crate::document::Node;
 use crate::policy::{Ejection, Policy};
 use faultlab_core::engine::Span;
 
-pub(super) fn read(name: &str, block: &Node) -> Upstream {
+pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
     // Its servers are added while nginx runs.
     if block.get("server").is_none() {
-        return of_address(block, name);
+        return of_address(block, name, addresses);
     }
     let mut servers = Vec::new();
     for source in all(block, "server").take(MAX_SERVERS) {
@@ -18,12 +18,13 @@ pub(super) fn read(name: &str, block: &Node) -> Upstream {
             source.dismiss();
             continue;
         }
-        servers.push(Server {
+        let server = Server {
             source,
             address: source.text_at("args").unwrap_or_default(),
             weight: source.number_at("weight").unwrap_or(1),
             priority: source.flag_at("backup").map_or(0, u64::from),
-        });
+        };
+        servers.extend(resolved(server, addresses).take(MAX_SERVERS - servers.len()));
     }
     let active = servers.iter().filter(|server| server.priority == 0);
     let limits = active.map(|server| {
@@ -39,19 +40,27 @@ pub(super) fn read(name: &str, block: &Node) -> Upstream {
         at_once: limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add),
         at_once_each: limit_of_each(&limits),
         // nginx never leaves out an only server. One that is `down` counts as a second.
-        eject: all(block, "server").nth(1).and_then(|_| ejection(&servers)),
+        eject: (servers.len() > 1 || all(block, "server").nth(1).is_some()).then(|| ejection(&servers)).flatten(),
         ..Policy::default()
     };
     Upstream::new(name, servers, policy, None)
 }
 
 /// What a route calls that names an address in place of an upstream.
-pub(super) fn of_address(source: &Node, address: &str) -> Upstream {
+pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas) -> Upstream {
     let name = match host(address) {
         Some(host) => host.trim_matches(['$', '{', '}']).to_lowercase(),
         None => format!("backend-{}", address.rsplit('/').next().unwrap_or_default()),
     };
-    Upstream::new(&name, vec![Server { source, address, weight: 1, priority: 0 }], Policy::default(), None)
+    let servers: Vec<Server> = resolved(Server { source, address, weight: 1, priority: 0 }, addresses).collect();
+    let eject = (servers.len() > 1).then(|| ejection(&servers)).flatten();
+    Upstream::new(&name, servers, Policy { eject, ..Policy::default() }, None)
+}
+
+/// Each address of a host is a server of its own.
+fn resolved<'n>(server: Server<'n>, addresses: Replicas) -> impl Iterator<Item = Server<'n>> {
+    let count = host(server.address).and_then(addresses).unwrap_or(1).clamp(1, MAX_SERVERS as u64);
+    std::iter::repeat_n(server, count as usize)
 }
 
 fn balancer(block: &Node) -> Option<&'static str> {

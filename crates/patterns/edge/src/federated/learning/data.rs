@@ -145,13 +145,15 @@ impl Data {
 
 /// pandas and R write their index as a first column without a name. They name it when they save the file again.
 fn is_index(csv: &Csv, column: usize, name: &str) -> bool {
+    const NAMES: [&str; 9] = ["index", "level_0", "...1", "#", "row", "id", "no", "nr", "nr."];
     let numbers_rows = || {
         let numbers: Option<OrderedSet<u64>> = csv.texts(column).map(|cell| cell?.parse().ok()).collect();
         numbers.is_some_and(|numbers| numbers.len() == csv.lines().len())
     };
     name.is_empty() && column == 0
         || name.starts_with("Unnamed: 0")
-        || ["index", "level_0", "...1", "#", "row", "id"].contains(&&*name.to_lowercase()) && numbers_rows()
+        || (NAMES.contains(&&*name.to_lowercase()) || ["_id", " id", "Id", "ID"].iter().any(|end| name.ends_with(end)))
+            && numbers_rows()
 }
 
 /// Adds the setting that names the column.
