@@ -28,6 +28,8 @@ pub(super) struct Graph {
     pub(super) has_times: bool,
     /// Whether it is only known that calls are made, and not how often or whether requests need them.
     pub(super) calls_are_guessed: bool,
+    /// Whether each retry was recorded as a call of its own.
+    pub(super) counts_attempts: bool,
     pub(super) recorded: Option<Recorded>,
 }
 

@@ -105,6 +105,12 @@ impl Failures {
         (!names.is_empty()).then(|| Self(FAILURES.map(|kind| names.contains(&kind))))
     }
 
+    /// The same if timeouts come as answers with the status 503. None if nothing is left.
+    pub(super) fn with_timeouts_as_answers(self) -> Option<Self> {
+        let [refused, reset, _, overloaded, error] = self.0;
+        Some(Self([refused, reset, overloaded, overloaded, error])).filter(|kinds| kinds.0.contains(&true))
+    }
+
     /// The kinds that an answer with this status of HTTP or gRPC stands for. A service never answers that it was silent or unreachable.
     pub(super) fn of_status(status: &str) -> &'static [&'static str] {
         match status {

@@ -283,3 +283,43 @@ fn a_mounted_file_of_go_zero_replaces_that_of_its_module() {
         "[{ to = 'stock', profile = 'go-zero', timeout = '900ms' }]",
     );
 }
+
+#[test]
+fn only_the_exceptions_that_a_client_throws_are_retried() {
+    let feign = format!(
+        "{SHOP}feign.client.config.stock.url=http://stock\nresilience4j.retry.instances.stock.retry-exceptions="
+    );
+    assert_brings(
+        &feign,
+        &[("java.io.IOException", "retries = 0"), ("feign.RetryableException", r#"["refused", "reset", "timeout"]"#)],
+    );
+    let no_timeout = r#"retry_on = ["refused", "reset", "overloaded", "error"]"#;
+    let cases = [
+        ("  filters: [Retry=2, CircuitBreaker=c]", no_timeout),
+        ("  filters: [{name: Retry, args: {exceptions: java.io.IOException}}]", no_timeout),
+        ("  metadata: {response-timeout: 2s}", "not understood"),
+    ];
+    assert_brings("spring.cloud.gateway.routes:\n- uri: lb://a\n", &cases);
+}
+
+#[test]
+fn nginx_does_not_retry_the_answer_with_which_go_zero_ends_a_request() {
+    let compose = "services: {edge: {image: nginx}, shop: {image: a, scale: 3}}";
+    let table =
+        table_of(&[compose, "Name: shop\nPort: 80\nTimeout: 500", "server { location / { proxy_pass http://shop; } }"]);
+    assert_eq!(
+        table["config"]["services"]["edge"]["calls"][0]["retry_on"],
+        toml::Value::from(vec!["refused", "reset"])
+    );
+}
+
+#[test]
+fn numbered_containers_of_one_application_are_its_instances() {
+    let compose = "services: {shop-1: {build: ./shop, ports: [80]}, shop-2: {build: ./shop, ports: [80]}, \
+                   a: {image: mysql, ports: ['3307:3306']}, b: {image: mysql, ports: ['3308:3306']}}";
+    let file = format!("{SHOP}spring.kafka.consumer.group-id=g\nspring.datasource.url=jdbc:mysql://localhost:3308/x");
+    let table = scenario_of(&[("compose.yml", compose), ("shop/application.properties", &file)]).parse().unwrap();
+    assert_at(&table, "config.services.shop.instances", "2");
+    assert_at(&table, "config.services.shop.profile", "'tomcat'");
+    assert_eq!(table["config"]["services"]["shop"]["calls"][0]["to"].as_str(), Some("b"));
+}

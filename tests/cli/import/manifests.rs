@@ -138,7 +138,10 @@ fn a_guessed_load_gives_way_to_a_cpu_limit() {
 fn what_is_not_followed_has_its_file_and_line() {
     assert!(!imported("a.yaml", &shop("")).contains("# Ignored"));
     let cases = [
-        (virtual_service(&format!("{{{TO_STOCK}, mirror: {{host: next}}}}")), "VirtualService spec.http.mirror: "),
+        (
+            virtual_service(&format!("{{{TO_STOCK}, mirror: {{host: next}}}}")),
+            "VirtualService spec.http.mirror (it is not simulated",
+        ),
         (virtual_service(&format!("{{{TO_STOCK}, timeout: '${{T}}'}}")), "timeout (its variable was not substituted"),
         (virtual_service(&format!("{{{TO_STOCK}, timeout: 5}}")), "timeout (its value is not understood"),
         (destination_rule("gone", "outlierDetection: {}"), "no imported service has its host"),
@@ -408,4 +411,42 @@ fn a_controller_in_the_mesh_calls_pods_past_its_rules() {
     assert_at(&table_of(&[&text]), "config.services.nginx.calls", "['stock']");
     let recorded = table_of(&[&text, r#"[{"parent":"nginx","child":"stock","callCount":9}]"#]);
     assert_at(&recorded, "config.services.nginx.blocking", "false");
+}
+
+#[test]
+fn a_recorded_call_follows_the_rules_of_the_service_that_it_names() {
+    let other = object("Service", "batch", "selector: {app: stock}")
+        + &object(
+            "VirtualService",
+            "a",
+            "hosts: [batch], http: [{timeout: 9s, route: [{destination: {host: batch}}]}]",
+        );
+    let links = r#"[{"parent":"web","child":"stock","callCount":9},{"parent":"stock","child":"next.example.com","callCount":9}]"#;
+    let table = table_of(&[&shop(&other), links]);
+    assert_at(&table, "config.services.web.calls", "['stock']");
+    assert_at(&table, "config.services.next-example-com.instances", "");
+    let table = table_of(&[&shop(&other).replace("http://stock", "http://batch"), links]);
+    assert_at(&table, "config.services.web.calls", "[{ to = 'stock', timeout = '9s', total_timeout = '9s' }]");
+}
+
+#[test]
+fn clients_keep_the_settings_of_a_controller_that_is_not_recorded() {
+    let controller = workload("nginx", "").replace("image: a", "image: ingress-nginx/controller");
+    let ingress = object("Ingress", "it", "ingressClassName: nginx, defaultBackend: {service: {name: web}}");
+    let table = table_of(&[&shop(&(controller + &ingress)), &series(&[("default", "stock", 9)])]);
+    assert_at(&table, "workload.call.timeout", "'60s'");
+}
+
+#[test]
+fn the_attempts_that_linkerd_counts_are_not_retried_again() {
+    let line = |to: &str, class, count| {
+        format!("response_total{{deployment=\"web\",{to},classification=\"{class}\"}} {count}\n")
+    };
+    let series = line("direction=\"inbound\",tls=\"no\"", "success", 200)
+        + &line("dst_deployment=\"stock\"", "success", 100)
+        + &line("dst_deployment=\"stock\"", "failure", 25)
+        + &line("dst_deployment=\"otel-collector\"", "success", 25);
+    let profile = object("ServiceProfile", "stock.default.svc.cluster.local", "routes: [{isRetryable: true}]");
+    let table = table_of(&[&shop(&profile), &series]);
+    assert_at(&table, "config.services.web.calls", "[{ to = 'stock', share = '50%', retries = 10 }]");
 }

@@ -187,7 +187,10 @@ fn each_replica_behind_a_name_is_a_server_of_nginx() {
 #[test]
 fn a_route_that_no_request_passes_gets_none() {
     let nginx = "server { location /a { proxy_pass http://a; } location /b { % proxy_pass http://b; } }";
-    assert_cases(nginx, "deny all; => !b = 1\nrewrite ^ /a permanent; => !b = 1\nallow ::1; deny all; => b = 1");
+    assert_cases(
+        nginx,
+        "internal; => !b = 1\ndeny all; => !b = 1\nrewrite ^ /a permanent; => !b = 1\nallow ::1; deny all; => b = 1",
+    );
     let haproxy = "frontend f¶acl new path_beg %¶use_backend a if { path_beg /api }¶use_backend b if new¶\
                    backend a¶server a a:80¶backend b¶server b b:80";
     assert_cases(haproxy, "/api/v2 => !b = 1|takes all its requests\n/api/v2 /v2 => b = 1");

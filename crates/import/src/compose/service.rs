@@ -3,7 +3,7 @@
 use super::beside::{direct, folder_of};
 use super::variables::Variables;
 use crate::configured::report_tuning;
-use crate::declared::{Component, Mounted, Settings, SharedSettings};
+use crate::declared::{Component, Mounted, Settings, SharedSettings, published_alias};
 use crate::document::Node;
 use crate::numbers::millicores;
 use crate::operation::Operation;
@@ -140,7 +140,12 @@ impl Declared {
     fn aliases(&self) -> Vec<String> {
         let networks = self.all("networks").flat_map(|networks| networks.entries());
         let aliases = networks.flat_map(|(_, network)| network.items_at("aliases")).filter_map(|alias| alias.text());
-        aliases.map(str::to_owned).chain(self.text("container_name")).chain(self.text("hostname")).collect()
+        let ports = self.all("ports").flat_map(Node::items).filter_map(|port| match port.text() {
+            Some(text) => self.variables.fill(text).rsplit(':').nth(1)?.parse().ok(),
+            None => port.text_at("published")?.parse().ok(),
+        });
+        let names = aliases.map(str::to_owned).chain(self.text("container_name")).chain(self.text("hostname"));
+        names.chain(ports.map(published_alias)).collect()
     }
 
     /// Whether it has a port, or a health check that asks one.

@@ -162,6 +162,7 @@ impl Configured {
             }
         }
         inventory.merge_replicas();
+        inventory.merge_twins();
         inventory.find_backends();
         go_zero::limit_callers(&deadlines, inventory);
         inventory.components.retain(|component| !component.name.is_empty());

@@ -80,7 +80,9 @@ impl Directory {
         }
         let plain = letters(name);
         let short = plain.strip_suffix("service").unwrap_or(&plain).to_owned();
-        let names = [plain.clone(), short, format!("{plain}service"), letters(first_label(name))];
+        // `api.stripe.com` is not the service `api`.
+        let first = if is_outside(name) { plain.clone() } else { letters(first_label(name)) };
+        let names = [plain.clone(), short, format!("{plain}service"), first];
         names.iter().find_map(|name| self.places_of(name)).unwrap_or_default()
     }
 

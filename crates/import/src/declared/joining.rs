@@ -11,6 +11,11 @@ use std::rc::Rc;
 /// What people append to the name of a program when they name its container.
 const ENDINGS: [&str; 5] = ["-container", "-deployment", "-app", "-svc", "service"];
 
+/// The alias of the container that publishes a port on its machine.
+pub(crate) fn published_alias(port: u16) -> String {
+    format!("published#{port}")
+}
+
 impl Inventory {
     /// The container that has the first of these names which fits only one. `orders` also fits `orders-service`, and an image `orders`.
     pub(crate) fn runner_named(&self, names: &[&str]) -> Option<usize> {
@@ -210,6 +215,12 @@ impl Inventory {
         // A store on the developer's machine is known only by its product.
         let is_unnamed = !backend.image.is_empty() && backend.name.starts_with(&backend.image);
         let is_product = |store: &Component| store.image.contains(&backend.image) && store.role().is_store();
+        let published = backend.port.filter(|_| is_unnamed).map(|port| directory.find(&published_alias(port), ""));
+        if let Some([store]) =
+            published.as_deref().filter(|found| found.iter().all(|it| is_product(&self.components[*it])))
+        {
+            return self.components[*store].name.clone();
+        }
         let declared = match *directory.alike(&backend.name) {
             [one] if one != from && !backend.name.contains('.') => Some(one),
             [] if is_unnamed => self
@@ -291,6 +302,9 @@ impl Component {
 
     /// Takes what the file of a caller says about it. What is known already counts more, and a note names the difference.
     fn learn(&mut self, backend: &Backend, caller: &str) {
+        if std::mem::take(&mut self.is_consumer) {
+            self.notes.push(format!("It seems to only read messages, but {caller} calls it. Set its `workers`."));
+        }
         let told = &backend.operation;
         // A proxy may list one container several times.
         self.instances = self.instances.or(backend.instances.filter(|_| !self.has_container()));

@@ -2,11 +2,11 @@
 
 use super::directory::{self, Directory};
 use super::products::{self, Role};
-use super::{Component, Inventory, Route, calls};
-use crate::graph::{Graph, Service, Way};
+use super::{Component, Entry, Inventory, Route, addresses, calls};
+use crate::graph::{ALWAYS, Graph, Service, Way};
 use crate::numbers::list;
 use crate::policy::{Failures, Policy};
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 impl Inventory {
     /// Tells whether workloads with these names are different components.
@@ -28,6 +28,9 @@ impl Inventory {
         let mut unseen = Vec::new();
         for (_, component) in self.components.iter_mut().enumerate().filter(|(place, _)| !seen.contains(place)) {
             component.sources.iter().for_each(|source| source.dismiss());
+            // The recorded clients have come through an ingress controller, even if that is not recorded.
+            let routes = component.backends.iter().filter(|_| component.is_proxy && component.operation.pod.is_some());
+            self.entries.extend(routes.map(|backend| Entry::to(backend.host.clone(), backend.policy)));
             component.absent = Some("in no recorded request");
             let is_namesake = component.states_namespace && directory.find(&component.name, "").len() > 1;
             unseen.push(if is_namesake {
@@ -137,6 +140,21 @@ impl Inventory {
         }
     }
 
+    /// Of several Services before these pods, those that the callers do not use. They use the one whose address they have, or
+    /// else that with the recorded name.
+    fn other_services(&self, pods: &[usize], name: &str, callers: &[usize]) -> Vec<&str> {
+        let aliases = pods.iter().flat_map(|place| &self.components[*place].aliases);
+        let mut hosts =
+            Vec::from_iter(OrderedSet::from_iter(aliases.filter(|it| it.ends_with(".svc")).map(String::as_str)));
+        if hosts.len() > 1 {
+            let settings = callers.iter().flat_map(|place| self.components[*place].environment());
+            let addresses: Vec<&str> = settings.flat_map(|(name, value)| addresses::hosts(name, value)).collect();
+            let is_addressed = |host: &str| addresses.iter().any(|address| directory::is_alike(address, host));
+            hosts.order_by_key(|host| (!is_addressed(host), !directory::is_alike(name, host), host.len()));
+        }
+        hosts.into_iter().skip(1).collect()
+    }
+
     fn add_policies(&self, graph: &mut Graph, found: &[Vec<usize>], directory: &Directory) {
         let names: Vec<String> = graph.services.iter().map(|service| service.known_as.clone()).collect();
         // The services of the graph that a host of the files means.
@@ -160,9 +178,11 @@ impl Inventory {
         }
         super::routing::report_unused(&self.routes, routes.iter().flatten().copied());
         // A gateway has its own routes, and shares only the policies of destinations with sidecars.
-        let routed = |service: usize, mesh, is_sidecar: bool| {
+        let routed = |service: usize, mesh, is_sidecar: bool, callers: &[usize]| {
+            let others = self.other_services(&found[service], &names[service], callers);
             let first = |directs: bool| {
-                let route = routes[service].iter().find(|it| it.applies_in(mesh) && it.to.is_empty() != directs);
+                let mut own = routes[service].iter().filter(|route| !others.contains(&&*route.host));
+                let route = own.find(|it| it.applies_in(mesh) && it.to.is_empty() != directs);
                 route.map(|route| route.policy).unwrap_or_default()
             };
             Policy { profile: mesh, ..first(is_sidecar).or(first(false)) }
@@ -170,7 +190,7 @@ impl Inventory {
         let mut of_gateway: Vec<Option<Policy>> = vec![None; names.len()];
         for entry in &self.entries {
             for service in entry.to.iter().filter(|(_, weight)| *weight > 0).flat_map(|(host, _)| named(host)) {
-                let policy = entry.policy.or(routed(service, entry.policy.profile, false));
+                let policy = entry.policy.or(routed(service, entry.policy.profile, false, &[]));
                 if *of_gateway[service].get_or_insert(policy) != policy {
                     graph.about.push(format!(
                         "The routes to {} differ in timeouts or retries. All requests take the first.",
@@ -181,6 +201,7 @@ impl Inventory {
         }
         graph.about.dedup();
         let roots = graph.roots();
+        let errors: Vec<u64> = graph.services.iter().map(|service| service.work.errors).collect();
         for (index, (service, places)) in graph.services.iter_mut().zip(found).enumerate() {
             let is_gateway = places.is_empty() && roots.contains(&index)
                 || ["istio", "ingress", "gateway", "nginx", "envoy", "traefik", "kong"]
@@ -202,15 +223,19 @@ impl Inventory {
                     .unwrap_or_default()
                     .or(of_gateway[call.to.service]
                         .filter(|_| is_gateway)
-                        .unwrap_or_else(|| routed(call.to.service, mesh, true)))
+                        .unwrap_or_else(|| routed(call.to.service, mesh, true, places)))
                     .or(call.policy);
+                // Linkerd's metrics count each attempt, and the scenario would repeat the failed ones once more.
+                if graph.counts_attempts && call.policy.profile == Some("linkerd") && call.policy.retries > Some(0) {
+                    call.share = (call.share * ALWAYS.saturating_sub(errors[call.to.service]) / ALWAYS).max(1);
+                }
                 // By default a mesh would not repeat the errors that were seen to be repeated.
                 if was_retried && call.policy.profile.is_some() {
                     call.policy.retry_on = call.policy.retry_on.or(Some(Failures::ALL));
                 }
             }
         }
-        let of_clients = |service: usize| of_gateway[service].unwrap_or_else(|| routed(service, self.mesh, true));
+        let of_clients = |service: usize| of_gateway[service].unwrap_or_else(|| routed(service, self.mesh, true, &[]));
         graph.set_clients(
             graph.asked.iter().map(|(target, weight)| (*target, *weight, of_clients(target.service))).collect(),
         );

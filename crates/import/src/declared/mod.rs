@@ -14,7 +14,8 @@ mod routing;
 
 pub(super) use addresses::{hosts, lines};
 pub(super) use directory::is_alike;
-pub(super) use products::{is_load_generator, is_proxy_image, store};
+pub(super) use joining::published_alias;
+pub(super) use products::{is_load_generator, is_proxy_image, is_telemetry, store};
 
 use super::Refusal;
 use super::document::Node;

@@ -64,7 +64,7 @@ const TOOLS: &str = "jaeger jaegertracing zipkin openzipkin prometheus grafana o
     redisinsight kafka-ui kafdrop akhq dozzle spring-boot-admin autoheal zookeeper etcd kube-state-metrics opensearch-dashboards \
     opamp opamp-server kowl kafka-manager cp-enterprise-control-center kafka-connect debezium \
     cdc-service hystrix-dashboard turbine turbine-stream-service webstatus daprd dapr-placement certbot swagger-ui \
-    mailcatcher chronograf kapacitor telegraf kiali dd-agent datadog-agent web-status flower asynqmon bull-board go-stash";
+    mailcatcher chronograf kapacitor telegraf kiali dd-agent datadog-agent web-status flower asynqmon bull-board go-stash defaultbackend default-http-backend";
 
 /// After the name of a store or of a server of flags, these words make a tool for people.
 const CONSOLES: &str = "ui gui webui console dashboard admin manager viewer browser";
@@ -223,6 +223,15 @@ pub(crate) fn is_load_generator(name: &str) -> bool {
     has(name, LOAD_GENERATORS) || is(name, "load traffic simulation")
 }
 
+/// Whether a recorded name is that of a collector of metrics, traces or logs.
+pub(crate) fn is_telemetry(name: &str) -> bool {
+    has(name, "otel otelcol opentelemetry jaeger zipkin prometheus datadog fluentd fluent-bit")
+        && has(name, "collector agent")
+        || ends_with(name, "otelcol jaeger zipkin prometheus fluentd fluent-bit")
+        || name.starts_with("prometheus")
+        || is(name, "tempo loki alloy")
+}
+
 /// Whether people or their browsers reach a service first.
 pub(super) fn is_front(name: &str) -> bool {
     has(name, FRONTS)
@@ -254,7 +263,7 @@ pub(super) fn is_api_gateway(name: &str) -> bool {
 
 /// Whether a name is that of a program which stands between the front and the other services.
 pub(super) fn is_facade(name: &str) -> bool {
-    is_api_gateway(name) || is(name, "api backend public-api") || has(name, "bff graphql")
+    is_api_gateway(name) || is(name, "api backend") || has(name, "bff graphql public-api")
 }
 
 /// Whether a service serves feature flags. Its clients go on with defaults if it fails.

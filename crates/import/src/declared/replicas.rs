@@ -63,6 +63,26 @@ impl Inventory {
         }
     }
 
+    /// Containers such as `cart-1` and `cart-2` with one program of a framework register under one name.
+    pub(crate) fn merge_twins(&mut self) {
+        let directory = Directory::of(&self.components);
+        for first in 0..self.components.len() {
+            let own = &self.components[first];
+            if own.operation.profile.is_none() || own.operation.pod.is_some() {
+                continue;
+            }
+            let is_replica = |twin: &usize| {
+                let twin = &self.components[*twin];
+                twin.is_replica_of(own) && products::without_replica(&twin.name) == products::without_replica(&own.name)
+            };
+            let indexes: Vec<usize> =
+                [first].into_iter().chain(self.twins(first).into_iter().filter(is_replica)).collect();
+            if indexes.len() > 1 {
+                self.merge(&indexes, &directory);
+            }
+        }
+    }
+
     fn merge(&mut self, indexes: &[usize], directory: &Directory) {
         let mut merged = std::mem::take(&mut self.components[indexes[0]]);
         let mut names = vec![merged.name.clone()];
@@ -73,7 +93,7 @@ impl Inventory {
             names.push(replica.name);
         }
         let stem = names[0].trim_end_matches(|character: char| !character.is_alphabetic());
-        if !stem.is_empty() && directory.find(stem, &merged.namespace).is_empty() {
+        if !stem.is_empty() && directory.find(stem, &merged.namespace).iter().all(|other| indexes.contains(other)) {
             stem.clone_into(&mut merged.name);
         }
         merged.notes.push(format!("Its instances are {}. All make the calls of the first.", list(&names)));

@@ -122,13 +122,15 @@ fn policy(ingress: &Object, defaults: Option<&Node>) -> Option<Policy> {
     let setting = |name: &str| of_nginx(ingress, name).or_else(|| defaults?.get(name));
     let conditions = setting("proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
     let retry_on = Failures::named(&conditions.or(Failures::of_nginx("error timeout"))?);
-    // Zero tries stand for no limit.
-    let tries = setting("proxy-next-upstream-tries")
-        .and_then(|tries| tries.parsed(|text| text.parse::<u64>().ok().filter(|tries| *tries > 0)));
+    let written = setting("proxy-next-upstream-tries");
+    let tries = written.and_then(|tries| tries.number());
+    if tries == Some(0) {
+        written?.ignore("0 stands for no limit, and here the default of 3 applies");
+    }
     let balancer = setting("load-balance").and_then(|name| name.one_of(&["round_robin", "ewma"]));
     Some(Policy {
         timeout: Some(seconds(setting("proxy-read-timeout").and_then(|timeout| timeout.number()).unwrap_or(60))),
-        retries: Some(retry_on.map_or(0, |_| tries.unwrap_or(3) - 1)),
+        retries: Some(retry_on.map_or(0, |_| tries.filter(|tries| *tries > 0).unwrap_or(3) - 1)),
         retry_on,
         balancer: (balancer == Some("ewma")).then_some("peak-ewma"),
         ..Policy::default()

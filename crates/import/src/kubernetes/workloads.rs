@@ -152,7 +152,9 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
     let main = pods::main_container(pod, &object.name);
     let replicas =
         object.node.number_at("spec.replicas").or_else(|| object.node.number_at("status.desiredNumberScheduled"));
+    let is_gateway = pods::containers(pod).next().is_none();
     let mut component = Component {
+        is_reactive: is_gateway,
         name: object.name.clone(),
         namespace: object.namespace.clone(),
         states_namespace: object.node.at("metadata.namespace").is_some(),
@@ -163,7 +165,7 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
         operation: pods::operation(pod, main),
         absent: if PLATFORM.contains(&&*object.namespace) {
             Some("part of the cluster itself")
-        } else if pods::containers(pod).next().is_none() {
+        } else if is_gateway {
             Some("a gateway of the mesh")
         } else {
             is_hook(object).then_some("a hook of Helm")
@@ -171,7 +173,7 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
         sources: autoscaler.into_iter().chain([object]).map(|source| Rc::clone(&source.node)).collect(),
         ..Component::default()
     };
-    if component.image.is_empty() {
+    if component.image.is_empty() && !is_gateway {
         component.notes.push("It has no image. If this is a patch, import what `kubectl kustomize` prints.".to_owned());
     }
     if object.kind == KNATIVE {

@@ -115,7 +115,7 @@ impl Metrics {
         let mut received = vec![Edge::default(); names.len()];
         let mut made: Vec<Vec<(usize, &Edge)>> = vec![Vec::new(); names.len()];
         let mut asked = Edge::default();
-        let mut graph = Graph { hop: Some(HOP), ..Graph::default() };
+        let mut graph = Graph { hop: Some(HOP), counts_attempts: self.counts_attempts, ..Graph::default() };
         for (from, to, edge) in &edges {
             received[places[to]].add(edge);
             if *from == CLIENTS {
@@ -125,15 +125,15 @@ impl Metrics {
                 made[places[from]].push((places[to], edge));
             }
         }
+        let all_names: Vec<&str> = names.iter().copied().collect();
         // If no series has the requests to a service, each of them is taken to make its most frequent call once.
-        let mut is_complete = true;
+        let mut uncalled = Vec::new();
         for (place, requests) in received.iter_mut().enumerate().filter(|(_, requests)| requests.calls == 0.0) {
             requests.calls = made[place].iter().map(|(_, edge)| edge.calls).fold(0.0, f64::max);
             asked.calls += requests.calls;
             graph.asked.insert(Target::service(place), whole(requests.calls));
-            is_complete = false;
+            uncalled.push(all_names[place]);
         }
-        let all_names: Vec<&str> = names.iter().copied().collect();
         let written = distinct(names.iter().map(|name| valid(name, "service")));
         for (place, (known_as, name)) in names.iter().zip(written).enumerate() {
             // A request ends with its first failed call. The order is not recorded, so those that often fail come last.
@@ -168,11 +168,17 @@ impl Metrics {
             }
         };
         graph.about.extend(self.notes());
+        if !uncalled.is_empty() {
+            graph.about.push(format!(
+                "No series has requests to these, so clients ask them as often as they call: {}. Take background jobs out of `ask`.",
+                list(&uncalled)
+            ));
+        }
         if !unexplained.is_empty() {
             let note = "The series lack some callers in the mesh, so their requests come from clients here";
             graph.about.push(format!("{note}: {}.", list(&unexplained)));
         }
-        if is_complete && !self.lacks_check && unexplained.is_empty() {
+        if uncalled.is_empty() && !self.lacks_check && unexplained.is_empty() {
             graph.recorded = self.recorded(made.iter().any(|calls| !calls.is_empty()));
         }
         if graph.recorded.is_none() {

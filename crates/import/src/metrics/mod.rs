@@ -31,6 +31,8 @@ pub(super) struct Metrics {
     lacks_check: bool,
     /// The names and labels of all rates so far.
     seen: OrderedSet<(String, BTreeMap<String, String>)>,
+    /// Whether the series are Linkerd's, which count each attempt of a call.
+    counts_attempts: bool,
     /// The label `cluster` of the first series that has one.
     cluster: Option<String>,
     /// How series without names were read, and which labels they lack.
@@ -49,7 +51,7 @@ const NO_REPORTER: &str = "Istio counts each request at both ends, and some seri
 const NO_STATUS: &str =
     "Some series have no label for the status, such as `response_code`, so their errors are not known.";
 
-const OUTSIDE: &str = "count calls of hosts outside the mesh";
+const OUTSIDE: &str = "count calls that reached no pod of the mesh";
 const CLUSTERS: &str = "The series are from several clusters, and are added up. Ask for one, as in `{cluster=\"eu\"}`.";
 
 /// The caller of what clients ask.
@@ -162,9 +164,10 @@ impl Metrics {
         if is_rate && !self.seen.insert((series.name.clone(), labels)) {
             return Err("repeat an earlier one");
         }
-        if reading.from.service.starts_with("prometheus") {
-            return Err("count the scrapes of Prometheus");
+        if [&reading.from, &reading.to].iter().any(|party| crate::declared::is_telemetry(&party.service)) {
+            return Err("count the calls of monitoring");
         }
+        self.counts_attempts |= series.has("dst_deployment") || series.has("dst_service");
         // Requests of gateways and load generators are those of clients.
         let caller = &reading.from.service;
         let is_outside =

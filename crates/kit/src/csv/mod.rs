@@ -83,6 +83,7 @@ impl<'t> Csv<'t> {
     pub fn parse(text: &'t str) -> Result<Self, CsvError> {
         let delimiter = delimiter(text);
         let mut records = Records::new(text, delimiter).collect::<Result<Vec<_>, _>>()?;
+        records.retain(|record| !record.is_rule());
         let place = header(&records)?;
         let mut rows = records.split_off(place + 1);
         let mut header = records.swap_remove(place);

@@ -32,6 +32,12 @@ impl Record<'_> {
         self.cell(0).starts_with('#') && !(is_cell && self.filled() > 1)
     }
 
+    /// Whether it is a line of dashes below a header, as in Markdown.
+    pub(super) fn is_rule(&self) -> bool {
+        let is_dashes = |cell: &str| cell.contains("--") && cell.chars().all(|character| "-+:| ".contains(character));
+        self.filled() > 0 && self.cells.iter().all(|cell| cell.is_empty() || is_dashes(cell))
+    }
+
     /// How many cells are not empty.
     pub(super) fn filled(&self) -> usize {
         self.cells.iter().filter(|cell| !cell.is_empty()).count()

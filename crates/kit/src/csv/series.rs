@@ -41,6 +41,7 @@ fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     };
     let mut records = Records::new(text, delimiter);
     let mut rows: Vec<_> = std::iter::from_fn(|| records.next_lenient(is_value)).collect();
+    rows.retain(|row| !row.is_rule());
     let header = take_header(&mut rows);
     let first = rows.first().ok_or_else(|| CsvError::new(1, "the file has no line with a time and a rate", CURE))?;
     let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
@@ -81,8 +82,21 @@ fn take_header<'t>(records: &mut Vec<Record<'t>>) -> Option<Record<'t>> {
     let is_row =
         |record: &Record| is_value(record.cell(0)) || is_rate(record.cell(1)) || header.is_some() && values(record) > 0;
     let first = (header.map_or(0, |index| index + 1)..complete).find(|index| is_row(&records[*index]));
-    let mut above = records.drain(..first.unwrap_or(complete));
-    above.nth(header?)
+    let above: Vec<Record> = records.drain(..first.unwrap_or(complete)).collect();
+    Some(joined_header(&above, header?))
+}
+
+/// pandas spreads names over several lines, and people write units below them.
+fn joined_header<'t>(above: &[Record<'t>], index: usize) -> Record<'t> {
+    let mut header = above[index].clone();
+    let is_part = |record: &&Record| record.cells.len() == above[index].cells.len();
+    let earlier = above[..index].last().filter(is_part).filter(|record| record.width() > 1);
+    for (column, name) in header.cells.iter_mut().enumerate() {
+        let first = if name.is_empty() { earlier.map_or("", |record| record.cell(column)) } else { &**name };
+        let below = above[index + 1..].iter().filter(is_part).map(|record| record.cell(column));
+        *name = [first].into_iter().chain(below).collect::<Vec<_>>().join(" ").trim().to_owned().into();
+    }
+    header
 }
 
 fn is_rate(cell: &str) -> bool {
@@ -206,14 +220,6 @@ impl Csv<'_> {
     /// The time of each row.
     fn timeline(&self, column: usize) -> Result<Vec<Span>, CsvError> {
         let name = self.header.cell(column).to_lowercase();
-        if name.contains("mm:ss") && !name.contains("h:mm") {
-            return Err(self.error(
-                0,
-                column,
-                "would be read as hours and minutes",
-                "write the hours too, as in 00:01:30",
-            ));
-        }
         let is_clock = |cell: &str| times::may_be_clock(cell, &name);
         if self.cells(column).all(|cell| numbers::is_number(cell)) && self.cells(column).any(is_clock) {
             let row = self.cells(column).position(is_clock).unwrap_or(0);
@@ -245,7 +251,8 @@ impl Csv<'_> {
         let has_no_unit = units::length_in_name(self.header.cell(column)).is_none() && self.has_numbers(column);
         // Rows that are many whole days apart are more likely seconds.
         let has_steps_of_days =
-            times.windows(2).all(|pair| pair[0].as_nanos().abs_diff(pair[1].as_nanos()) <= SECOND as u64);
+            times.windows(2).all(|pair| pair[0].as_nanos().abs_diff(pair[1].as_nanos()) <= SECOND as u64)
+                || times.iter().any(|time| time.as_nanos() % SECOND as u64 > 0);
         if has_no_unit && has_steps_of_days && times.iter().all(|time| serial_dates.contains(time)) {
             return Err(self.error(0, column, "can mean seconds or a spreadsheet's date", times::CURE));
         }

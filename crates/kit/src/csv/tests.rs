@@ -72,6 +72,10 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "minute (UTC),rps\n0,250\n1,1200",
         "@timestamp per 2 seconds,Count\n10:00:00,500\n10:01:00,2400",
         "23:59,250\n00:00,1200",
+        ",rps\n,mean\nminute,\n0,250\n1,1200",
+        "minute,rps\n,mean\n0,250\n1,1200",
+        "time,load\n(min),\n0,250\n1,1200",
+        "| rps | minute |\n|---|--:|\n| 250 | 0 |\n| 1200 | 1 |",
         "time (msec)|rps\n0|250\n60000|1200\n(2 rows)",
         "09:00-09:01,250\n09:01-09:02,1200",
         "time,rate(rpm_downloads_total[5m])\n0,250\n60,1200",
@@ -111,6 +115,7 @@ fn rates_over_time_are_not_guessed() {
         ("time,reqpermin\n0,5", 1, "or a longer time"),
         ("time (ticks),rps\n0,5", 1, "or another unit"),
         ("Requests per minute\ntime,checkout\n0,5", 1, "or have the unit of this line"),
+        ("0:00,1\n45:00,2\n1:00:00,3", 2, "or minutes and seconds"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {

@@ -64,6 +64,7 @@ impl Csv<'_> {
                 time => times[row] = Some(time),
             }
         }
+        self.refuse_minutes_as_hours(column, &stamps)?;
         let instants = self.instants(column, &stamps)?;
         let earliest = instants.iter().min().unwrap_or(&0);
         // POSIX lets two digits stand for 1969 to 2068, which tears dates of birth apart.
@@ -84,6 +85,23 @@ impl Csv<'_> {
             times[*row] = Some(instant - earliest);
         }
         Ok(times)
+    }
+
+    /// A stopwatch leaves out the hours of `55:45`, and writes those of `1:14:05`.
+    fn refuse_minutes_as_hours(&self, column: usize, stamps: &[(usize, Timestamp)]) -> Result<(), CsvError> {
+        let longest = |colons: usize| {
+            let own = stamps.iter().filter(|(row, _)| self.rows[*row].cell(column).matches(':').count() == colons);
+            own.filter(|(_, stamp)| stamp.date.is_none()).filter_map(|(row, stamp)| Some((stamp.clock?, *row))).max()
+        };
+        let Some((short, row)) = longest(1) else { return Ok(()) };
+        let name = self.header.cell(column).to_lowercase();
+        if name.contains("mm:ss") && !name.contains("h:mm")
+            || longest(2).is_some_and(|(full, _)| short > full + 2 * HOUR)
+        {
+            let cause = "can mean hours and minutes, or minutes and seconds";
+            return Err(self.error(row, column, cause, "write all three, as in 00:01:30"));
+        }
+        Ok(())
     }
 
     /// The timestamps of these rows on one clock.

@@ -124,7 +124,10 @@ pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: 
     for (place, deadline) in asked {
         if is_for_clients {
             let policy = Policy { timeout: Some(deadline.after), ..Policy::default() };
-            inventory.entries.push(Entry::to(inventory.components[*place].name.clone(), policy));
+            // An API and its RPC server often have one name.
+            let alias = format!("asked#{place}");
+            inventory.components[*place].aliases.push(alias.clone());
+            inventory.entries.push(Entry::to(alias, policy));
         } else {
             deadline.root.ignore_at("~Timeout", "it bounds each call of the service, and not their sum");
         }
@@ -135,6 +138,11 @@ fn shorten(policy: &mut Policy, deadline: Span) {
     let default = if policy.profile == Some("go-zero") { RPC_TIMEOUT } else { NO_TIMEOUT };
     if deadline < policy.timeout.unwrap_or(default) {
         policy.timeout = Some(deadline);
+        // The server ends such a request with the status 503, so its caller sees no timeout.
+        if let Some(kinds) = policy.retry_on {
+            policy.retry_on = kinds.with_timeouts_as_answers();
+            policy.retries = policy.retry_on.map_or(Some(0), |_| policy.retries);
+        }
     }
 }
 

@@ -104,7 +104,9 @@ fn weight(route: &Setting) -> Option<(String, u64)> {
 }
 
 fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
-    let timeout = route.at("metadata.response-timeout").timeout();
+    // Here the gateway takes only a number of milliseconds, and drops `2s` in silence.
+    let own = route.at("metadata.response-timeout");
+    let timeout = own.parsed(|text| text.parse::<i64>().ok()).and_then(|_| own.timeout());
     let timeout = timeout.or(gateway.at("httpclient.response-timeout").timeout());
     let mut policy = Policy { timeout: timeout.or(Some(NO_TIMEOUT)), ..Policy::default() };
     // The gateway numbers each list on its own, and sorts all filters by these numbers.
@@ -114,7 +116,12 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
     // The last filter is the innermost.
     for filter in filters.into_iter().rev().filter_map(|(_, filter)| Step::of(filter)) {
         match &*filter.name {
-            "Retry" if policy.retries.is_none() => policy = retry(&filter, is_servlet(root)).or(policy),
+            "Retry" if policy.retries.is_none() => {
+                policy = {
+                    let is_limited = policy.timeout < timeout.or(Some(NO_TIMEOUT));
+                    retry(&filter, is_servlet(root), is_limited).or(policy)
+                }
+            }
             "CircuitBreaker" => add_breaker(root, route, &filter, &mut policy),
             "Retry" => filter.setting.ignore("only the innermost `Retry` of a route is simulated"),
             "RequestRateLimiter" => {
@@ -143,7 +150,9 @@ fn add_breaker(root: &Setting, route: &Setting, filter: &Step, policy: &mut Poli
 }
 
 /// The defaults and the order of arguments are those of `RetryGatewayFilterFactory`.
-fn retry(filter: &Step, is_servlet: bool) -> Policy {
+///
+/// `is_limited` says that a time limiter ends an attempt, and not the gateway's own timeout.
+fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
     let args = filter.setting.at("args");
     let methods = filter.words(2, "methods");
     if !methods.is_empty() && !methods.iter().any(|method| method.eq_ignore_ascii_case("GET")) {
@@ -153,6 +162,12 @@ fn retry(filter: &Step, is_servlet: bool) -> Policy {
     let exceptions = args.at("exceptions");
     let mut kinds =
         if exceptions.is_set() { resilience::failures(&exceptions) } else { vec!["refused", "reset", "timeout"] };
+    // The two throw different exceptions, and only the gateway's is among the defaults.
+    let thrown = if is_limited { "java.util.concurrent.TimeoutException" } else { "support.TimeoutException" };
+    let is_named = exceptions.words().iter().any(|class| class.ends_with(thrown) || class.starts_with("java.lang."));
+    if !is_servlet && !is_named && (is_limited || exceptions.is_set()) {
+        kinds.retain(|kind| *kind != "timeout");
+    }
     // Statuses add to the series, and do not replace it.
     let series = if args.at("series").is_set() { args.at("series").words() } else { vec!["SERVER_ERROR".to_owned()] };
     for status in series.iter().chain(&filter.words(1, "statuses")) {

@@ -63,7 +63,8 @@ pub(super) fn declare<'f>(
         let container = application.runner.map(|runner| &inventory.components[runner]);
         let environment = container.map(|container| Environment::of(container.environment())).unwrap_or_default();
         let tree = application.settings(&environment, container.is_some_and(|it| it.operation.pod.is_some()));
-        let mut program = program(&application.name, &Setting::root(&tree, &environment));
+        let mut program =
+            program(&application.name, &Setting::root(&tree, &environment), container.is_some_and(|it| it.listens));
         program.aliases.retain(|_| !application.is_twin);
         let place = inventory.join(program, application.runner);
         inventory.components[place].keep_variables(&common, |variable| application.mentions(variable));
@@ -103,14 +104,14 @@ pub(super) fn declare<'f>(
 }
 
 /// An application as others see it.
-fn program(name: &str, root: &Setting) -> Component {
+fn program(name: &str, root: &Setting, has_port: bool) -> Component {
     let port = root.at("server.port").parsed(|port| port.parse().ok());
     // Only its files count, since clients have variables such as `EUREKA_SERVER_ADDRESS`.
     let sections = ["spring.cloud.config.server", "eureka.server", "spring.boot.admin.ui"];
     let is_registry = sections.iter().any(|path| root.at(path).is_in_own_file()) || port == Some(8761);
     let has_server =
         root.at("spring.main.web-application-type").text().is_none_or(|kind| kind.to_lowercase() != "none");
-    let is_consumer = !has_server || port.is_none_or(|port| port == 0) && stores::only_consumes(root);
+    let is_consumer = !has_server || !has_port && port.is_none_or(|port| port == 0) && stores::only_consumes(root);
     for key in ["spring.config.location", "spring.config.name"] {
         root.at(key).ignore("the files of its module apply here, whichever it names");
     }

@@ -94,6 +94,28 @@ impl<'s> Instance<'s> {
         }
     }
 
+    /// Feign wraps each failure in an exception of its own, so a list of other classes retries nothing.
+    pub(super) fn follow_feign(&self, policy: &mut Policy) {
+        let exceptions = self.at("retry-exceptions");
+        if self.module != Module::Retry || exceptions.words().is_empty() {
+            return;
+        }
+        let is_thrown = |class: &String| class.starts_with("feign.") || class.starts_with("java.lang.");
+        let kinds: Vec<&str> = exceptions
+            .words()
+            .iter()
+            .filter(|it| is_thrown(it))
+            .flat_map(|it| of_class(it))
+            .flatten()
+            .copied()
+            .collect();
+        policy.retry_on = Failures::named(&kinds);
+        if kinds.is_empty() {
+            exceptions.ignore("Feign throws none of these, so nothing is retried");
+            policy.retries = Some(0);
+        }
+    }
+
     fn percent(&self, key: &str) -> Option<u64> {
         self.at(key)
             .parsed(|text| text.parse::<f64>().ok().filter(|it| *it > 0.0))
@@ -164,24 +186,28 @@ impl<'s> Instance<'s> {
 
 /// The kinds of failures that a list of exceptions stands for.
 pub(super) fn failures(exceptions: &Setting) -> Vec<&'static str> {
-    // The `$` of an inner class is no placeholder.
-    let kinds = |class: &String| -> &'static [&'static str] {
-        match class.rsplit(['.', '$']).next().unwrap_or_default().trim_end_matches("Exception") {
-            "" | "Throwable" | "Runtime" | "Feign" | "RestClient" => {
-                &["refused", "reset", "timeout", "overloaded", "error"]
-            }
-            "IO" | "ResourceAccess" | "Retryable" | "WebClientRequest" => &["refused", "reset", "timeout"],
-            "Socket" => &["refused", "reset"],
-            "Connect" => &["refused"],
-            "Timeout" | "SocketTimeout" => &["timeout"],
-            "HttpServerError" | "FeignServer" | "WebClientResponse" => &["overloaded", "error"],
-            "ServiceUnavailable" | "TooManyRequests" => &["overloaded"],
-            "InternalServerError" => &["error"],
-            _ => {
-                exceptions.ignore("it names an exception whose cause only the code knows");
-                &[]
-            }
-        }
+    let kinds = |class: &String| {
+        of_class(class).unwrap_or_else(|| {
+            exceptions.ignore("it names an exception whose cause only the code knows");
+            &[]
+        })
     };
     exceptions.words().iter().flat_map(kinds).copied().collect()
+}
+
+fn of_class(class: &str) -> Option<&'static [&'static str]> {
+    // The `$` of an inner class is no placeholder.
+    Some(match class.rsplit(['.', '$']).next().unwrap_or_default().trim_end_matches("Exception") {
+        "" | "Throwable" | "Runtime" | "Feign" | "RestClient" => {
+            &["refused", "reset", "timeout", "overloaded", "error"]
+        }
+        "IO" | "ResourceAccess" | "Retryable" | "WebClientRequest" => &["refused", "reset", "timeout"],
+        "Socket" => &["refused", "reset"],
+        "Connect" => &["refused"],
+        "Timeout" | "SocketTimeout" => &["timeout"],
+        "HttpServerError" | "FeignServer" | "WebClientResponse" => &["overloaded", "error"],
+        "ServiceUnavailable" | "TooManyRequests" => &["overloaded"],
+        "InternalServerError" => &["error"],
+        _ => return None,
+    })
 }

@@ -1,7 +1,7 @@
 //! Programs that take their work from a queue.
 
 use super::System;
-use super::hints::ADDRESS;
+use super::hints::{ADDRESS, BACKEND};
 use crate::declared::products::Role;
 use crate::graph::{Call, Graph, Way};
 use crate::numbers::list;
@@ -40,7 +40,7 @@ impl System<'_> {
             for reader in readers {
                 graph.services[reader].work.stages.retain(|stage| stage.iter().all(|call| call.to.service != store));
                 // The writers send the messages, so that a reader which also uses the store makes none for itself.
-                let queued = Call { way: Way::Queued, ..Call::to(reader, ADDRESS) };
+                let queued = Call { way: Way::Queued, ..Call::to(reader, BACKEND) };
                 let senders = if is_broker { std::slice::from_ref(&store) } else { &writers[..] };
                 senders.iter().for_each(|sender| graph.services[*sender].work.stages.push(vec![queued]));
                 if !is_broker {

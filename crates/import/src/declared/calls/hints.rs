@@ -13,7 +13,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 pub(super) const NAME: u64 = 1;
 pub(super) const START_ORDER: u64 = 2;
 pub(super) const ADDRESS: u64 = 3;
-const BACKEND: u64 = 10;
+pub(super) const BACKEND: u64 = 10;
 
 /// A host that a component names.
 struct Hint<'i> {

@@ -16,6 +16,9 @@ use std::rc::Rc;
 /// The gateway that stands for all sidecars.
 pub(super) const MESH: &str = "mesh";
 
+const MIRRORED: &str =
+    "it is not simulated; if a recording has the mirrored requests, they are calls here: remove them";
+
 /// Adds routes and entries, and returns the subsets to which they lead.
 pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<Subset> {
     for map in manifests.all("ConfigMap").filter(|map| map.name.starts_with(ISTIO)) {
@@ -125,6 +128,9 @@ fn destinations(object: &Object, rule: &Node) -> Vec<(String, u64)> {
 }
 
 fn policy(rule: &Node) -> Policy {
+    for key in ["mirror", "mirrors"] {
+        rule.ignore_at(key, MIRRORED);
+    }
     let total_timeout = rule.length_at("timeout").filter(|timeout| !timeout.is_zero());
     let policy = Policy { profile: Some(ISTIO), total_timeout, ..Policy::default() };
     let Some(retries) = rule.at("retries") else { return policy };

@@ -89,6 +89,15 @@ fn a_column_that_numbers_the_rows_is_no_feature() {
 }
 
 #[test]
+fn a_missing_label_is_no_class() {
+    let of = |gap| {
+        let text = plants(',', '.').replacen("herb", gap, 2);
+        remarks(&format!("[workload]\nlabel = 'kind'\nclient = 'garden'\ndata = '''{text}'''"))
+    };
+    assert_eq!(of("NA"), of(""));
+}
+
+#[test]
 fn ranges_are_categories_like_any_words() {
     let of = |[first, second, third]: [&str; 3]| {
         let text = plants(',', '.').replace("clay", first).replace("sand", second).replace("loam", third);

@@ -81,7 +81,9 @@ impl<'n> Reader<'n> {
         let path = block.text_at("args").unwrap_or_default().trim_start_matches(['=', ' ']);
         let is_internal = path.starts_with('@') || block.get("internal").is_some();
         let is_target = |key| self.targets.contains(&(key, path));
-        let is_aside = !is_target("try_files") && ["error_page", "mirror", "auth_request"].into_iter().any(is_target);
+        let may_be_rewritten = self.targets.contains(&("rewrite", "last"));
+        let is_aside = !is_target("try_files")
+            && (!may_be_rewritten || ["error_page", "mirror", "auth_request"].into_iter().any(is_target));
         // The `return` of a server comes before any of its locations.
         let server = self.scopes.get(1).filter(|_| self.scopes[0].contains_key("server"));
         let returns = block.text_at("return").is_some() || server.is_some_and(|server| server.contains_key("return"));

@@ -19,6 +19,9 @@ const MAX_WEIGHTS: usize = 250_000;
 /// Squares of larger numbers, summed over all rows, could overflow.
 const LARGEST: f64 = 1e100;
 
+/// How programs write a missing label. Among words, `none` and `-` may well be classes.
+const NO_LABEL: [&str; 7] = ["na", "n/a", "#n/a", "<na>", "nan", "null", "\\n"];
+
 /// Rows of features, each with its class.
 pub(in crate::federated) struct Data {
     /// Row after row. Each ends with a 1, whose weight is the bias.
@@ -79,7 +82,7 @@ impl Data {
         let label = csv.column(&load.label).map_err(|error| explain(error, "label"))?;
         let client = load.client.as_ref().map(|name| csv.column(name).map_err(|error| explain(error, "client")));
         let client = client.transpose()?;
-        let (classes, labels) = categories(csv, label);
+        let (classes, labels) = categories(csv, label, &NO_LABEL);
         if !(2..=MOST_CLASSES).contains(&classes.len()) {
             let cause = format!("the column `{}` has {} different values", load.label, classes.len());
             return refuse(cause, "set `label` to a column with 2 to 100 classes");
@@ -162,8 +165,9 @@ fn explain(error: CsvError, setting: &str) -> CsvError {
 }
 
 /// The different values of a column in order, and the place of each cell among them. Case and spacing are ignored, and `1.0` is `1`.
-fn categories(csv: &Csv, column: usize) -> (Vec<String>, Vec<Option<usize>>) {
-    let cells: Vec<_> = csv.texts(column).collect();
+fn categories(csv: &Csv, column: usize, gaps: &[&str]) -> (Vec<String>, Vec<Option<usize>>) {
+    let is_given = |cell: &&str| !gaps.iter().any(|gap| cell.eq_ignore_ascii_case(gap));
+    let cells: Vec<_> = csv.texts(column).map(|cell| cell.filter(is_given)).collect();
     let words = |cell: &str| cell.to_lowercase().split_whitespace().collect::<Vec<_>>().join(" ");
     let key = |(row, cell): (usize, &Option<&str>), numbers: &Option<Vec<Option<f64>>>| match numbers {
         Some(numbers) => numbers[row].map(|number| (Real::new(number), String::new())),
@@ -184,7 +188,7 @@ fn categories(csv: &Csv, column: usize) -> (Vec<String>, Vec<Option<usize>>) {
 
 /// A class or a client with a single row is often a misspelling of another one.
 fn single_row(csv: &Csv, column: usize) -> Option<String> {
-    let (names, places) = categories(csv, column);
+    let (names, places) = categories(csv, column, &[]);
     let mut rows = vec![0; names.len()];
     for place in places.iter().flatten() {
         rows[*place] += 1;
@@ -202,7 +206,7 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
     };
     let has_ranges = csv.texts(column).flatten().any(is_range);
     if has_ranges || !csv.has_numbers(column) {
-        let (words, places) = categories(csv, column);
+        let (words, places) = categories(csv, column, &[]);
         // As words, `12 kg` and `13 kg` would have nothing in common.
         let is_amount =
             |word: &String| word.trim_start_matches(['-', '$', '€', '£', '¥']).starts_with(char::is_numeric);
@@ -242,7 +246,7 @@ fn is_range(cell: &str) -> bool {
 }
 
 fn owners(csv: &Csv, column: usize, kept: &[usize]) -> Result<Vec<usize>, CsvError> {
-    let (names, places) = categories(csv, column);
+    let (names, places) = categories(csv, column, &[]);
     let lines: Vec<usize> = csv.lines().collect();
     let owner =
         |row: &usize| places[*row].ok_or_else(|| CsvError::new(lines[*row], "this row has no client", "name one"));
