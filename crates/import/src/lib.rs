@@ -180,10 +180,11 @@ impl Importer {
         }
         self.manifests.declare(&mut inventory);
         self.configured.declare(&mut inventory, ledger)?;
+        const METRICS: &str = "the metrics";
         // The sources of calls, the one that tells most first.
         let sources = [
             ("the traces", self.traces.map(traces::graph)),
-            ("the metrics", self.metrics.map(|metrics| metrics.graph(&inventory.are_apart()))),
+            (METRICS, self.metrics.map(|metrics| metrics.graph(&inventory.are_apart()))),
             ("the graph of dependencies", self.dependencies.map(|links| links.graph())),
             ("the topology of isotope", self.isotope.map(Ok)),
         ];
@@ -200,6 +201,9 @@ impl Importer {
             take_rate(&mut graph, other);
         }
         inventory.complete(&mut graph);
+        if best == METRICS {
+            metrics::finish(&mut graph);
+        }
         Ok(graph)
     }
 }

@@ -293,6 +293,8 @@ fn only_the_exceptions_that_a_client_throws_are_retried() {
         &feign,
         &[("java.io.IOException", "retries = 0"), ("feign.RetryableException", r#"["refused", "reset", "timeout"]"#)],
     );
+    let limited = "java.util.concurrent.TimeoutException\nresilience4j.timelimiter.instances.stock.timeout-duration=2s";
+    assert_brings(&feign, &[(limited, r#"retry_on = ["timeout"]"#)]);
     let no_timeout = r#"retry_on = ["refused", "reset", "overloaded", "error"]"#;
     let cases = [
         ("  filters: [Retry=2, CircuitBreaker=c]", no_timeout),

@@ -450,3 +450,22 @@ fn the_attempts_that_linkerd_counts_are_not_retried_again() {
     let table = table_of(&[&shop(&profile), &series]);
     assert_at(&table, "config.services.web.calls", "[{ to = 'stock', share = '50%', retries = 10 }]");
 }
+
+#[test]
+fn an_autoscaler_starts_with_the_pods_that_report_at_the_end() {
+    let pod = |(name, end): (&str, u32)| {
+        let samples: Vec<String> = (0..end).map(|step| format!(r#"[{},"{}"]"#, 15 * step, 9 * step)).collect();
+        let labels = format!(
+            r#""__name__":"istio_requests_total","reporter":"destination","destination_app":"web","pod":"{name}""#
+        );
+        format!(r#"{{"metric":{{{labels}}},"values":[{}]}}"#, samples.join(","))
+    };
+    let pods = [("a", 9), ("b", 9), ("c", 9), ("gone", 5)].map(pod).join(",");
+    let series = format!(r#"{{"data":{{"resultType":"matrix","result":[{pods}]}}}}"#);
+    let fixed = workload("web", "resources: {limits: {cpu: 1}}");
+    let scaled =
+        fixed.clone() + &object("HorizontalPodAutoscaler", "web", "scaleTargetRef: {name: web}, maxReplicas: 9");
+    for (files, instances) in [(vec![&*series], "3"), (vec![&series, &scaled], "3"), (vec![&series, &fixed], "2")] {
+        assert_at(&table_of(&files), "config.services.web.instances", instances);
+    }
+}

@@ -258,3 +258,9 @@ fn traces_get_the_rate_of_the_services_that_they_have() {
     let table = table_of(&[&zipkin(&[span(1, 0, "web.shop", "SERVER", 0, 900)]), &metrics]);
     assert_at(&table, "workload.pace.rate", "'101/s'");
 }
+
+#[test]
+fn more_than_one_call_for_each_request_leaves_no_request_without_one() {
+    let text = "istio_requests_total{destination_app=\"web\"} 100\nistio_requests_total{source_app=\"web\",destination_app=\"db\"} 110\n";
+    assert_at(&table_of(&[text]), "config.services.web.calls", "['db', { to = 'db', share = '10%' }]");
+}

@@ -189,9 +189,25 @@ fn a_route_that_no_request_passes_gets_none() {
     let nginx = "server { location /a { proxy_pass http://a; } location /b { % proxy_pass http://b; } }";
     assert_cases(
         nginx,
-        "internal; => !b = 1\ndeny all; => !b = 1\nrewrite ^ /a permanent; => !b = 1\nallow ::1; deny all; => b = 1",
+        "rewrite ^/b(.*)$ /a last; => !b = 1\nrewrite ^/b/x /a last; => b = 1|leave the location\ninternal; => !b = 1\ndeny all; => !b = 1\nrewrite ^ /a permanent; => !b = 1\nallow ::1; deny all; => b = 1",
     );
     let haproxy = "frontend f¶acl new path_beg %¶use_backend a if { path_beg /api }¶use_backend b if new¶\
                    backend a¶server a a:80¶backend b¶server b b:80";
     assert_cases(haproxy, "/api/v2 => !b = 1|takes all its requests\n/api/v2 /v2 => b = 1");
+}
+
+#[test]
+fn a_server_that_is_down_gets_no_request_whatever_its_name() {
+    let nginx = "upstream u { server web-blue; server web-green down; } server { location / { proxy_pass http://u; } }";
+    let compose = "services: {edge: {image: nginx, ports: [80]}, web-blue: {image: a}, web-green: {image: b}}";
+    assert_has(
+        &[("compose.yml", compose), ("nginx.conf", nginx)],
+        "ask = { edge = 1 }|No request reaches these: web-green",
+    );
+}
+
+#[test]
+fn a_check_of_envoy_keeps_its_interval() {
+    let file = envoy("{match: {prefix: /}, route: {cluster: a}}", "health_checks: [{interval: 2s, timeout: 5s}]");
+    assert_has(&[("file", &file)], "every = 2s, timeout = 2s|ends before the next");
 }

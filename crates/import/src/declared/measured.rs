@@ -128,7 +128,10 @@ impl Inventory {
             service.event_driven |= component.is_event_driven();
             let instances = places.iter().filter_map(|place| self.components[*place].instances);
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);
-            service.instances = instances.filter(|sum| *sum > 0).or(service.instances);
+            // With an autoscaler, the files have only bounds.
+            let scaled = service.instances.zip(component.operation.scale);
+            let scaled = scaled.map(|(seen, scale)| seen.min(scale.max).max(instances.unwrap_or(1)));
+            service.instances = scaled.or(instances).filter(|sum| *sum > 0).or(service.instances);
             if places.len() > 1 {
                 service
                     .notes
@@ -136,7 +139,10 @@ impl Inventory {
             }
         }
         if !undeclared.is_empty() && !self.components.is_empty() {
-            graph.about.push(format!("No file declares these, so their sizes are as seen: {}.", list(&undeclared)));
+            graph.about.push(format!(
+                "No file declares these, so they have the instances that were seen, or one: {}.",
+                list(&undeclared)
+            ));
         }
     }
 
@@ -228,6 +234,7 @@ impl Inventory {
                 // Linkerd's metrics count each attempt, and the scenario would repeat the failed ones once more.
                 if graph.counts_attempts && call.policy.profile == Some("linkerd") && call.policy.retries > Some(0) {
                     call.share = (call.share * ALWAYS.saturating_sub(errors[call.to.service]) / ALWAYS).max(1);
+                    call.optional = false;
                 }
                 // By default a mesh would not repeat the errors that were seen to be repeated.
                 if was_retried && call.policy.profile.is_some() {

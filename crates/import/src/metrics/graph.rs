@@ -89,7 +89,15 @@ impl Metrics {
             let sums = edges.entry([from, to].map(|party| names[party].name.clone())).or_default();
             sums.iter_mut().zip(ends).for_each(|(sum, end)| sum.add(end));
         }
-        (names.into_values().map(|named| (named.name.clone(), named)).collect(), edges)
+        let mut services: OrderedMap<String, (Named, OrderedSet<&String>)> = OrderedMap::new();
+        for (party, named) in names {
+            let (_, pods) = services.entry(named.name.clone()).or_insert((named, OrderedSet::new()));
+            pods.extend(self.pods.get(party).into_iter().flatten());
+        }
+        let named = |(name, (named, pods)): (String, (Named, OrderedSet<_>))| {
+            (name, Named { pods: pods.len() as u64, ..named })
+        };
+        (services.into_iter().map(named).collect(), edges)
     }
 
     /// The graph of all edges.
@@ -142,9 +150,17 @@ impl Metrics {
             let mut notes = doubts(&work, &received[place], &made[place], &all_names);
             notes.extend(retried.contains(known_as).then(|| RETRIED.to_owned()));
             notes.extend(make_up_for_errors(&mut work));
-            let Named { name: known_as, namespace, note } = named[*known_as].clone();
+            let Named { name: known_as, namespace, note, pods } = named[*known_as].clone();
             notes.extend(note);
-            graph.services.push(Service { name, known_as, namespace, work, notes, ..Service::default() });
+            graph.services.push(Service {
+                name,
+                known_as,
+                namespace,
+                instances: (pods > 0).then_some(pods),
+                work,
+                notes,
+                ..Service::default()
+            });
         }
         graph.has_times = graph.services.iter().any(|service| service.work.time.is_some());
         let times = match graph.has_times {
@@ -271,17 +287,12 @@ fn work(requests: &Edge, made: &[(usize, &Edge)]) -> Work {
     Work { time, errors: (errors * ALWAYS as f64 + 0.5) as u64, stages }
 }
 
-/// What was concluded about calls, and what does not fit.
+/// The calls that do not fit into their requests.
 fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str]) -> Vec<String> {
     let mut notes = Vec::new();
     for (to, edge) in made {
         let Some(call) = work.stages.iter().flatten().find(|call| call.to.service == *to) else { continue };
         let name = names[*to];
-        if call.optional {
-            notes.push(format!(
-                "Its call of {name} is guessed to be optional, because that fails more often than its requests."
-            ));
-        }
         let outlasts = requests.quantile(0.99).is_some_and(|slowest| edge.quantile(0.5) > Some(2.0 * slowest));
         if outlasts && call.way != Way::Queued && call.share > ALWAYS / 10 {
             notes.push(format!(
@@ -290,6 +301,38 @@ fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str])
         }
     }
     notes
+}
+
+/// Completes a graph of metrics once the files have had their say about its calls.
+pub(crate) fn finish(graph: &mut Graph) {
+    let names: Vec<String> = graph.services.iter().map(|service| service.name.clone()).collect();
+    for service in &mut graph.services {
+        let optional = service.calls().filter(|call| call.optional).map(|call| &names[call.to.service]);
+        let optional = list(&Vec::from_iter(optional));
+        if !optional.is_empty() {
+            service.notes.push(format!(
+                "Guessed to be optional, as they fail more often than its requests: its calls of {optional}."
+            ));
+        }
+        for stage in std::mem::take(&mut service.work.stages) {
+            let calls = stage.iter().flat_map(spread_evenly);
+            match stage.len() {
+                1 => service.work.stages.extend(calls.map(|call| vec![call])),
+                _ => service.work.stages.push(calls.collect()),
+            }
+        }
+    }
+}
+
+/// Metrics have only the mean number of calls. Of 1.1, each request makes one, and a tenth make a second.
+fn spread_evenly(call: &Call) -> Vec<Call> {
+    if call.times == 1 || call.way != Way::Waited {
+        return vec![*call];
+    }
+    let mean = call.share.saturating_mul(call.times).saturating_add(ALWAYS / 200);
+    let always = Call { share: ALWAYS, times: mean / ALWAYS, ..*call };
+    let rest = Call { share: (mean % ALWAYS).saturating_sub(ALWAYS / 200), times: 1, ..*call };
+    [always, rest].into_iter().filter(|call| call.times > 0 && call.share > ALWAYS / 200).collect()
 }
 
 /// In a run, a request that fails by itself makes no call, so the others must make more. Returns a note if they cannot make them all.

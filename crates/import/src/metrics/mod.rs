@@ -8,6 +8,7 @@ mod parties;
 mod rates;
 mod series;
 
+pub(super) use graph::finish;
 pub(super) use series::is_exposition;
 
 use super::Refusal;
@@ -22,6 +23,8 @@ use std::collections::BTreeMap;
 pub(super) struct Metrics {
     /// By caller and called service. Both ends of a call may report it, so each has an entry of its own.
     edges: OrderedMap<(Party, Party), [Edge; 2]>,
+    /// The pods that report at the end of the range.
+    pods: OrderedMap<Party, OrderedSet<String>>,
     /// Whether any series has rates, and whether any has counts since a start.
     has_rates: bool,
     has_counts: bool,
@@ -158,8 +161,10 @@ impl Metrics {
         let mut labels = series.labels.clone();
         labels.remove("prometheus_replica");
         // So may two jobs.
-        if series.has("instance") {
+        let pod = series.label(&["pod", "kubernetes_pod_name", "instance"]);
+        if let Some(pod) = pod {
             labels.remove("job");
+            labels.insert("instance".to_owned(), pod.to_owned());
         }
         if is_rate && !self.seen.insert((series.name.clone(), labels)) {
             return Err("repeat an earlier one");
@@ -168,6 +173,13 @@ impl Metrics {
             return Err("count the calls of monitoring");
         }
         self.counts_attempts |= series.has("dst_deployment") || series.has("dst_service");
+        // The series of the connector and of Istio's waypoints are scraped from other pods.
+        let is_of_end =
+            matches!(series.label(&["reporter"]), Some("source" | "destination")) || series.has("direction");
+        if let Some(pod) = pod.filter(|_| is_of_end && !series.has_ended) {
+            let reporter = if reading.end == CALLER { &reading.from } else { &reading.to };
+            self.pods.entry(reporter.clone()).or_default().insert(pod.to_owned());
+        }
         // Requests of gateways and load generators are those of clients.
         let caller = &reading.from.service;
         let is_outside =

@@ -25,6 +25,8 @@ pub(super) struct Named {
     pub(super) name: String,
     pub(super) namespace: String,
     pub(super) note: Option<String>,
+    /// How many pods report it, if that is known.
+    pub(super) pods: u64,
 }
 
 /// Tells whether the manifests have these workloads as different services, as when a route gives each its own share.
@@ -68,7 +70,7 @@ pub(super) fn name<'p>(calls: &OrderedMap<&'p Party, f64>, are_apart: AreApart) 
                     workload => workload,
                 };
                 let name = if namespaces.len() > 1 { format!("{name}.{namespace}") } else { name.to_owned() };
-                names.insert(*party, Named { name, namespace: (*namespace).to_owned(), note: note.clone() });
+                names.insert(*party, Named { name, namespace: (*namespace).to_owned(), note: note.clone(), pods: 0 });
             }
         }
     }

@@ -32,6 +32,10 @@ impl Window {
         (begin < end).then_some(Self { begin, end })
     }
 
+    pub(super) fn outlasts(self, samples: &[Sample]) -> bool {
+        samples.last().is_none_or(|last| last.time < self.end)
+    }
+
     /// What `rate` of Prometheus gives. A pod that lived for half of the window counts half.
     pub(super) fn rate(self, samples: &[Sample]) -> Option<f64> {
         let [first, .., last] = samples else { return None };

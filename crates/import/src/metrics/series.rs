@@ -13,6 +13,8 @@ pub(super) struct Series {
     pub(super) name: String,
     pub(super) labels: BTreeMap<String, String>,
     pub(super) value: Value,
+    /// Whether it ends before the others do, as that of a pod which was replaced.
+    pub(super) has_ended: bool,
 }
 
 /// What the samples of a series amount to.
@@ -84,7 +86,7 @@ fn exposed(line: &str) -> Option<Series> {
         rest = &rest[1..];
     }
     let value = rest.split_whitespace().next()?.parse().ok()?;
-    Some(Series { name: line[..end].to_owned(), labels, value: Value::Count(value) })
+    Some(Series { name: line[..end].to_owned(), labels, value: Value::Count(value), has_ended: false })
 }
 
 /// How long a text is up to its closing quote.
@@ -154,7 +156,8 @@ fn queried(answer: Vec<Queried<'_>>, take: &mut dyn FnMut(Series)) -> Result<(),
         } else {
             samples.first().map(|sample| Value::Count(sample.value))
         };
-        take(Series { name, labels: series.metric, value: value.unwrap_or(Value::TooFewSamples) });
+        let has_ended = inner.is_some_and(|inner| inner.outlasts(samples));
+        take(Series { name, labels: series.metric, value: value.unwrap_or(Value::TooFewSamples), has_ended });
     }
     Ok(())
 }

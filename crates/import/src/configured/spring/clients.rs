@@ -123,10 +123,11 @@ pub(super) fn add(caller: &mut Component, root: &Setting, peers: &Peers) {
             }
         }
     }
-    for ((index, _), instance) in guards {
+    for (&(index, _), instance) in &guards {
         instance.apply(&mut caller.backends[index].policy);
         if clients.contains_key(&index) || index >= stores && default.is_set() {
-            instance.follow_feign(&mut caller.backends[index].policy);
+            instance
+                .follow_feign(&mut caller.backends[index].policy, guards.contains_key(&(index, Module::TimeLimiter)));
         }
     }
 }

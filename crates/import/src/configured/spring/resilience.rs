@@ -94,13 +94,17 @@ impl<'s> Instance<'s> {
         }
     }
 
-    /// Feign wraps each failure in an exception of its own, so a list of other classes retries nothing.
-    pub(super) fn follow_feign(&self, policy: &mut Policy) {
+    /// Feign wraps each failure in an exception of its own, so other classes are not retried, unless a time limiter throws them.
+    pub(super) fn follow_feign(&self, policy: &mut Policy, has_limiter: bool) {
         let exceptions = self.at("retry-exceptions");
         if self.module != Module::Retry || exceptions.words().is_empty() {
             return;
         }
-        let is_thrown = |class: &String| class.starts_with("feign.") || class.starts_with("java.lang.");
+        let is_thrown = |class: &String| {
+            class.starts_with("feign.")
+                || class.starts_with("java.lang.")
+                || has_limiter && class.ends_with("concurrent.TimeoutException")
+        };
         let kinds: Vec<&str> = exceptions
             .words()
             .iter()

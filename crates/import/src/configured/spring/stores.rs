@@ -87,7 +87,7 @@ fn address<'u>(setting: &Setting, url: &'u str, options_read: usize) -> Address<
 fn database(source: &Setting) -> Option<Backend> {
     let setting = source.any(&["url", "jdbc-url", "hikari.jdbc-url"]);
     let url = setting.is_set().then(|| setting.text())??;
-    let product = match url.split(':').nth(1).unwrap_or_default() {
+    let product = match url.split(':').skip(1).find(|word| *word != "pool").unwrap_or_default() {
         // These run within the application.
         "h2" | "hsqldb" | "derby" | "sqlite" => return None,
         "postgresql" | "postgres" => "postgres",

@@ -33,7 +33,10 @@ impl System<'_> {
         let is_routed_to = |place: usize| self.routing.called(place).is_some() && !self.components[place].is_standby;
         // Without a caller and a port, a program is a background job. If most are like that, the files just do not tell.
         let is_program = |place: &usize| self.roles[*place] == Role::Program;
-        let is_silent = |root: &usize| is_program(root) && !self.components[*root].listens && !self.is_front(*root);
+        // Beside a proxy whose routes are known, a name such as `web-green` does not make an entrance.
+        let has_routes = roots.iter().any(|root| self.components[*root].is_proxy);
+        let seems_front = |place: usize| self.is_front(place) && !has_routes;
+        let is_silent = |root: &usize| is_program(root) && !self.components[*root].listens && !seems_front(*root);
         let programs = self.places().filter(is_program).count();
         let has_ports = self.components.iter().any(|component| component.listens);
         let tells = has_ports && 2 * roots.iter().copied().filter(is_silent).count() <= programs;
@@ -64,7 +67,8 @@ impl System<'_> {
         // Where calls lead back to what clients ask, those are the ones to leave out.
         graph.calls_mut().filter(|call| asked.binary_search(&call.to.service).is_ok()).for_each(|call| call.weight = 0);
         self.routing.ask(graph, &asked, entries);
-        let is_expected = |place: usize| entered.contains(&place) || self.is_outermost(place);
+        let is_expected =
+            |place: usize| entered.contains(&place) || self.roles[place] == Role::Proxy || seems_front(place);
         let unexpected: Vec<&str> =
             asked.iter().filter(|place| !is_expected(**place)).map(|place| self.name(*place)).collect();
         if asked.len() > 1 && !unexpected.is_empty() {

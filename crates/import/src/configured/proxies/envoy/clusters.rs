@@ -163,10 +163,15 @@ fn ejection(cluster: &Node) -> Option<Ejection> {
 }
 
 fn probe(check: &Node) -> Option<Probe> {
+    let every = check.length_at("interval")?;
+    let timeout = check.length_at("timeout")?;
+    if timeout > every {
+        check.ignore_at("timeout", "a simulated check ends before the next one begins");
+    }
     Some(Probe {
         profile: None,
-        every: check.length_at("interval")?,
-        timeout: check.length_at("timeout")?,
+        every,
+        timeout: timeout.min(every),
         failures: check.number_at("~unhealthy_threshold").unwrap_or(1),
         successes: check.number_at("~healthy_threshold").unwrap_or(1),
         restarts: false,

@@ -13,6 +13,9 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 /// The modules that pass requests on. Each has its own settings, as in `grpc_read_timeout`.
 const MODULES: [&str; 6] = ["proxy", "grpc", "fastcgi", "uwsgi", "scgi", "memcached"];
 
+/// The flags with which a `rewrite` takes a request out of its location.
+const LEAVING: [&str; 3] = [" last", " permanent", " redirect"];
+
 #[derive(Default)]
 struct Reader<'n> {
     upstreams: OrderedMap<&'n str, Upstream>,
@@ -88,11 +91,20 @@ impl<'n> Reader<'n> {
         let server = self.scopes.get(1).filter(|_| self.scopes[0].contains_key("server"));
         let returns = block.text_at("return").is_some() || server.is_some_and(|server| server.contains_key("return"));
         let is_denied = all(block, "deny").any(|who| who.peek() == Some("all")) && block.get("allow").is_none();
-        let redirects_all = |rule: &str| {
-            let has_flag = rule.ends_with(" permanent") || rule.ends_with(" redirect");
-            has_flag && matches!(rule.split(' ').next(), Some("^" | "^(.*)$" | "^/(.*)$" | "^/(.*)" | "(.*)"))
-        };
-        let is_redirected = all(block, "rewrite").filter_map(Node::peek).any(redirects_all);
+        let mut is_redirected = false;
+        let leaves = |rule: &&Node| rule.peek().is_some_and(|rule| LEAVING.iter().any(|flag| rule.ends_with(flag)));
+        for rule in all(block, "rewrite")
+            .filter(leaves)
+            .filter(|_| block.entries().iter().any(|(key, _)| key.ends_with("_pass")))
+        {
+            let pattern = rule.peek().and_then(|rule| rule.split(' ').next()).unwrap_or_default();
+            let start = pattern.trim_start_matches('^').trim_end_matches('$').trim_end_matches("(.*)");
+            if path.starts_with(start) && !pattern.ends_with("/$") {
+                is_redirected = true;
+            } else {
+                rule.ignore("the requests that it matches leave the location, and here they do not");
+            }
+        }
         !(returns || is_denied || is_redirected || is_internal && is_aside)
     }
 
