@@ -111,12 +111,16 @@ fn clock(text: &str) -> Option<i128> {
 
 fn date(text: &str, order: Order) -> Option<i128> {
     let find = |names: &str, word: &str| names.split(' ').position(|name| word.len() > 2 && name.starts_with(word));
+    // Python and pandas write a length of time as `2 days 12:30:15`.
+    if let Some((days, "" | "s")) = text.trim_end_matches([' ', ',']).split_once("day")
+        && let Ok(days) = days.trim().parse::<u32>()
+    {
+        return Some(i128::from(days) * DAY);
+    }
     let mut numbers = Vec::new();
     let mut month = None;
     for token in tokens(text) {
         match token {
-            // Python and pandas write a length of time as `2 days 12:30:15`.
-            "day" | "days" if numbers.len() == 1 && !text.starts_with('-') => return Some(numbers[0] * DAY),
             "t" | "at" | "st" | "nd" | "rd" | "th" | "年" | "月" | "日" => {}
             // Three digits are a group of thousands.
             _ if token.starts_with(char::is_numeric) && token.len() != 3 => {

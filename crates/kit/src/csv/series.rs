@@ -18,6 +18,7 @@ pub fn rates_over_time(text: &str) -> Result<(Vec<(Span, Rate)>, String), CsvErr
     let (time, rate) = csv.time_and_rate()?;
     csv.refuse_units_apart([time, rate])?;
     csv.refuse_unit_above(text, rate)?;
+    csv.refuse_several_series()?;
     let rows = csv.timeline(time)?.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     points.sort_unstable();
@@ -136,7 +137,9 @@ impl Csv<'_> {
         let any = |column: usize, test: fn(&str) -> bool| self.values(column).take(SAMPLE).any(test);
         let mut columns: Vec<usize> = (0..self.names().len()).filter(|column| any(*column, |_| true)).collect();
         if columns.len() > 2 {
-            let is_numeric = |cell: &str| cell.starts_with(char::is_numeric) || is_value(cell);
+            let is_numeric = |cell: &str| {
+                cell.trim_start_matches(['~', '≈', '<', '>']).starts_with(char::is_numeric) || is_value(cell)
+            };
             columns.retain(|column| any(*column, is_numeric) || *column == 0 && units::is_name_of_time(name(0)));
         }
         // From the strongest evidence to the weakest.
@@ -175,10 +178,12 @@ impl Csv<'_> {
             self.times(column).is_ok_and(|times| times.is_sorted_by(|a, b| a < b) || times.is_sorted_by(|a, b| a > b))
         };
         let is_named_rate = |column| units::period(self.header.cell(column)).is_some();
+        // A load may only rise, as times do.
+        let begins_at_zero = |column| self.values(column).next() == Some("0");
         let looks_swapped = self.header.filled() > 0
             && self.has_numbers(first)
             && !is_named_rate(second)
-            && !is_ordered(first)
+            && (!is_ordered(first) || begins_at_zero(second) && !begins_at_zero(first))
             && is_ordered(second);
         match (is_named_rate(first), looks_swapped) {
             (false, false) => Ok(first),
@@ -203,6 +208,18 @@ impl Csv<'_> {
             }
             None => Ok(()),
         }
+    }
+
+    /// The rows of two hosts would make one curve that jumps between them.
+    fn refuse_several_series(&self) -> Result<(), CsvError> {
+        let labels = ["host", "instance", "pod", "server", "service", "series", "metric", "path", "region"];
+        for column in labels.into_iter().filter_map(|name| self.column(name).ok()) {
+            let first = self.values(column).next().unwrap_or_default();
+            if let Some(row) = self.texts(column).position(|cell| cell.is_some_and(|it| it != first && !is_value(it))) {
+                return Err(self.error(row, column, "begins a second series", "keep one series, or their sum"));
+            }
+        }
+        Ok(())
     }
 
     /// A title such as `Requests per minute` may be about the rates, or about something else.

@@ -79,6 +79,8 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "time (msec)|rps\n0|250\n60000|1200\n(2 rows)",
         "09:00-09:01,250\n09:01-09:02,1200",
         "time,rate(rpm_downloads_total[5m])\n0,250\n60,1200",
+        "Anfragen;Zeit\n250;0\n1200;60",
+        "656 days 03:00:00,250\n656 days 03:01:00,1200",
         "Zeit,Anfragen je Minute\n0,15000\n60,72000",
     ] {
         let (points, _) = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}"));
@@ -99,7 +101,13 @@ fn rates_over_time_are_not_guessed() {
         ("10:00 CST,1\n11:00 UTC,2", 1, "no known time zone"),
         ("2025-02-29,1\n2025-03-01,2", 1, "is not a time"),
         ("0,250\n9,1.234", 2, "can mean 1.234 or 1234"),
-        ("Last,Zeit\n9,0\n5,1\n7,2", 1, "the time can be in"),
+        ("Kuorma,Aika\n9,0\n5,1\n7,2", 1, "the time can be in"),
+        ("Kuorma,Aika\n5,0\n7,1\n9,2", 1, "the time can be in"),
+        ("time,load,pods\n0,~500,1", 1, "the rate can be in"),
+        ("time,host,rps\n0,a,100\n7,b,300", 3, "begins a second series"),
+        ("time (min:sec),rps\n0:00,1\n0:30,2", 3, "or minutes and seconds"),
+        ("half hour,rps\n0,1\n1,2", 1, "or another unit"),
+        ("30,1\n10:00,2", 1, "other rows have dates or times of day"),
         ("time,value,unit\n0,5,req/min", 2, "belongs to another column"),
         ("time,sum(increase(x[1m]))\n0,5", 1, "or a longer time"),
         ("11:00,1\n12:00,2\n1:00,3", 3, "a clock has begun anew"),
@@ -122,4 +130,14 @@ fn rates_over_time_are_not_guessed() {
         let error = rates_over_time(text).unwrap_err();
         assert!(error.line == line && error.cause.contains(cause), "{text}: {error}");
     }
+}
+
+#[test]
+fn days_are_lengths_of_time_with_any_number_of_digits() {
+    let hours = |text| -> Vec<u64> {
+        let (points, _) = rates_over_time(text).unwrap();
+        points.iter().map(|(time, _)| time.as_nanos() / 3_600_000_000_000).collect()
+    };
+    assert_eq!(hours("99 days,1\n100 days,1\n1000 days,1"), [0, 24, 901 * 24]);
+    assert_eq!(hours("12h,1\n1 day,1\n\"2 days, 1:00:00\",1"), [12, 24, 49]);
 }

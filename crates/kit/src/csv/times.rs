@@ -66,7 +66,15 @@ impl Csv<'_> {
         }
         self.refuse_minutes_as_hours(column, &stamps)?;
         let instants = self.instants(column, &stamps)?;
-        let earliest = instants.iter().min().unwrap_or(&0);
+        let earliest = match times.iter().position(Option::is_some) {
+            None => instants.iter().min().unwrap_or(&0),
+            // Beside `12h`, `2 days` is a length of time too.
+            Some(_) if stamps.iter().all(|(row, _)| self.rows[*row].cell(column).contains(" day")) => &0,
+            Some(row) => {
+                let cause = "is a length of time, and other rows have dates or times of day";
+                return Err(self.error(row, column, cause, "write all times in one form"));
+            }
+        };
         // POSIX lets two digits stand for 1969 to 2068, which tears dates of birth apart.
         let is_torn = |((row, _), instant): &(&(usize, Timestamp), &i128)| {
             let has_century = units::tokens(self.rows[*row].cell(column))
@@ -95,9 +103,8 @@ impl Csv<'_> {
         };
         let Some((short, row)) = longest(1) else { return Ok(()) };
         let name = self.header.cell(column).to_lowercase();
-        if name.contains("mm:ss") && !name.contains("h:mm")
-            || longest(2).is_some_and(|(full, _)| short > full + 2 * HOUR)
-        {
+        let names_minutes = ["m:s", "min:s", "(min", "[min"].iter().any(|unit| name.contains(unit));
+        if names_minutes && !name.contains("h:m") || longest(2).is_some_and(|(full, _)| short > full + 2 * HOUR) {
             let cause = "can mean hours and minutes, or minutes and seconds";
             return Err(self.error(row, column, cause, "write all three, as in 00:01:30"));
         }

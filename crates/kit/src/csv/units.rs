@@ -12,7 +12,9 @@ pub(super) fn length(unit: &str) -> Option<i128> {
         "us" | "µs" | "μs" | "microseconds" => 1_000,
         "ms" | "msec" | "millis" | "milliseconds" | "毫秒" => 1_000_000,
         "s" | "sec" | "secs" | "second" | "seconds" | "sekunde" | "sekunden" | "秒" => SECOND,
-        "m" | "min" | "mins" | "minute" | "minutes" | "мин" | "minuten" | "minuto" | "minutos" | "分钟" => MINUTE,
+        "m" | "mn" | "min" | "mins" | "minute" | "minutes" | "мин" | "minuten" | "minuto" | "minutos" | "分钟" => {
+            MINUTE
+        }
         "h" | "hr" | "hrs" | "hour" | "hours" | "std" | "stunde" | "stunden" | "heure" | "heures" | "hora"
         | "horas" | "小时" => HOUR,
         "d" | "day" | "days" | "天" => DAY,
@@ -32,9 +34,9 @@ pub(super) fn length_in_name(name: &str) -> Option<i128> {
 }
 
 pub(super) fn is_name_of_time(name: &str) -> bool {
-    const NAMES: [&str; 9] = ["t", "ts", "time", "timestamp", "date", "datetime", "elapsed", "offset", "时间"];
+    const NAMES: &str = "t ts time timestamp date datetime elapsed offset zeit temps tiempo tempo время 时间 時間";
     match &words(name)[..] {
-        [first, ..] if NAMES.contains(&first.as_str()) => period(name).is_none(),
+        [first, ..] if NAMES.split(' ').any(|name| name == first) => period(name).is_none(),
         // `min` may be a minimum.
         [unit] => unit != "min" && length(unit).is_some(),
         _ => false,
@@ -49,6 +51,7 @@ pub(super) fn period(text: &str) -> Option<i128> {
         "rps" | "qps" | "tps" | "cps" | "wps" | "reqps" | "iops" | "hz" => Some(SECOND),
         "ops" if words.len() == 1 => Some(SECOND),
         "rpm" | "qpm" | "tpm" | "cpm" | "wpm" | "opm" => Some(MINUTE),
+        "qph" | "tph" => Some(HOUR),
         "per" | "pro" | "je" | "par" | "por" => match word(index + 1).parse::<u16>() {
             Ok(count @ 1..) => Some(i128::from(count) * length(word(index + 2))?),
             _ => length(word(index + 1)),
@@ -77,8 +80,12 @@ pub(super) fn is_name_of_counts(name: &str) -> bool {
     (has_sign || words(name).iter().any(is_time)) && period(name).is_none() && !is_divided
 }
 
-/// Whether the name of a column of times has a unit in brackets that is not known.
+/// Whether the name of a column of times has a unit that is not known, or one with a factor, as `half hour` and `slot (15 min)` do.
 pub(super) fn has_unknown_length(name: &str) -> bool {
+    let is_factor = |word: &str| matches!(word, "half" | "quarter") || matches!(word.parse(), Ok(2..1000_u16));
+    if words(name).windows(2).any(|pair| is_factor(&pair[0]) && length(&pair[1]).is_some()) {
+        return true;
+    }
     let unit = name.strip_suffix([')', ']']).and_then(|name| name.rsplit_once(['(', '[']));
     unit.is_some_and(|(_, unit)| !words(unit).iter().any(|word| length(word).is_some() || word == "utc"))
         || is_name_of_counts(name) && length_in_name(name).is_none()

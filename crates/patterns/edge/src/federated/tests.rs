@@ -89,6 +89,21 @@ fn a_column_that_numbers_the_rows_is_no_feature() {
 }
 
 #[test]
+fn a_column_of_days_is_read_as_its_numbers() {
+    let of = |unit: &str| {
+        let row = |row: u32| format!("{}{unit},{}\n", 1500 - row * 70, row / 10);
+        remarks(&format!("workload.data = '''age,label\n{}'''", (0..20).map(row).collect::<String>()))
+    };
+    assert_eq!(of(" days"), of(""));
+}
+
+#[test]
+fn skipped_rows_and_merged_codes_are_named() {
+    let said = remarks("[workload]\ntest_every = 2\ndata = '''x,label\n1,1.1\n# 2,2\n3,1.10\n4,2\n5,2'''");
+    assert!(said.contains("begin with `# ` skipped: 1") && said.contains("`1.10` counts as `1.1`"), "{said}");
+}
+
+#[test]
 fn a_missing_label_is_no_class() {
     let of = |gap| {
         let text = plants(',', '.').replacen("herb", gap, 2);

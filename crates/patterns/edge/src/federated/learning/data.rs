@@ -44,7 +44,7 @@ impl Load {
 impl Data {
     pub(in crate::federated) fn of(load: &Load) -> Result<Self, CsvError> {
         match &load.data {
-            Some(text) => Self::read(&Csv::parse(text)?, load),
+            Some(text) => Self::read(text, load),
             None => Ok(Self::clusters(load)),
         }
     }
@@ -77,7 +77,8 @@ impl Data {
         Self { features, width: load.features as usize + 1, labels, classes, owners: None, repairs: String::new() }
     }
 
-    fn read(csv: &Csv, load: &Load) -> Result<Self, CsvError> {
+    fn read(text: &str, load: &Load) -> Result<Self, CsvError> {
+        let csv = &Csv::parse(text)?;
         let refuse = |cause: String, cure: &str| Err(CsvError::new(csv.header_line(), cause, cure));
         let label = csv.column(&load.label).map_err(|error| explain(error, "label"))?;
         let client = load.client.as_ref().map(|name| csv.column(name).map_err(|error| explain(error, "client")));
@@ -123,13 +124,18 @@ impl Data {
             return refuse("no column is left as a feature".into(), "add a column with numbers");
         }
         scale(&mut columns, load);
-        let counts =
-            [(labels.len() - kept.len(), "rows without a label skipped"), (filled, "empty cells filled with the mean")];
+        let comments = text.lines().skip(csv.header_line()).filter(|line| line.starts_with("# ")).count();
+        let counts = [
+            (labels.len() - kept.len(), "rows without a label skipped"),
+            (comments, "rows that begin with `# ` skipped"),
+            (filled, "empty cells filled with the mean"),
+        ];
         let mut repairs: String =
             counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}")).collect();
         let named = indexes.iter().filter(|(_, name)| !name.is_empty() && !name.starts_with("Unnamed"));
         repairs.extend(named.map(|(_, name)| format!("; `{name}` only numbers the rows, and is left out")));
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
+        repairs.extend([label].into_iter().chain(client).filter_map(|column| merged_codes(csv, column)));
         let width = columns.len() + 1;
         let mut features = Vec::with_capacity(kept.len() * width);
         for row in 0..kept.len() {
@@ -198,6 +204,15 @@ fn single_row(csv: &Csv, column: usize) -> Option<String> {
     Some(format!("; `{}` occurs only in line {line}", names[place]))
 }
 
+/// `1.1` and `1.10` are one number, but may be two codes or versions.
+fn merged_codes(csv: &Csv, column: usize) -> Option<String> {
+    let (names, places) = categories(csv, column, &[]);
+    let cells = csv.texts(column).zip(places).filter_map(|(cell, place)| Some((cell?, &names[place?])));
+    let mut decimals = cells.filter(|(cell, name)| cell.contains('.') && name.contains('.'));
+    let (cell, name) = decimals.find(|(cell, name)| cell != name && cell.parse::<f64>().is_ok())?;
+    Some(format!("; `{cell}` counts as `{name}`"))
+}
+
 /// One feature for a column of numbers or dates, and one for each word of a column of words.
 fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f64>>>, CsvError> {
     let name = name.escape_debug();
@@ -215,7 +230,8 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
             let one_hot = |word| places.iter().map(|place| Some(f64::from(u8::from(*place == Some(word))))).collect();
             return Ok((0..words.len()).map(one_hot).collect());
         }
-        if csv.has_timestamps(column) {
+        // `12 days` is an amount, in the user's unit.
+        if csv.has_timestamps(column) && csv.quantities(column).is_err() {
             let times = csv.times(column).map_err(or_ignore)?;
             return Ok(vec![times.into_iter().map(|time| Some(time?.as_nanos() as f64 / 1e9)).collect()]);
         }
