@@ -84,7 +84,8 @@ fn with_separators(text: String) -> String {
     if matches!(text.as_bytes().get(6..12), Some([b'/', b'2', b'0', b'0'..=b'9', _, b':'])) {
         return text.replacen(':', " ", 1);
     }
-    let mut compact = text.replacen('t', "", 1);
+    // pandas adds `.0` in a column with a gap.
+    let mut compact = text.strip_suffix(".0").unwrap_or(&text).replacen('t', "", 1);
     if compact.len() == 10 && compact.bytes().all(|byte| byte.is_ascii_digit()) {
         compact.push_str("00");
     }

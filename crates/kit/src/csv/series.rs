@@ -43,7 +43,7 @@ fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     let mut records = Records::new(text, delimiter);
     let mut rows: Vec<_> = std::iter::from_fn(|| records.next_lenient(is_value)).collect();
     rows.retain(|row| !row.is_rule());
-    let header = take_header(&mut rows);
+    let header = take_header(&mut rows).or_else(|| commented_header(text, delimiter));
     let first = rows.first().ok_or_else(|| CsvError::new(1, "the file has no line with a time and a rate", CURE))?;
     let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
     // Files that were joined repeat their header.
@@ -85,6 +85,12 @@ fn take_header<'t>(records: &mut Vec<Record<'t>>) -> Option<Record<'t>> {
     let first = (header.map_or(0, |index| index + 1)..complete).find(|index| is_row(&records[*index]));
     let above: Vec<Record> = records.drain(..first.unwrap_or(complete)).collect();
     Some(joined_header(&above, header?))
+}
+
+/// NumPy writes the names as a comment. It counts if the times would lose their unit without it.
+fn commented_header(text: &str, delimiter: char) -> Option<Record<'_>> {
+    let header = Records::new(text.strip_prefix("# ")?, delimiter).next()?.ok()?;
+    (header.width() > 1 && units::length_in_name(header.cell(0)).is_some()).then_some(header)
 }
 
 /// pandas spreads names over several lines, and people write units below them.

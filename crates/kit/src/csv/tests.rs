@@ -81,6 +81,12 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "time,rate(rpm_downloads_total[5m])\n0,250\n60,1200",
         "Anfragen;Zeit\n250;0\n1200;60",
         "656 days 03:00:00,250\n656 days 03:01:00,1200",
+        "09:00-09:01,250\n09:01-09:30,1200",
+        "09:00-11:00,250\n09:01-18:00,1200",
+        "2026-03-08T01:59-05:00,250\n2026-03-08T03:00-04:00,1200",
+        "2026-03-08T10:00-05:00,250\n2026-03-08T07:01-08:00,1200",
+        "# minute,rpm\n0,15000\n1,72000",
+        "202603312359.0,250\n202604010000.0,1200",
         "Zeit,Anfragen je Minute\n0,15000\n60,72000",
     ] {
         let (points, _) = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}"));
@@ -124,6 +130,7 @@ fn rates_over_time_are_not_guessed() {
         ("time (ticks),rps\n0,5", 1, "or another unit"),
         ("Requests per minute\ntime,checkout\n0,5", 1, "or have the unit of this line"),
         ("0:00,1\n45:00,2\n1:00:00,3", 2, "or minutes and seconds"),
+        ("time,rate(x[1m]) * 60\n0,5", 1, "or multiples"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {

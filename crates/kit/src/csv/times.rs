@@ -130,15 +130,20 @@ impl Csv<'_> {
     }
 }
 
-/// Whether what looks like a zone is the end of a slot, as in `09:00-09:15`. Each ends as long after its beginning.
+/// Whether what looks like a zone is the end of a slot, as in `09:00-09:15`.
 fn are_slots(stamps: &[(usize, Timestamp)]) -> bool {
-    let length = |stamp: &Timestamp| Some((-offset(&stamp.zone)? - stamp.clock?).rem_euclid(DAY));
-    let mut lengths = stamps.iter().map(|(_, stamp)| length(stamp).filter(|_| stamp.zone.starts_with('-')));
-    // The last slot of a day may end at 23:59.
-    lengths
-        .next()
-        .flatten()
-        .is_some_and(|first| lengths.all(|other| other.is_some_and(|it| (it - first).abs() <= MINUTE)))
+    let slot = |stamp: &Timestamp| Some((stamp.clock?, -offset(&stamp.zone).filter(|_| stamp.zone.starts_with('-'))?));
+    let Some(slots) = stamps.iter().map(|(_, stamp)| slot(stamp)).collect::<Option<Vec<_>>>() else { return false };
+    let length = |(begin, end): (i128, i128)| (end - begin).rem_euclid(DAY);
+    // A slot may end a minute early, at 23:59.
+    let are_equally_long = slots.iter().all(|slot| (length(*slot) - length(slots[0])).abs() <= MINUTE);
+    let are_in_a_row = slots.windows(2).all(|pair| length((pair[0].1, pair[1].0)) <= MINUTE);
+    // Summer time moves a zone by an hour, and none is more than twelve hours behind.
+    let ends_vary = slots.iter().any(|(_, end)| (end - slots[0].1).abs() > HOUR);
+    are_equally_long
+        || are_in_a_row
+        || ends_vary && slots.iter().all(|slot| length(*slot) <= 12 * HOUR)
+        || slots.iter().any(|(_, end)| *end > 12 * HOUR)
 }
 
 /// Whether a number, under this name in lower case, may be a time such as `0930` or `09.30`, or a month.

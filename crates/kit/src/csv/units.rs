@@ -64,7 +64,7 @@ pub(super) fn period(text: &str) -> Option<i128> {
 
 /// Words for a longer time than a second, in the languages of the usual spreadsheets. Those with a `*` may go on.
 const LONGER_TIMES: &str = "increase rph rpd min minut* минут* hour* hr stund* stündlich heure* hora hore ora uur час* day days daily \
-    tag täglich jour día dia giorno dag день сутки week weekly woche month monthly monat mois mes year jahr";
+    tag täglich jour día dia giorno dag день сутки week weekly woche month monthly mo monat mois mes year jahr";
 
 /// Whether a name says that its numbers are counts within a time, as `increase(x[1m])` and `hourly requests` do, and not in which.
 pub(super) fn is_name_of_counts(name: &str) -> bool {
@@ -95,7 +95,8 @@ pub(super) fn has_unknown_length(name: &str) -> bool {
 pub(super) fn has_unknown_scale(name: &str) -> bool {
     let factors = ["k", "000", "1000", "thousand", "tsd", "tausend", "million", "millions", "millionen", "mio", "mln"];
     let is_factor = |word: &String| factors.contains(&word.as_str()) || word.contains(['万', '千']);
-    thousandths(name) == 1_000 && words(name).iter().any(is_factor)
+    let is_multiplied = name.rsplit_once(')').is_some_and(|(_, end)| end.trim_start().starts_with('*'));
+    thousandths(name) == 1_000 && (words(name).iter().any(is_factor) || name.contains("(M)") || is_multiplied)
 }
 
 /// How many thousandths of a request each one stands for, by a name or a unit such as `requests (thousands)` or `kreq/s`.

@@ -98,9 +98,17 @@ fn a_column_of_days_is_read_as_its_numbers() {
 }
 
 #[test]
-fn skipped_rows_and_merged_codes_are_named() {
-    let said = remarks("[workload]\ntest_every = 2\ndata = '''x,label\n1,1.1\n# 2,2\n3,1.10\n4,2\n5,2'''");
-    assert!(said.contains("begin with `# ` skipped: 1") && said.contains("`1.10` counts as `1.1`"), "{said}");
+fn what_is_skipped_or_merged_is_named() {
+    for (data, remark) in [
+        ("x,label\n1,a\n# 2,b\n3,b", "begin with `# ` skipped: 1"),
+        ("x,label\n1,1.1\n3,1.10\n4,2", "`1.10` counts as `1.1`"),
+        ("gene,label\nAA,a\nAa,b", "`Aa` counts as `AA`"),
+        (",x,label\n2026-03-01,1,a\n2026-03-02,2,b", "column 1 has no name, and is left out"),
+        ("x,label\n1,1541815603606036480\n2,1541815603606036481", "2 classes"),
+    ] {
+        let said = remarks(&format!("config.clients = 2\n[workload]\ntest_every = 2\ndata = '''{data}'''"));
+        assert!(said.contains(remark), "{data}: {said}");
+    }
 }
 
 #[test]

@@ -12,6 +12,10 @@ use faultlab_scenario::MAX_CLIENTS;
 /// A column with more different values than these is no category.
 const MOST_CLASSES: usize = 100;
 const MOST_CATEGORIES: usize = 30;
+/// How many columns with merged spellings the summary names.
+const MOST_MERGES: usize = 5;
+/// From here on, whole numbers such as identifiers can differ and still be the same float.
+const INEXACT: f64 = 9e15;
 /// Rows times features. Each word of a column is a feature, so a file of 4 MiB could fill gigabytes.
 const MAX_VALUES: usize = 8_000_000;
 /// Classes times features. Each client and each message holds a model of this size.
@@ -132,10 +136,11 @@ impl Data {
         ];
         let mut repairs: String =
             counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}")).collect();
-        let named = indexes.iter().filter(|(_, name)| !name.is_empty() && !name.starts_with("Unnamed"));
-        repairs.extend(named.map(|(_, name)| format!("; `{name}` only numbers the rows, and is left out")));
+        repairs.extend(indexes.iter().filter_map(|(column, name)| left_out(csv, *column, name)));
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
-        repairs.extend([label].into_iter().chain(client).filter_map(|column| merged_codes(csv, column)));
+        let of_words = (0..csv.names().len()).filter(|column| !ignored.contains(column) && !csv.has_numbers(*column));
+        let merges = [label].into_iter().chain(client).chain(of_words).filter_map(|column| merged(csv, column));
+        repairs.extend(merges.take(MOST_MERGES));
         let width = columns.len() + 1;
         let mut features = Vec::with_capacity(kept.len() * width);
         for row in 0..kept.len() {
@@ -155,14 +160,24 @@ impl Data {
 /// pandas and R write their index as a first column without a name. They name it when they save the file again.
 fn is_index(csv: &Csv, column: usize, name: &str) -> bool {
     const NAMES: [&str; 9] = ["index", "level_0", "...1", "#", "row", "id", "no", "nr", "nr."];
-    let numbers_rows = || {
-        let numbers: Option<OrderedSet<u64>> = csv.texts(column).map(|cell| cell?.parse().ok()).collect();
-        numbers.is_some_and(|numbers| numbers.len() == csv.lines().len())
-    };
-    name.is_empty() && column == 0
-        || name.starts_with("Unnamed: 0")
-        || (NAMES.contains(&&*name.to_lowercase()) || ["_id", " id", "Id", "ID"].iter().any(|end| name.ends_with(end)))
-            && numbers_rows()
+    let is_usual =
+        NAMES.contains(&&*name.to_lowercase()) || ["_id", " id", "Id", "ID"].iter().any(|end| name.ends_with(end));
+    name.is_empty() && column == 0 || name.starts_with("Unnamed: 0") || is_usual && numbers_rows(csv, column)
+}
+
+fn numbers_rows(csv: &Csv, column: usize) -> bool {
+    let numbers: Option<OrderedSet<u64>> = csv.texts(column).map(|cell| cell?.parse().ok()).collect();
+    numbers.is_some_and(|numbers| numbers.len() == csv.lines().len())
+}
+
+/// What the summary says about an index, which may hold dates or measurements.
+fn left_out(csv: &Csv, column: usize, name: &str) -> Option<String> {
+    if !name.is_empty() && !name.starts_with("Unnamed") {
+        return Some(format!("; `{name}` only numbers the rows, and is left out"));
+    }
+    let counts_from =
+        |first| csv.texts(column).zip(first..).all(|(cell, row): (_, u64)| cell == Some(&row.to_string()));
+    (!counts_from(0) && !counts_from(1)).then(|| format!("; column {} has no name, and is left out", column + 1))
 }
 
 /// Adds the setting that names the column.
@@ -179,7 +194,8 @@ fn categories(csv: &Csv, column: usize, gaps: &[&str]) -> (Vec<String>, Vec<Opti
         Some(numbers) => numbers[row].map(|number| (Real::new(number), String::new())),
         None => cell.map(|cell| (Real::ZERO, words(cell))),
     };
-    let numbers = csv.numbers(column).ok().filter(|_| csv.has_numbers(column));
+    let are_exact = |numbers: &Vec<Option<f64>>| numbers.iter().flatten().all(|number| number.abs() < INEXACT);
+    let numbers = csv.numbers(column).ok().filter(|numbers| csv.has_numbers(column) && are_exact(numbers));
     let keys: Vec<_> = cells.iter().enumerate().map(|cell| key(cell, &numbers)).collect();
     let mut names = OrderedMap::new();
     for (key, cell) in keys.iter().zip(&cells) {
@@ -189,7 +205,7 @@ fn categories(csv: &Csv, column: usize, gaps: &[&str]) -> (Vec<String>, Vec<Opti
     }
     let order: Vec<_> = names.keys().copied().collect();
     let places = keys.iter().map(|key| order.binary_search(&key.as_ref()?).ok()).collect();
-    (names.values().map(|name| name.escape_debug().take(40).collect()).collect(), places)
+    (names.values().map(|name| shown(name)).collect(), places)
 }
 
 /// A class or a client with a single row is often a misspelling of another one.
@@ -204,13 +220,17 @@ fn single_row(csv: &Csv, column: usize) -> Option<String> {
     Some(format!("; `{}` occurs only in line {line}", names[place]))
 }
 
-/// `1.1` and `1.10` are one number, but may be two codes or versions.
-fn merged_codes(csv: &Csv, column: usize) -> Option<String> {
+/// Two spellings that count as one value. `Aa` and `AA` may be two genotypes, and `1.1` and `1.10` two versions.
+fn merged(csv: &Csv, column: usize) -> Option<String> {
     let (names, places) = categories(csv, column, &[]);
-    let cells = csv.texts(column).zip(places).filter_map(|(cell, place)| Some((cell?, &names[place?])));
-    let mut decimals = cells.filter(|(cell, name)| cell.contains('.') && name.contains('.'));
-    let (cell, name) = decimals.find(|(cell, name)| cell != name && cell.parse::<f64>().is_ok())?;
-    Some(format!("; `{cell}` counts as `{name}`"))
+    let mut first = vec![None; names.len()];
+    let mut cells = csv.texts(column).zip(places).filter_map(|(cell, place)| cell.zip(place));
+    let (cell, place) = cells.find(|(cell, place)| first[*place].get_or_insert(*cell) != cell)?;
+    Some(format!("; `{}` counts as `{}`", shown(cell), names[place]))
+}
+
+fn shown(cell: &str) -> String {
+    cell.escape_debug().take(40).collect()
 }
 
 /// One feature for a column of numbers or dates, and one for each word of a column of words.
