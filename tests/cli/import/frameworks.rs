@@ -325,3 +325,28 @@ fn numbered_containers_of_one_application_are_its_instances() {
     assert_at(&table, "config.services.shop.profile", "'tomcat'");
     assert_eq!(table["config"]["services"]["shop"]["calls"][0]["to"].as_str(), Some("b"));
 }
+
+/// The values are those that Spring Boot 3.3 has with such files.
+#[test]
+fn files_count_in_the_order_of_spring_boot() {
+    let threads = |count| format!("server.tomcat.threads.max: {count}");
+    let client = format!("{SHOP}spring.profiles.active=eu\nspring.config.import=configserver:\n{}", threads(11));
+    for (others, workers) in [
+        (vec![("repo/shop.yml", 13)], "13"),
+        (vec![("repo/shop.yml", 13), ("a/src/main/resources/application-eu.yml", 12)], "12"),
+        (vec![("a/src/main/resources/config/application.yml", 33)], "33"),
+    ] {
+        let texts: Vec<_> = others.iter().map(|(name, count)| (*name, threads(*count))).collect();
+        let mut files = vec![("a/src/main/resources/application.properties", &*client)];
+        files.extend(texts.iter().map(|(name, text)| (*name, &**text)));
+        assert_at(&scenario_of(&files).parse().unwrap(), "config.services.shop.workers", workers);
+    }
+}
+
+#[test]
+fn what_only_an_idle_consumer_calls_is_not_said_to_lack_a_caller() {
+    let calls = "spring.kafka.consumer.group-id=a\na.url=http://a:80\nb.url=http://b:80";
+    let scenario = imported("application.properties", &format!("{SHOP}{calls}"));
+    assert!(scenario.contains("Only programs that get no request call these"), "{scenario}");
+    assert!(scenario.contains("A guess: it only reads messages") && !scenario.contains("No file names"), "{scenario}");
+}

@@ -2,12 +2,12 @@
 
 use super::{assert_at, imported, table_of};
 
-fn object(kind: &str, name: &str, spec: &str) -> String {
+pub(super) fn object(kind: &str, name: &str, spec: &str) -> String {
     format!("---\n{{apiVersion: v1, kind: {kind}, metadata: {{name: {name}}}, spec: {{{spec}}}}}\n")
 }
 
 /// A Deployment and its Service, in four lines.
-fn workload(name: &str, container: &str) -> String {
+pub(super) fn workload(name: &str, container: &str) -> String {
     let pod =
         format!("metadata: {{labels: {{app: {name}}}}}, spec: {{containers: [{{name: it, image: a, {container}}}]}}");
     object("Deployment", name, &format!("replicas: 2, template: {{{pod}}}"))
@@ -15,7 +15,7 @@ fn workload(name: &str, container: &str) -> String {
 }
 
 /// `web` calls `stock`, which calls `next`. The other objects begin in line 13.
-fn shop(others: &str) -> String {
+pub(super) fn shop(others: &str) -> String {
     workload("web", "args: ['http://stock']")
         + &workload("stock", "args: ['http://next']")
         + &workload("next", "")

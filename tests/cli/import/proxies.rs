@@ -211,3 +211,16 @@ fn a_check_of_envoy_keeps_its_interval() {
     let file = envoy("{match: {prefix: /}, route: {cluster: a}}", "health_checks: [{interval: 2s, timeout: 5s}]");
     assert_has(&[("file", &file)], "every = 2s, timeout = 2s|ends before the next");
 }
+
+#[test]
+fn a_host_in_a_template_has_its_replicas_and_one_in_a_variable_no_memory() {
+    let compose = "services: {edge: {image: nginx, environment: {HOST: shop}}, shop: {image: a, scale: 3}}";
+    for (pass, expected) in [
+        ("proxy_pass http://${HOST}:80;", "retries = 2|eject"),
+        ("proxy_pass http://$HOST;", "retries = 2|eject"),
+        ("set $u shop; proxy_pass http://$u;", "retries = 2|!eject"),
+    ] {
+        let nginx = format!("server {{ location / {{ {pass} }} }}");
+        assert_has(&[("compose.yml", compose), ("nginx.conf", &nginx)], expected);
+    }
+}

@@ -135,7 +135,8 @@ impl Configured {
         let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();
         for file in files.iter().filter(|file| !matches!(file.kind, Kind::Spring | Kind::GoZero)) {
             let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
-            let text = rendered(&file.text, runner.map(|runner| &inventory.components[runner]));
+            let container = runner.map(|runner| &inventory.components[runner]).or_else(|| only_proxy(inventory));
+            let text = rendered(&file.text, container, &|host| replicas(host, runner).is_some());
             proxies.entry(runner).or_default().add(
                 file.kind,
                 &Source { text: &text, ..file.source() },
@@ -222,11 +223,29 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
     }
 }
 
-/// A template with the numbers and times that its container sets, as in `${TIMEOUT}`. Other values could be secrets.
-fn rendered(template: &str, container: Option<&Component>) -> String {
+/// The container of nginx or HAProxy, if there is exactly one.
+fn only_proxy(inventory: &Inventory) -> Option<&Component> {
+    let mut proxies =
+        inventory.components.iter().filter(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
+    proxies.next().filter(|_| proxies.next().is_none())
+}
+
+/// A template with the numbers, times and known hosts that its container sets, as in `${TIMEOUT}`. Other values could be secrets.
+fn rendered(template: &str, container: Option<&Component>, is_known: &dyn Fn(&str) -> bool) -> String {
     let variables: OrderedMap<_, _> = container.into_iter().flat_map(Component::environment).cloned().collect();
-    let numbers = variables.iter().filter(|(_, value)| value.trim_end_matches(['m', 's', 'h']).parse::<u32>().is_ok());
-    numbers.fold(template.to_owned(), |text, (name, value)| text.replace(&format!("${{{name}}}"), value))
+    let is_number = |text: &str| text.trim_end_matches(['m', 's', 'h']).parse::<u32>().is_ok();
+    let is_host = |value: &str| {
+        let rest = value.trim_start_matches("http://").trim_end_matches('/');
+        is_known(rest.split_once(':').filter(|(_, port)| is_number(port)).map_or(rest, |(host, _)| host))
+    };
+    let mut text = template.to_owned();
+    for (name, value) in variables.iter().filter(|(_, value)| is_number(value) || is_host(value)) {
+        text = text.replace(&format!("${{{name}}}"), value);
+        for end in [':', ';', '/', ' '].into_iter().filter(|_| !name.contains(char::is_lowercase)) {
+            text = text.replace(&format!("${name}{end}"), &format!("{value}{end}"));
+        }
+    }
+    text
 }
 
 fn unreadable(refusal: &Refusal) -> String {

@@ -181,7 +181,12 @@ pub(super) fn mark_standbys(inventory: &mut Inventory) {
 pub(super) fn report_unused<'r>(routes: &[Route], used: impl Iterator<Item = &'r Route>) {
     let used: OrderedSet<_> = used.map(|route| Rc::as_ptr(&route.source)).collect();
     let unused = routes.iter().filter(|route| !used.contains(&Rc::as_ptr(&route.source)));
-    unused.for_each(|route| route.source.ignore("no imported service has its host in that namespace"));
+    for route in unused {
+        route.source.ignore(match route.host.contains('*') && !route.to.is_empty() {
+            true => "a route for a host with a wildcard is not simulated",
+            false => "no imported service has its host in that namespace",
+        });
+    }
 }
 
 fn first_label(host: &str) -> &str {

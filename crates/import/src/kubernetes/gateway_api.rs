@@ -6,7 +6,7 @@ use super::{Manifests, Object, linkerd};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::Node;
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::rc::Rc;
 
 /// If routes of several kinds have one Service as their parent, the first kind counts.
@@ -16,7 +16,8 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
     // The rules of all routes of a parent count together, and the most specific one wins wherever it stands.
     let mut of_gateways = Vec::new();
     let mut of_services: OrderedMap<String, (&str, Vec<Rule>)> = OrderedMap::new();
-    for object in KINDS.iter().flat_map(|kind| manifests.all(kind)) {
+    let mut taken = OrderedSet::new();
+    for object in KINDS.iter().flat_map(|kind| by_precedence(manifests, kind)) {
         if is_rejected(&object.node) {
             object.node.ignore("its status says that no parent has accepted it");
             continue;
@@ -49,7 +50,15 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
                     let gateway = manifests.get("Gateway", namespace, name);
                     let is_istio = gateway.is_some_and(|it| it.node.text_at("spec.gatewayClassName") == Some(ISTIO));
                     let profile = is_istio.then_some(ISTIO);
-                    of_gateways.extend(rules(object, None, &|rule| Policy { profile, ..policy(rule) }));
+                    for mut rule in rules(object, None, &|rule| Policy { profile, ..policy(rule) }) {
+                        let new = requests(object, rule.node).into_iter().filter(|it| taken.insert(it.clone()));
+                        if new.count() == 0 && rule.reach != Reach::Few {
+                            rule.pass_over(
+                                "an older route or an earlier rule has the same match, and takes its requests",
+                            );
+                        }
+                        of_gateways.push(rule);
+                    }
                 }
                 _ => parent.skip(),
             }
@@ -59,6 +68,39 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
     for (host, (_, rules)) in of_services {
         let Some(Rule { node, entry, .. }) = matching::of_calls(&rules) else { continue };
         inventory.routes.push(Route { mesh, source: Rc::clone(node), host, to: entry.to, policy: entry.policy });
+    }
+}
+
+/// Among equal matches the oldest route wins, and then the first by name.
+fn by_precedence<'m>(manifests: &'m Manifests, kind: &'m str) -> Vec<&'m Object> {
+    let mut routes: Vec<&Object> = manifests.all(kind).collect();
+    routes
+        .order_by_key(|it| (it.node.text_at("metadata.creationTimestamp").unwrap_or("later"), &it.namespace, &it.name));
+    routes
+}
+
+/// Which requests each match of a rule is for, in words that are equal for equal requests.
+fn requests(route: &Object, rule: &Node) -> Vec<String> {
+    let texts = |node: &Node, paths: &[&str]| {
+        paths
+            .iter()
+            .map(|path| node.at(path).and_then(|it| it.peek()).unwrap_or_default())
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    let parents = route.node.items_at("spec.parentRefs").iter();
+    let parents: Vec<_> = parents.map(|it| (reference(route, it), texts(it, &["sectionName", "port"]))).collect();
+    let hosts: Vec<_> = route.node.items_at("spec.hostnames").iter().map(|host| host.peek()).collect();
+    let request = |condition: &Node| {
+        let path = condition.text_at("path.value").unwrap_or("/");
+        let kind = condition.text_at("path.type").unwrap_or("PathPrefix");
+        let method = texts(condition, &["method", "method.service", "method.method"]);
+        let has_more = condition.entries().iter().any(|(key, _)| matches!(&**key, "headers" | "queryParams"));
+        format!("{} {parents:?} {hosts:?} {kind} {path} {method} {has_more}", route.kind)
+    };
+    match rule.items_at("matches") {
+        [] => vec![request(rule)],
+        conditions => conditions.iter().map(|condition| request(condition)).collect(),
     }
 }
 

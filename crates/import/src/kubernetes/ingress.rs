@@ -31,7 +31,12 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     for object in manifests.all("Ingress").filter(|object| !is_canary(object)) {
         let policy = policy(object, defaults).unwrap_or_default();
         for (address, host) in paths(object) {
-            places.insert(address, entries.len());
+            let earlier = places.insert(address, entries.len()).map(|place| &entries[place]);
+            if address[0].is_some() && earlier.is_some_and(|earlier: &Entry| earlier.to[0].0 != host) {
+                let reason =
+                    "an earlier rule has its host and path; a controller chooses one, and here both get requests";
+                object.node.ignore_at("spec.rules", reason);
+            }
             entries.push(Entry::to(host, policy));
         }
     }

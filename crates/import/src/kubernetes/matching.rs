@@ -50,6 +50,12 @@ impl Rule<'_> {
     fn standbys(&self) -> impl Iterator<Item = (String, u64)> {
         self.entry.to.iter().map(|(host, _)| (host.clone(), 0))
     }
+
+    /// Reports it, and leaves it without requests.
+    pub(super) fn pass_over(&mut self, reason: &'static str) {
+        self.node.ignore(reason);
+        self.entry.to = self.standbys().collect();
+    }
 }
 
 /// The routes of a gateway.
@@ -57,8 +63,7 @@ pub(super) fn of_clients(rules: Vec<Rule<'_>>) -> impl Iterator<Item = Entry> {
     let has_usual = rules.iter().any(|rule| rule.reach != Reach::Few);
     rules.into_iter().map(move |mut rule| {
         if has_usual && rule.reach == Reach::Few {
-            rule.node.ignore(CONDITIONAL);
-            rule.entry.to = rule.standbys().collect();
+            rule.pass_over(CONDITIONAL);
         }
         rule.entry
     })

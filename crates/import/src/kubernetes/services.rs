@@ -8,10 +8,46 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 /// The ends of the names of workloads that are versions of one service.
 const VERSIONS: [&str; 8] = ["blue", "green", "stable", "canary", "old", "v1", "v2", "v3"];
 
+/// Labels that a StatefulSet gives to each of its pods.
+const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
+const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
+
 type Label = (String, String);
 
+/// Whether controllers give a label to only some pods of a workload, so that no template has it.
+fn is_of_some_pods(key: &str) -> bool {
+    key == POD_INDEX || key.ends_with("pod-template-hash") || key == "controller-revision-hash"
+}
+
 pub(super) fn has_all(labels: &[Label], wanted: &[Label]) -> bool {
-    wanted.iter().all(|label| labels.contains(label))
+    wanted.iter().all(|label| labels.contains(label) || is_of_some_pods(&label.0))
+}
+
+/// The labels of the pods of a workload. The name of a pod lacks its number, as it does in [`selector`].
+pub(super) fn labels(workload: &Object, pod: &Node) -> Vec<Label> {
+    let mut labels = pod.pairs_at("metadata.labels");
+    labels.retain(|(key, _)| key != POD_NAME);
+    match &*workload.kind {
+        "StatefulSet" => labels.push((POD_NAME.to_owned(), workload.name.clone())),
+        "Pod" => labels.push((POD_NAME.to_owned(), without_number(&workload.name))),
+        _ => {}
+    }
+    labels
+}
+
+/// The labels by which a Service selects whole workloads.
+fn selector(service: &Object) -> Vec<Label> {
+    let mut labels = service.node.pairs_at("spec.selector");
+    if labels.iter().any(|(key, _)| key == POD_NAME || is_of_some_pods(key)) {
+        service.node.ignore_at("spec.selector", "it selects some pods of a workload, and here its calls go to all");
+    }
+    labels.retain(|(key, _)| !is_of_some_pods(key));
+    labels.iter_mut().filter(|(key, _)| key == POD_NAME).for_each(|(_, name)| *name = without_number(name));
+    labels
+}
+
+fn without_number(pod: &str) -> String {
+    pod.rsplit_once('-').map_or(pod, |(set, _)| set).to_owned()
 }
 
 /// The port to which calls are taken to go.
@@ -23,8 +59,8 @@ pub(super) fn main_port(service: &Object) -> Option<&Node> {
 }
 
 /// Kubernetes leaves a pod out of a Service that names a port which the pod lacks.
-fn has_port(pod: &Node, service: &Object) -> bool {
-    let target = main_port(service).and_then(|port| port.text_at("targetPort"));
+fn has_port(pod: &Node, port: Option<&Node>) -> bool {
+    let target = port.and_then(|port| port.text_at("targetPort"));
     let containers = ["spec.containers", "spec.initContainers"].into_iter().flat_map(|path| pod.items_at(path));
     let mut names = containers.flat_map(|container| container.items_at("ports")).map(|port| port.text_at("name"));
     target.is_none_or(|target| !target.starts_with(char::is_alphabetic)) || names.any(|name| name == target)
@@ -52,7 +88,7 @@ impl<'m> Services<'m> {
     pub(super) fn of(manifests: &'m Manifests) -> Self {
         let mut selectors: OrderedMap<Label, Vec<Selector>> = OrderedMap::new();
         for service in manifests.all("Service") {
-            let labels = service.node.pairs_at("spec.selector");
+            let labels = selector(service);
             if let Some(first) = labels.first() {
                 selectors.entry(first.clone()).or_default().push(Selector { service, labels, has_pods: false });
             }
@@ -65,12 +101,16 @@ impl<'m> Services<'m> {
         let mut names = Vec::new();
         for label in labels {
             for selector in self.0.get_mut(label).into_iter().flatten() {
-                if selector.service.namespace == namespace
-                    && has_all(labels, &selector.labels)
-                    && has_port(pod, selector.service)
-                {
+                let service = selector.service;
+                if service.namespace != namespace || !has_all(labels, &selector.labels) {
+                    continue;
+                }
+                if has_port(pod, main_port(service)) {
                     selector.has_pods = true;
-                    names.push(selector.service.name.clone());
+                    names.push(service.name.clone());
+                } else if service.node.items_at("spec.ports").iter().any(|port| has_port(pod, Some(port))) {
+                    let reason = "its ports lead to different pods, and here all calls go to those of the first";
+                    service.node.ignore_at("spec.ports", reason);
                 }
             }
         }

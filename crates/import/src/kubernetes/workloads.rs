@@ -2,7 +2,7 @@
 
 use super::injection::Meshes;
 use super::istio::Subset;
-use super::services::{Services, has_all, report_headless};
+use super::services::{self, Services, has_all, report_headless};
 use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
 use crate::declared::{Component, Inventory};
@@ -50,7 +50,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         let assumed = || meshes.assumed(pod, &object.namespace).inspect(|mesh| assumed_mesh = Some(*mesh));
         component.mesh = meshes.stated(pod, &object.namespace).or_else(assumed);
 
-        let labels = pod.pairs_at("metadata.labels");
+        let labels = services::labels(object, pod);
         // The pod of a chart's test often has the labels that its Service selects.
         let names = if is_hook(object) { Vec::new() } else { services.selecting(&object.namespace, pod, &labels) };
         component.listens |= !names.is_empty();

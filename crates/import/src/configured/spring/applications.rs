@@ -95,7 +95,11 @@ impl<'f> Parsed<'f> {
 
     /// Whether it names a config server.
     fn is_client(&self) -> bool {
-        self.has("spring.cloud.config.uri") || self.file.text.contains("configserver:")
+        self.has("spring.cloud.config.uri") || self.imports_server()
+    }
+
+    fn imports_server(&self) -> bool {
+        self.file.text.contains("configserver:")
     }
 
     fn layer(&'f self, place: Place) -> Layer<'f> {
@@ -262,8 +266,17 @@ impl<'f> Application<'f> {
         let rank = |layer: &Layer| profiles.iter().position(|profile| Some(&**profile) == layer.profile);
         let mut layers: Vec<_> =
             self.layers.iter().filter(|layer| layer.profile.is_none() || rank(layer).is_some()).collect();
+        // What `spring.config.import` brings counts just more than the file that names it. With a bootstrap file it counts most.
+        let importers = layers.iter().filter(|layer| layer.place != Place::Bootstrap && layer.parsed.imports_server());
+        let importer = importers.map(|layer| (layer.place, rank(layer))).max();
         layers.order_by_key(|layer| {
-            (layer.place, rank(layer), layer.is_own, layer.parsed.file.name.ends_with(".properties"))
+            let level = match importer.filter(|_| layer.place == Place::ConfigServer) {
+                Some((place, of_importer)) => (place, of_importer.max(rank(layer))),
+                None => (layer.place, rank(layer)),
+            };
+            let Parsed { folder, file, .. } = layer.parsed;
+            let in_folder = (folder.ends_with(&["resources", "config"]), file.name.ends_with(".properties"));
+            (level, layer.place, rank(layer), layer.is_own, in_folder)
         });
         let mut merged = Tree::default();
         let no_variables = Environment::default();

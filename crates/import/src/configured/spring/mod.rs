@@ -115,6 +115,7 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
     for key in ["spring.config.location", "spring.config.name"] {
         root.at(key).ignore("the files of its module apply here, whichever it names");
     }
+    let guess = "A guess: it only reads messages. If it also answers requests, set its `server.port`.";
     let aliases = [name.to_owned(), port_alias(port.unwrap_or(8080))];
     Component {
         name: name.to_owned(),
@@ -124,6 +125,7 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
         listens: !is_consumer,
         reads_messages: stores::only_consumes(root),
         is_consumer,
+        notes: Vec::from_iter((is_consumer && has_server).then(|| guess.to_owned())),
         is_reactive: is_reactive(root),
         absent: is_registry.then_some(REGISTRY),
         ..Component::default()

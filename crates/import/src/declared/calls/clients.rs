@@ -69,18 +69,24 @@ impl System<'_> {
         self.routing.ask(graph, &asked, entries);
         let is_expected =
             |place: usize| entered.contains(&place) || self.roles[place] == Role::Proxy || seems_front(place);
-        let unexpected: Vec<&str> =
-            asked.iter().filter(|place| !is_expected(**place)).map(|place| self.name(*place)).collect();
-        if asked.len() > 1 && !unexpected.is_empty() {
+        let unexpected = asked.iter().filter(|place| asked.len() > 1 && !is_expected(**place));
+        let (uncalled, behind_jobs): (Vec<usize>, Vec<usize>) =
+            unexpected.partition(|place| roots.contains(place) || called.contains(place));
+        let names = |places: &[usize]| list(&Vec::from_iter(places.iter().map(|place| &graph.services[*place].name)));
+        if !uncalled.is_empty() {
             graph.about.push(format!(
                 "No file names a caller of these, so clients ask them directly: {}. Add the calls that their code makes.",
-                list(&unexpected)
+                names(&uncalled)
             ));
+        }
+        if !behind_jobs.is_empty() {
+            let note = "Only programs that get no request call these, so clients ask them directly";
+            graph.about.push(format!("{note}: {}.", names(&behind_jobs)));
         }
         let idle: Vec<&str> = idle
             .into_iter()
             .filter(|place| asked.binary_search(place).is_err())
-            .map(|place| self.name(place))
+            .map(|place| &*graph.services[place].name)
             .collect();
         if !idle.is_empty() {
             graph.about.push(format!("No request reaches these: {}.", list(&idle)));

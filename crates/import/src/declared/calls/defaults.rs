@@ -1,6 +1,7 @@
 //! Calls whose addresses are defaults in code, as far as names give them away. A note lists them all.
 
 use super::System;
+use super::gaps::note_calls;
 use crate::declared::addresses;
 use crate::declared::products::{self, Role};
 use crate::graph::Graph;
@@ -18,7 +19,7 @@ impl System<'_> {
                 }
             }
         }
-        graph.about.extend(self.listed("Guessed from the names alone", &guessed));
+        note_calls(graph, "Guessed from the names alone", &guessed);
     }
 
     /// The program after which a store is named: `carts` or `carts-service` for `carts-db` and `mongodb-carts`.

@@ -80,22 +80,13 @@ impl System<'_> {
         let programs = self.places().filter(|place| !self.keeps_no_data(*place));
         let called = programs.flat_map(|place| graph.services[place].calls()).map(|call| call.to.service);
         let proxies: OrderedSet<&str> =
-            called.filter(|place| has_routes(*place)).map(|place| self.name(place)).collect();
+            called.filter(|place| has_routes(*place)).map(|place| &*graph.services[place].name).collect();
         if !proxies.is_empty() {
             graph.about.push(format!(
                 "Each call of {} takes any of its routes here, whatever its port or path. Correct the callers that use only some.",
                 list(&Vec::from_iter(proxies))
             ));
         }
-    }
-
-    /// A note with the calls of each caller, if there are any.
-    pub(super) fn listed(&self, title: &str, calls: &OrderedMap<usize, Vec<usize>>) -> Option<String> {
-        let shown = |(from, to): (&usize, &Vec<usize>)| match &*Vec::from_iter(to.iter().map(|to| self.name(*to))) {
-            [only] => format!("{} calls {only}", self.name(*from)),
-            names => format!("{} calls ({})", self.name(*from), list(names)),
-        };
-        (!calls.is_empty()).then(|| format!("{title}: {}.", list(&Vec::from_iter(calls.iter().map(shown)))))
     }
 
     /// Names the calls that rest on the order of starts alone, and returns a sentence on what all calls rest on.
@@ -117,9 +108,7 @@ impl System<'_> {
                 }
             }
         }
-        graph
-            .about
-            .extend(self.listed("Read from `depends_on` or `links` alone, which may only order starts", &by_order));
+        note_calls(graph, "Read from `depends_on` or `links` alone, which may only order starts", &by_order);
         let sources =
             counts.iter().zip(["from addresses and routes", "from the order of starts", "guessed from names"]);
         let parts: Vec<String> =
@@ -152,5 +141,17 @@ impl System<'_> {
         Some(format!(
             "The files say too little to rank anything: they name no caller of {uncalled} of the {all} services. Import {source} with them."
         ))
+    }
+}
+
+/// Adds a note with the calls of each caller, if there are any.
+pub(super) fn note_calls(graph: &mut Graph, title: &str, calls: &OrderedMap<usize, Vec<usize>>) {
+    let name = |place: &usize| &*graph.services[*place].name;
+    let shown = |(from, to): (&usize, &Vec<usize>)| match &*Vec::from_iter(to.iter().map(name)) {
+        [only] => format!("{} calls {only}", name(from)),
+        names => format!("{} calls ({})", name(from), list(names)),
+    };
+    if !calls.is_empty() {
+        graph.about.push(format!("{title}: {}.", list(&Vec::from_iter(calls.iter().map(shown)))));
     }
 }

@@ -91,14 +91,16 @@ pub(super) fn stores(components: &[Component]) -> Vec<Vec<(usize, String)>> {
 /// The graph of an inventory in which all components take part in requests.
 pub(super) fn graph(mut inventory: Inventory) -> Graph {
     let managed = System::of(&inventory.components, &[]).managed_stores();
-    if !managed.is_empty() {
-        let names: Vec<&str> = managed.iter().map(|store| &*store.name).collect();
-        inventory.about.push(format!("Known only by their addresses, so set their instances: {}.", list(&names)));
-    }
+    let declared = inventory.components.len();
     inventory.components.extend(managed);
     let system = System::of(&inventory.components, &inventory.routes);
     let mut graph = Graph { about: inventory.about, calls_are_guessed: true, mesh: inventory.mesh, ..Graph::default() };
     let names = distinct(system.components.iter().map(|component| valid(&component.name, "service")));
+    if names.len() > declared {
+        graph
+            .about
+            .push(format!("Known only by their addresses, so set their instances: {}.", list(&names[declared..])));
+    }
     for (place, (component, name)) in system.components.iter().zip(names).enumerate() {
         let role = system.roles[place];
         let is_namesake = component.states_namespace && name != valid(&component.name, "service");

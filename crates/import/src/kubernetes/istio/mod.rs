@@ -78,6 +78,7 @@ fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec
         .filter_map(|path| object.node.at(path));
     let mut rules = Vec::new();
     let mut is_shadowed = false;
+    let mut prefixes: Vec<&str> = Vec::new();
     for node in protocols.take(1).flat_map(Node::items) {
         let conditions = node.items_at("match");
         let is_for_others = |condition: &Rc<Node>| {
@@ -93,15 +94,31 @@ fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec
         }
         let reach = Reach::of(conditions);
         is_shadowed = reach == Reach::All;
+        let is_taken = |condition: &Rc<Node>| {
+            let path = condition.text_at("uri.prefix").or(condition.text_at("uri.exact"));
+            path.is_some_and(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
+        };
+        let is_taken = !conditions.is_empty() && conditions.iter().all(is_taken);
+        prefixes.extend(conditions.iter().filter_map(|condition| only_prefix(condition)));
         let to = destinations(object, node);
         if !to.is_empty() {
-            rules.push(Rule { node, reach, entry: Entry { to, policy: policy(node) } });
+            let mut rule = Rule { node, reach, entry: Entry { to, policy: policy(node) } };
+            if is_taken {
+                rule.pass_over("an earlier rule has a shorter prefix, and takes its requests");
+            }
+            rules.push(rule);
         } else if let Some(delegate) = delegate(manifests, object, node) {
             let inner = self::rules(manifests, delegate, in_mesh).into_iter();
             rules.extend(inner.map(|rule| Rule { reach: rule.reach.max(reach), ..rule }));
         }
     }
     rules
+}
+
+/// The beginning of the path, if a condition asks for nothing else.
+fn only_prefix(condition: &Node) -> Option<&str> {
+    let is_only = condition.entries().iter().all(|(key, _)| matches!(&**key, "uri" | "name"));
+    condition.text_at("uri.prefix").filter(|_| is_only)
 }
 
 /// The VirtualService to which a rule hands its requests. That has no hosts, and cannot hand them on.

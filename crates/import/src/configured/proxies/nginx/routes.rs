@@ -130,8 +130,11 @@ impl<'n> Reader<'n> {
         if host.is_empty() || host.contains('$') && host.contains(char::is_lowercase) {
             return pass.ignore("a variable chooses its server: add that call");
         }
-        let upstream =
-            self.upstreams.get(address).cloned().unwrap_or_else(|| upstreams::of_address(pass, address, addresses));
+        let upstream = self.upstreams.get(address).cloned().unwrap_or_else(|| {
+            let mut variables = pass.peek().unwrap_or_default().split('$').skip(1);
+            let is_resolved_anew = variables.any(|it| !it.trim_start_matches('{').starts_with(char::is_uppercase));
+            upstreams::of_address(pass, address, addresses, is_resolved_anew)
+        });
         if upstream.instances == 0 {
             return pass.ignore("its upstream has no server that is up");
         }

@@ -10,7 +10,7 @@ use faultlab_core::engine::Span;
 pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
     // Its servers are added while nginx runs.
     if block.get("server").is_none() {
-        return of_address(block, name, addresses);
+        return of_address(block, name, addresses, false);
     }
     let mut servers = Vec::new();
     for source in all(block, "server").take(MAX_SERVERS) {
@@ -46,14 +46,15 @@ pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
     Upstream::new(name, servers, policy, None)
 }
 
-/// What a route calls that names an address in place of an upstream.
-pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas) -> Upstream {
+/// What a route calls that names an address in place of an upstream. If it has a variable, nginx resolves the address for each
+/// request, and remembers no failures.
+pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas, is_resolved_anew: bool) -> Upstream {
     let name = match host(address) {
         Some(host) => host.trim_matches(['$', '{', '}']).to_lowercase(),
         None => format!("backend-{}", address.rsplit('/').next().unwrap_or_default()),
     };
     let servers: Vec<Server> = resolved(Server { source, address, weight: 1, priority: 0 }, addresses).collect();
-    let eject = (servers.len() > 1).then(|| ejection(&servers)).flatten();
+    let eject = (servers.len() > 1 && !is_resolved_anew).then(|| ejection(&servers)).flatten();
     Upstream::new(&name, servers, Policy { eject, ..Policy::default() }, None)
 }
 

@@ -1,0 +1,64 @@
+//! Which pods a Service selects, and which of several routes takes a request.
+
+use super::manifests::{object, shop, workload};
+use super::{assert_at, imported, table_of};
+
+#[test]
+fn a_route_gets_no_request_that_another_one_takes() {
+    let prefix =
+        |path, to| format!("{{match: [{{uri: {{prefix: {path}}}}}], route: [{{destination: {{host: {to}}}}}]}}");
+    let istio = |rules: [String; 2]| {
+        object("VirtualService", "it", &format!("gateways: [public], hosts: [a.com], http: [{}]", rules.join(", ")))
+    };
+    let route = |name, host, to| {
+        let rules = format!("rules: [{{backendRefs: [{{name: {to}}}]}}]");
+        object("HTTPRoute", name, &format!("parentRefs: [{{name: public}}], hostnames: [{host}], {rules}"))
+    };
+    for (routes, asked) in [
+        (istio([prefix("/api", "a"), prefix("/api/b", "b")]), "{ a = 1 }"),
+        (istio([prefix("/api/b", "b"), prefix("/api", "a")]), "{ a = 1, b = 1 }"),
+        (route("second", "a.com", "a") + &route("first", "a.com", "b"), "{ b = 1 }"),
+        (route("second, creationTimestamp: '2020'", "a.com", "a") + &route("first", "a.com", "b"), "{ a = 1 }"),
+        (route("second", "a.com", "a") + &route("first", "b.com", "b"), "{ a = 1, b = 1 }"),
+    ] {
+        assert_at(&table_of(&[&(workload("a", "") + &workload("b", "") + &routes)]), "workload.ask", asked);
+    }
+}
+
+#[test]
+fn a_service_may_select_by_the_labels_that_controllers_add() {
+    let set = workload("pg", "").replace("Deployment", "StatefulSet");
+    for selector in ["statefulset.kubernetes.io/pod-name: pg-0", "app: pg, apps.kubernetes.io/pod-index: '0'"] {
+        let first = object("Service", "first", &format!("selector: {{{selector}}}"));
+        let scenario = imported("file", &(workload("web", "args: ['http://first']") + &set + &first));
+        assert_at(&scenario.parse().unwrap(), "config.services.web.calls", "['pg']");
+        assert!(scenario.contains("it selects some pods of a workload"), "{scenario}");
+    }
+}
+
+#[test]
+fn a_choice_that_is_not_simulated_is_reported() {
+    let ingress = |name| {
+        let path = format!("{{path: /, backend: {{service: {{name: {name}}}}}}}");
+        object("Ingress", name, &format!("rules: [{{host: a.com, http: {{paths: [{path}]}}}}]"))
+    };
+    let ports = workload("a", "ports: [{name: a}]")
+        + &workload("b", "ports: [{name: b}]").replace("labels: {app: b}", "labels: {app: a}")
+        + &object("Service", "both", "selector: {app: a}, ports: [{targetPort: a}, {targetPort: b}]");
+    let wildcard = object("VirtualService", "it", "hosts: ['*.local'], http: [{route: [{destination: {host: next}}]}]");
+    for (others, reason) in [
+        (ingress("web") + &ingress("stock"), "an earlier rule has its host and path"),
+        (ports, "its ports lead to different pods"),
+        (wildcard, "a host with a wildcard is not simulated"),
+    ] {
+        let scenario = imported("file", &shop(&others));
+        assert!(scenario.contains(reason), "{scenario}");
+    }
+}
+
+#[test]
+fn notes_name_namesakes_as_the_scenario_does() {
+    let other = workload("next", "").replace("{name: next}", "{name: next, namespace: b}");
+    let scenario = imported("file", &shop(&other).replace("{name: web}", "{name: web, namespace: default}"));
+    assert!(scenario.contains("clients ask them directly: next-b."), "{scenario}");
+}
