@@ -12,6 +12,7 @@
 //! ```
 
 mod dates;
+mod layout;
 mod numbers;
 mod records;
 mod series;
@@ -24,7 +25,7 @@ use numbers::{CellError, Separator};
 pub use records::Record;
 use records::Records;
 #[doc(hidden)]
-pub use series::rates_over_time;
+pub use series::{Series, rates_over_time};
 use std::fmt;
 
 /// In a tie the first one wins: a file with semicolons often has a comma in each number.
@@ -118,6 +119,19 @@ impl<'t> Csv<'t> {
     /// The line in which each row begins.
     pub fn lines(&self) -> impl ExactSizeIterator<Item = usize> {
         self.rows.iter().map(|row| row.line)
+    }
+
+    /// How many lines below the header of its text were skipped as comments.
+    #[doc(hidden)]
+    pub fn comments(&self, text: &str) -> usize {
+        let last_line =
+            |row: &Record| row.line + row.cells.iter().map(|cell| cell.matches('\n').count()).sum::<usize>();
+        let last_lines: Vec<usize> = self.rows.iter().map(last_line).collect();
+        let is_in_row = |line: usize| {
+            self.rows.get(last_lines.partition_point(|last| *last < line)).is_some_and(|row| row.line <= line)
+        };
+        let below = text.lines().zip(1..).skip(self.header.line);
+        below.filter(|(text, line)| text.trim_start_matches([' ', '"']).starts_with('#') && !is_in_row(*line)).count()
     }
 
     /// The place of the column with this name, in any case.

@@ -1,26 +1,43 @@
-//! Rates over time. Such a table needs no header, so its cells tell where it begins and which column is which.
+//! Rates over time: which columns of a table have them, and in which units.
 
 use super::dates::Timestamp;
-use super::numbers::{self, Separator};
-use super::records::{Record, Records, is_split_by_tabs};
+use super::layout::{CURE, is_time, is_unix_time, is_value, table};
+use super::numbers;
 use super::units::{self, SECOND};
-use super::{Csv, CsvError, SAMPLE, delimiter, quoted, times};
+use super::{Csv, CsvError, SAMPLE, times};
 use faultlab_core::engine::{Rate, Span};
 
-const CURE: &str = "write a time and a rate in each line, such as `60,250` or `1m,250/s`";
-const MAX_COLUMNS: usize = 100;
-
-/// The rates of a table in the order of their times, without the rows that have none; and the column of the rates, in words.
+/// The rates of a table, and how they were found.
 #[doc(hidden)]
-pub fn rates_over_time(text: &str) -> Result<(Vec<(Span, Rate)>, String), CsvError> {
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Series {
+    /// In the order of their times, without the rows that have no rate.
+    pub points: Vec<(Span, Rate)>,
+    /// The column of the rates, in words.
+    pub column: String,
+    /// What was skipped or moved. Each remark begins with a semicolon.
+    pub repairs: String,
+}
+
+/// Reads a table of times and rates.
+#[doc(hidden)]
+pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     let mut csv = table(text)?;
     csv.join_date_and_clock();
     let (time, rate) = csv.time_and_rate()?;
     csv.refuse_units_apart([time, rate])?;
     csv.refuse_unit_above(text, rate)?;
+    csv.refuse_unit_of_time_above(text, time)?;
     csv.refuse_several_series()?;
     let rows = csv.timeline(time)?.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
+    let counts = [
+        (csv.rows.len() - points.len(), "rows without a rate"),
+        (csv.comments(text), "rows skipped as comments"),
+        (points.windows(2).filter(|pair| pair[0].0 > pair[1].0).count(), "rows earlier than the one above"),
+    ];
+    let repairs = counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}"));
     points.sort_unstable();
     if let Some([(time, first, _), (_, second, _)]) = points.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         let cause = format!("there are two rates at {time}, here and in line {first}");
@@ -30,96 +47,8 @@ pub fn rates_over_time(text: &str) -> Result<(Vec<(Span, Rate)>, String), CsvErr
             "keep one or add them up; if the clocks were put back, export in UTC",
         ));
     }
-    Ok((points.into_iter().map(|(time, _, rate)| (time, rate)).collect(), csv.describe(rate)))
-}
-
-fn table(text: &str) -> Result<Csv<'_>, CsvError> {
-    let delimiter = match delimiter(text) {
-        '\t' if !text.split(['\r', '\n']).any(|line| is_split_by_tabs(line.trim())) => {
-            delimiter(&text.replace('\t', ""))
-        }
-        delimiter => delimiter,
-    };
-    let mut records = Records::new(text, delimiter);
-    let mut rows: Vec<_> = std::iter::from_fn(|| records.next_lenient(is_value)).collect();
-    rows.retain(|row| !row.is_rule());
-    let header = take_header(&mut rows).or_else(|| commented_header(text, delimiter));
-    let first = rows.first().ok_or_else(|| CsvError::new(1, "the file has no line with a time and a rate", CURE))?;
-    let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
-    // Files that were joined repeat their header.
-    rows.retain(|row| row.cells != header.cells);
-    // psql ends with a line such as `(24 rows)`.
-    rows.pop_if(|row| row.width() == 1 && row.cell(0).starts_with('(') && row.cell(0).ends_with(" rows)"));
-    header.cells.truncate(rows.iter().map(Record::width).fold(2, usize::max));
-    let width = header.cells.len().min(MAX_COLUMNS);
-    if let Some(row) = rows.iter().find(|row| row.width() > width || row.cells.len() < 2) {
-        let cause = match row.width() {
-            1 => format!("{} has no rate beside it", quoted(row.cell(0))),
-            columns => format!("this row has {columns} columns"),
-        };
-        return Err(CsvError::new(row.line, cause, CURE));
-    }
-    // Spreadsheets put quotes around a decimal comma too, so `"1,200"` needs other evidence.
-    let has_commas =
-        rows.iter().flat_map(|row| &row.cells).any(|cell| cell.contains(',') && numbers::unit(cell).is_some());
-    Ok(Csv::new(header, rows, (delimiter == ',' && !has_commas).then_some(Separator::Point)))
-}
-
-/// Removes what stands above the data, and returns the names of the columns if they are part of it.
-fn take_header<'t>(records: &mut Vec<Record<'t>>) -> Option<Record<'t>> {
-    let values = |record: &Record| record.cells.iter().filter(|cell| is_value(cell)).count();
-    // Names can be numbers: pandas writes `,0,1` if it has none, and Grafana `Time,200,503` for status codes.
-    let top = records.iter().find(|record| record.width() > 1)?;
-    let is_numbered = top.cell(0).is_empty() && top.cell(1) == "0" && !records.last()?.cell(0).is_empty();
-    let is_header = |record: &Record| {
-        let has_names = values(record) == 0 || units::is_name_of_time(record.cell(0));
-        // A time in an unknown form is not a name.
-        let has_clock = record.cells.iter().any(|cell| cell.starts_with(char::is_numeric) && cell.contains(':'));
-        record.width() > 1 && has_names && !has_clock || is_numbered && record.line == top.line
-    };
-    let complete = records.iter().position(|record| values(record) > 1 && !is_header(record)).unwrap_or(records.len());
-    let header = records[..complete].iter().rposition(is_header);
-    // The first rows may have a gap or a mistake. That does not make them titles.
-    let is_row =
-        |record: &Record| is_value(record.cell(0)) || is_rate(record.cell(1)) || header.is_some() && values(record) > 0;
-    let first = (header.map_or(0, |index| index + 1)..complete).find(|index| is_row(&records[*index]));
-    let above: Vec<Record> = records.drain(..first.unwrap_or(complete)).collect();
-    Some(joined_header(&above, header?))
-}
-
-/// NumPy writes the names as a comment. It counts if the times would lose their unit without it.
-fn commented_header(text: &str, delimiter: char) -> Option<Record<'_>> {
-    let header = Records::new(text.strip_prefix("# ")?, delimiter).next()?.ok()?;
-    (header.width() > 1 && units::length_in_name(header.cell(0)).is_some()).then_some(header)
-}
-
-/// pandas spreads names over several lines, and people write units below them.
-fn joined_header<'t>(above: &[Record<'t>], index: usize) -> Record<'t> {
-    let mut header = above[index].clone();
-    let is_part = |record: &&Record| record.cells.len() == above[index].cells.len();
-    let earlier = above[..index].last().filter(is_part).filter(|record| record.width() > 1);
-    for (column, name) in header.cells.iter_mut().enumerate() {
-        let first = if name.is_empty() { earlier.map_or("", |record| record.cell(column)) } else { &**name };
-        let below = above[index + 1..].iter().filter(is_part).map(|record| record.cell(column));
-        *name = [first].into_iter().chain(below).collect::<Vec<_>>().join(" ").trim().to_owned().into();
-    }
-    header
-}
-
-fn is_rate(cell: &str) -> bool {
-    numbers::unit(cell).is_some_and(|unit| unit.is_empty() || units::period(unit).is_some())
-}
-
-fn is_time(cell: &str) -> bool {
-    numbers::unit(cell).and_then(units::length).is_some() || Timestamp::in_any_order(cell).is_some()
-}
-
-fn is_unix_time(cell: &str) -> bool {
-    Separator::Point.quantity(cell).is_ok_and(|quantity| quantity.billionths >= Some(times::UNIX))
-}
-
-fn is_value(cell: &str) -> bool {
-    is_rate(cell) || is_time(cell)
+    let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
+    Ok(Series { points, column: csv.describe(rate), repairs: repairs.collect() })
 }
 
 impl Csv<'_> {
@@ -240,6 +169,18 @@ impl Csv<'_> {
         Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `requests per minute`"))
     }
 
+    /// The same for a title such as `Time in minutes`.
+    fn refuse_unit_of_time_above(&self, text: &str, time: usize) -> Result<(), CsvError> {
+        let is_bare = |cell: &str| numbers::is_number(cell) && !is_unix_time(cell);
+        if units::length_in_name(self.header.cell(time)).is_some() || !self.values(time).all(is_bare) {
+            return Ok(());
+        }
+        let has_unit = |line: &str| line.contains(" in ") && units::length_in_name(line).is_some_and(|it| it != SECOND);
+        let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
+        let cause = format!("the times in {} can be seconds, or have the unit of this line", self.describe(time));
+        Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `time (min)`"))
+    }
+
     /// The time of each row.
     fn timeline(&self, column: usize) -> Result<Vec<Span>, CsvError> {
         let name = self.header.cell(column).to_lowercase();
@@ -258,6 +199,10 @@ impl Csv<'_> {
             time.ok_or_else(|| self.error(row, column, "is not a time", times::CURE))
         };
         let mut times = self.times(column)?.into_iter().enumerate().map(required).collect::<Result<Vec<_>, _>>()?;
+        if ["duration", "hold", "dauer"].iter().any(|it| name.starts_with(it)) && !times[0].is_zero() {
+            let cause = "can be the length of a stage, or the time since the start";
+            return Err(self.error(0, column, cause, "write the times since the start, under the name `time`"));
+        }
         let has_clocks =
             self.cells(column).all(|cell| Timestamp::in_any_order(cell).is_some_and(|stamp| stamp.date.is_none()));
         if has_clocks {
@@ -292,6 +237,9 @@ impl Csv<'_> {
         if units::has_unknown_scale(name) && self.has_numbers(column) {
             let cause = format!("{} can count single requests or multiples", self.describe(column));
             return Err(CsvError::new(self.header.line, cause, "write whole numbers under a name such as `requests`"));
+        }
+        if let Some(row) = self.cells(column).position(|cell| cell == "-") {
+            return Err(self.error(row, column, "can mean zero or a gap", "write 0, or leave the cell empty"));
         }
         // Kibana writes `@timestamp per 30 seconds` beside `Count`.
         let of_times = units::period(self.header.cell(time)).filter(|_| name.split(' ').next() == Some("Count"));

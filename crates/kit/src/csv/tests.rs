@@ -89,7 +89,7 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "202603312359.0,250\n202604010000.0,1200",
         "Zeit,Anfragen je Minute\n0,15000\n60,72000",
     ] {
-        let (points, _) = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}"));
+        let points = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}")).points;
         let points: Vec<_> = points.iter().map(|(time, rate)| format!("{time} {rate}")).collect();
         assert_eq!(points, ["0s 250/s", "60s 1200/s"], "{text}");
     }
@@ -131,6 +131,10 @@ fn rates_over_time_are_not_guessed() {
         ("Requests per minute\ntime,checkout\n0,5", 1, "or have the unit of this line"),
         ("0:00,1\n45:00,2\n1:00:00,3", 2, "or minutes and seconds"),
         ("time,rate(x[1m]) * 60\n0,5", 1, "or multiples"),
+        ("0,5\n1, -  ", 2, "can mean zero or a gap"),
+        ("stage,duration,rps\nwarm,20s,5\npeak,60s,50", 2, "the length of a stage"),
+        ("Time in minutes\n0,5\n1,6", 1, "can be seconds, or have the unit"),
+        ("638765432100000000,5\n638765432700000000,6", 1, "is not a time"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {
@@ -142,9 +146,16 @@ fn rates_over_time_are_not_guessed() {
 #[test]
 fn days_are_lengths_of_time_with_any_number_of_digits() {
     let hours = |text| -> Vec<u64> {
-        let (points, _) = rates_over_time(text).unwrap();
+        let points = rates_over_time(text).unwrap().points;
         points.iter().map(|(time, _)| time.as_nanos() / 3_600_000_000_000).collect()
     };
     assert_eq!(hours("99 days,1\n100 days,1\n1000 days,1"), [0, 24, 901 * 24]);
     assert_eq!(hours("12h,1\n1 day,1\n\"2 days, 1:00:00\",1"), [12, 24, 49]);
+}
+
+#[test]
+fn rows_that_are_skipped_or_moved_are_counted() {
+    let text = "# a title\nnote,time,rps\n\"a\n# b\",9,5\n#123,60,60\n,70,\n,0,5";
+    let repairs = "; rows without a rate: 1; rows skipped as comments: 1; rows earlier than the one above: 1";
+    assert_eq!(rates_over_time(text).unwrap().repairs, repairs);
 }

@@ -11,6 +11,7 @@ pub(super) const CURE: &str = "write it as `90s`, `12:30:15` or `2026-03-01 12:3
 pub(super) const UNIX: i128 = 1_000_000_000 * SECOND;
 
 const YEAR_2040: i128 = 70 * 365 * DAY;
+const YEAR_2100: i128 = 130 * 365 * DAY;
 
 /// Nanoseconds for each row that has a time.
 type Times = Vec<Option<i128>>;
@@ -60,6 +61,8 @@ impl Csv<'_> {
                 if cell.parse::<Span>().is_ok() && !cell.contains(' ') { Separator::Point } else { separator };
             let quantity = separator.quantity(cell).map_err(|(cause, cure)| self.error(row, column, &cause, cure))?;
             match nanoseconds(&quantity, unit).ok_or_else(wrong)? {
+                // The ticks of Windows and .NET have such sizes.
+                YEAR_2100.. => return Err(wrong()),
                 time @ UNIX.. => stamps.push((row, Timestamp { date: Some(time), clock: None, zone: "utc".into() })),
                 time => times[row] = Some(time),
             }
@@ -149,8 +152,8 @@ fn are_slots(stamps: &[(usize, Timestamp)]) -> bool {
 /// Whether a number, under this name in lower case, may be a time such as `0930` or `09.30`, or a month.
 pub(super) fn may_be_clock(cell: &str, name: &str) -> bool {
     let is_padded = matches!(cell.as_bytes(), [b'0', b'1'..=b'9', b'0'..=b'5', _] | [b'0', _, b'.', b'0'..=b'5', _]);
-    let names = ["uhrzeit", "clock", "hhmm", "time of day", "time_of_day", "month", "monat", "year", "jahr"];
-    is_padded && units::length_in_name(name).is_none() || cell.len() <= 6 && names.contains(&name)
+    let names = "uhrzeit,clock,hh,hhmm,time of day,time_of_day,date,weekday,dayofweek,dayofyear,month,monat,year,jahr";
+    is_padded && units::length_in_name(name).is_none() || cell.len() <= 6 && names.split(',').any(|it| it == name)
 }
 
 /// The row at which times that rise begin anew below the first, as the hours `11, 12, 1` do.

@@ -100,7 +100,7 @@ fn a_column_of_days_is_read_as_its_numbers() {
 #[test]
 fn what_is_skipped_or_merged_is_named() {
     for (data, remark) in [
-        ("x,label\n1,a\n# 2,b\n3,b", "begin with `# ` skipped: 1"),
+        ("x,label\n1,a\n# 2,b\n3,b", "skipped as comments: 1"),
         ("x,label\n1,1.1\n3,1.10\n4,2", "`1.10` counts as `1.1`"),
         ("gene,label\nAA,a\nAa,b", "`Aa` counts as `AA`"),
         (",x,label\n2026-03-01,1,a\n2026-03-02,2,b", "column 1 has no name, and is left out"),

@@ -16,8 +16,8 @@ pub struct Curve {
     /// At least one, in the order of their times.
     points: Arc<[(Span, Rate)]>,
     peak: Rate,
-    /// Where a file has the rates.
-    column: Option<Arc<str>>,
+    /// What was found in its file.
+    file: Option<Arc<csv::Series>>,
 }
 
 impl PartialEq for Curve {
@@ -39,7 +39,7 @@ impl Curve {
         if peak > FASTEST {
             return Err(format!("the curve rises to {peak}, and {FASTEST} is the most: choose lower rates"));
         }
-        Ok(Self { points: points.into(), peak, column: None })
+        Ok(Self { points: points.into(), peak, file: None })
     }
 
     /// Its highest rate.
@@ -49,11 +49,11 @@ impl Curve {
 
     /// How its file was read, so that a wrong column or unit shows.
     pub(crate) fn as_read(&self) -> Option<String> {
-        let column = self.column.as_ref()?;
+        let csv::Series { column, repairs, .. } = &**self.file.as_ref()?;
         let (end, _) = self.points.last()?;
         let (time, peak) = self.points.iter().find(|(_, rate)| *rate == self.peak)?;
         let rates = count(self.points.len() as u64, "rate");
-        Some(format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}"))
+        Some(format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}{repairs}"))
     }
 
     /// How long it takes from `now` until as many requests have come as would come within `gap` at the peak. `Span::MAX` if they never do.
@@ -128,8 +128,9 @@ impl<'de> Visitor<'de> for Points {
             return Err(E::invalid_value(de::Unexpected::Str(text), &self));
         }
         let explain = |error: csv::CsvError| format!("line {} of the CSV: {}: {}", error.line, error.cause, error.cure);
-        let (points, column) = csv::rates_over_time(text).map_err(explain).map_err(E::custom)?;
-        Ok(Curve { column: Some(column.into()), ..Curve::new(points).map_err(E::custom)? })
+        let file = csv::rates_over_time(text).map_err(explain).map_err(E::custom)?;
+        let curve = Curve::new(file.points.clone()).map_err(E::custom)?;
+        Ok(Curve { file: Some(file.into()), ..curve })
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Curve, A::Error> {

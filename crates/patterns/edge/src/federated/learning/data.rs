@@ -128,10 +128,9 @@ impl Data {
             return refuse("no column is left as a feature".into(), "add a column with numbers");
         }
         scale(&mut columns, load);
-        let comments = text.lines().skip(csv.header_line()).filter(|line| line.starts_with("# ")).count();
         let counts = [
             (labels.len() - kept.len(), "rows without a label skipped"),
-            (comments, "rows that begin with `# ` skipped"),
+            (csv.comments(text), "rows skipped as comments"),
             (filled, "empty cells filled with the mean"),
         ];
         let mut repairs: String =
