@@ -61,6 +61,8 @@ pub(super) struct Service {
     pub(super) called: Policy,
     /// Whether only one of its instances can take writes.
     pub(super) has_primary: bool,
+    /// Whether Istio sees only the connections to it, and no requests.
+    pub(super) is_opaque: bool,
     /// What the reader should know about it.
     pub(super) notes: Vec<String>,
     /// How many instances there are, if the file says so.
@@ -232,6 +234,22 @@ impl Graph {
             work: Work { time: Some(Takes::Always(Span::from_micros(10))), errors: 0, stages },
             ..Service::default()
         });
+    }
+
+    /// Takes the retries of Istio's profile from the calls of ports for TCP or TLS.
+    pub(super) fn pass_connections_on(&mut self) {
+        let opaque: Vec<bool> = self.services.iter().map(|service| service.is_opaque).collect();
+        let mesh = self.mesh;
+        let mut called = OrderedSet::new();
+        for call in self.calls_mut().filter(|call| call.way != Way::Queued && opaque[call.to.service]) {
+            if call.policy.profile.or(mesh) == Some("istio") {
+                call.policy.retries = call.policy.retries.or(Some(0));
+                called.insert(call.to.service);
+            }
+        }
+        let note =
+            "Its port is not for plain HTTP, so Istio retries nothing. It balances connections, and here requests.";
+        called.into_iter().for_each(|place| self.services[place].notes.push(note.to_owned()));
     }
 
     /// Calls need not repeat the profile of a mesh that makes them all, and weights that no call follows are not allowed.

@@ -161,6 +161,7 @@ impl Importer {
             |path: &str| referred.borrow_mut().extend((!path.ends_with('/')).then(|| name_of(path).to_owned()));
         let beside = &|path: &str| beside(path).inspect(|_| remember(path));
         let mut graph = self.graph(beside, &mut ledger).map_err(|refusal| refusal.of(&files))?;
+        graph.pass_connections_on();
         graph.drop_needless_settings();
         names::keep_from_nodes(&mut graph);
         leave_out_cycles(&mut graph);

@@ -110,6 +110,10 @@ impl Shutdown {
 }
 
 impl Probe {
+    /// Why a check of the port alone is reported.
+    pub(super) const CONNECTS_ONLY: &str =
+        "it only connects, so it misses a server that hangs; the simulated check finds that";
+
     fn written(self) -> String {
         let differs = |is_default: bool| self.profile.is_some() || !is_default;
         table(&pairs([

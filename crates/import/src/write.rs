@@ -366,10 +366,11 @@ fn workload(out: &mut String, graph: &Graph, pace: u64) {
     if told.is_empty() || told == roots && told.len() == 1 {
         return;
     }
-    // Weights in thousandths, so that they can be compared.
+    // Weights in thousandths, so that they can be compared; in millionths if a rare one would be rounded too much.
     let total = graph.asked.values().map(|weight| u128::from(*weight)).sum::<u128>().max(1);
+    let parts = if graph.asked.values().any(|weight| u128::from(*weight) * 100 < total) { 1_000_000 } else { 1_000 };
     let weight =
-        |weight: u64| if total < 1_000 { weight } else { rounded((u128::from(weight) * 1_000).div_ceil(total) as u64) };
+        |weight: u64| if total < parts { weight } else { rounded((u128::from(weight) * parts).div_ceil(total) as u64) };
     let asked =
         graph.asked.iter().map(|(target, asked)| format!("{} = {}", key(graph, *target), weight(*asked).max(1)));
     let asked: Vec<String> = asked.collect();

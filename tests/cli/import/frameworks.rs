@@ -350,3 +350,18 @@ fn what_only_an_idle_consumer_calls_is_not_said_to_lack_a_caller() {
     assert!(scenario.contains("Only programs that get no request call these"), "{scenario}");
     assert!(scenario.contains("A guess: it only reads messages") && !scenario.contains("No file names"), "{scenario}");
 }
+
+#[test]
+fn the_gateway_for_spring_mvc_has_no_response_timeout() {
+    let route = "spring.cloud.gateway.mvc.routes: [{id: a, uri: 'http://a', metadata: {response-timeout: 200}}]";
+    let scenario = imported("application.yml", route);
+    assert!(!scenario.contains("200ms") && scenario.contains("only the gateway for WebFlux"), "{scenario}");
+}
+
+#[test]
+fn the_command_chooses_among_the_files_of_go_zero() {
+    let file = |store| format!("Name: shop\nPort: 80\nRedis: {{Host: '{store}:6379'}}");
+    let compose = "services: {shop: {image: a, command: -f etc/b.yaml}}";
+    let scenario = scenario_of(&[("compose.yml", compose), ("etc/a.yaml", &file("a")), ("etc/b.yaml", &file("b"))]);
+    assert!(scenario.contains(r#"to = "b""#) && !scenario.contains(r#"to = "a""#), "{scenario}");
+}

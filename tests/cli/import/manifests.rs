@@ -224,7 +224,7 @@ fn a_proxy_beside_a_program_does_not_hide_its_calls() {
 fn a_sidecar_sees_no_requests_on_a_port_for_tcp() {
     let text = shop(&virtual_service(&format!("{{timeout: 7s, {TO_STOCK}}}")))
         .replace("{port: 80", "{name: tcp-api, port: 80");
-    assert_at(&table_of(&[&text]), "config.services.web.calls", "['stock']");
+    assert_at(&table_of(&[&text]), "config.services.web.calls", "[{ to = 'stock', retries = 0 }]");
 }
 
 #[test]

@@ -224,3 +224,23 @@ fn a_host_in_a_template_has_its_replicas_and_one_in_a_variable_no_memory() {
         assert_has(&[("compose.yml", compose), ("nginx.conf", &nginx)], expected);
     }
 }
+
+#[test]
+fn upstreams_with_the_same_servers_are_one_service() {
+    let nginx = "upstream u { server a:80; server b:80 backup; } upstream v { % }
+                 server { location /u { proxy_pass http://u; } location /v { proxy_pass http://v; } }";
+    let cases = "server a:80; server b:80 backup; => !backend/v|balancer = first
+                 server b:80; server a:80 backup; => !backend/v|!balancer = first|different standbys
+                 server a:81; server b:81; => backend/v";
+    assert_cases(nginx, cases);
+}
+
+#[test]
+fn haproxy_says_what_it_does_without_http() {
+    let haproxy = "listen a¶%¶server a a:80 check¶server b b:80 check";
+    let cases = "mode tcp => balances connections|it only connects
+                 mode http¶option httpchk => !balances connections|!it only connects
+                 http-request redirect scheme https => pass no request on
+                 redirect scheme https if !{ ssl_fc } => !pass no request on";
+    assert_cases(haproxy, cases);
+}

@@ -49,6 +49,9 @@ fn a_choice_that_is_not_simulated_is_reported() {
     for (others, reason) in [
         (ingress("web") + &ingress("stock"), "an earlier rule has its host and path"),
         (ports, "its ports lead to different pods"),
+        (object("Gateway", "it", "gatewayClassName: istio-waypoint"), "A waypoint is simulated as a sidecar"),
+        (workload("a", "readinessProbe: {tcpSocket: {port: 80}}"), "it only connects"),
+        (workload("a", "lifecycle: {preStop: {exec: {command: ['kill 1; sleep 9']}}}"), "it signals the program"),
         (wildcard, "a host with a wildcard is not simulated"),
     ] {
         let scenario = imported("file", &shop(&others));
@@ -61,4 +64,28 @@ fn notes_name_namesakes_as_the_scenario_does() {
     let other = workload("next", "").replace("{name: next}", "{name: next, namespace: b}");
     let scenario = imported("file", &shop(&other).replace("{name: web}", "{name: web, namespace: default}"));
     assert!(scenario.contains("clients ask them directly: next-b."), "{scenario}");
+}
+
+#[test]
+fn istio_retries_only_what_passes_its_proxies_as_requests() {
+    let namespace =
+        "---\n{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {istio-injection: enabled}}}\n";
+    let balanced = object("Service", "public", "type: LoadBalancer, selector: {app: web}");
+    let route = "parentRefs: [{kind: Service, name: stock}], rules: [{retry: {attempts: 3, codes: [503]}}]";
+    let files = shop(&(balanced + namespace + &object("HTTPRoute", "it", route)));
+    let table = table_of(&[&files.replace("{app: next}, ports: [{", "{app: next}, ports: [{name: tcp, ")]);
+    assert_at(&table, "workload.call", "{ retries = 0, balancer = 'round-robin' }");
+    assert_at(&table, "config.services.stock.calls", "[{ to = 'next', retries = 0 }]");
+    let retried = "[{ to = 'stock', retries = 3, retry_on = ['refused', 'overloaded'] }]";
+    assert_at(&table, "config.services.web.calls", retried);
+}
+
+#[test]
+fn a_rare_entrance_keeps_its_share() {
+    let line = |(name, count)| {
+        format!("istio_requests_total{{reporter=\"destination\",destination_app=\"{name}\"}} {count}\n")
+    };
+    let scenario = imported("file", &[("web", 20_000), ("export", 1)].map(line).concat());
+    assert_at(&scenario.parse().unwrap(), "workload.ask", "{ export = 50, web = 1000000 }");
+    assert!(scenario.contains("Guessed to have one instance"), "{scenario}");
 }

@@ -99,6 +99,13 @@ impl File {
         Ok(file)
     }
 
+    /// Whether the command of a container names it, as in `-f etc/order.yaml`.
+    fn is_argument_of(&self, container: &Component) -> bool {
+        let commands = container.settings.iter().filter(|(name, _)| name.is_empty());
+        let mut words = commands.flat_map(|(_, line)| line.split([' ', '=']));
+        words.any(|word| word.rsplit('/').next() == self.target.rsplit(['/', '\\']).next())
+    }
+
     fn source(&self) -> Source<'_> {
         Source { file: &self.name, text: &self.text, documents: &self.documents }
     }
@@ -217,7 +224,7 @@ fn configuration(text: &str) -> Option<(Kind, Vec<Rc<Node>>)> {
 fn is_own(file: &File, all: &[File], container: &Component) -> bool {
     let is_alone = all.iter().filter(|other| other.kind == file.kind).nth(1).is_none();
     match file.kind {
-        Kind::GoZero => is_alone,
+        Kind::GoZero => is_alone || file.is_argument_of(container),
         Kind::Spring => is_alone || !container.name.contains("config"),
         _ => true,
     }

@@ -323,7 +323,8 @@ impl Component {
             ("rate limit", told.limit.is_some() && told.limit != own.limit),
         ];
         for (what, _) in differences.into_iter().filter(|(_, differs)| *differs) {
-            let note = format!("Not used, because other settings differ: the {what} that {caller} states for it.");
+            let note =
+                format!("It does not get the {what} that {caller} states for it, because other settings differ.");
             if !self.notes.contains(&note) {
                 self.notes.push(note);
             }

@@ -125,6 +125,7 @@ impl Inventory {
             service.notes.extend(component.notes.iter().cloned());
             service.is_stateful = component.is_stateful();
             service.has_primary = component.has_primary();
+            service.is_opaque = component.is_opaque;
             service.event_driven |= component.is_event_driven();
             let instances = places.iter().filter_map(|place| self.components[*place].instances);
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);

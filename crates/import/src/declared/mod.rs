@@ -75,6 +75,8 @@ pub(super) struct Component {
     pub(super) is_reactive: bool,
     /// Whether it is known to take its work from a queue.
     pub(super) is_consumer: bool,
+    /// Whether a sidecar sees only the connections to it, and no requests.
+    pub(super) is_opaque: bool,
     /// Whether its settings say that it reads messages and sends none. It may answer requests too.
     pub(super) reads_messages: bool,
     /// Whether a route names it, and sends it nothing.
@@ -130,6 +132,10 @@ pub(super) struct Backend {
     pub(super) is_optional: bool,
     /// Whether the caller keeps one connection to the host, however many instances are behind that.
     pub(super) is_pinned: bool,
+    /// The addresses of all servers of its upstream, the standbys last.
+    pub(super) servers: Rc<[String]>,
+    /// Whether its proxy sees no requests, and balances connections.
+    pub(super) is_tcp: bool,
     /// Whether a proxy asks it about each request, before it takes a route.
     pub(super) is_filter: bool,
     /// Its part of a proxy's requests. A proxy has one backend for each route, so a host may come several times.
@@ -222,6 +228,11 @@ impl Inventory {
                 "These have no sidecar of {mesh}, or call pods past it, so they follow none of its rules: {}.",
                 list(&outside)
             ));
+        }
+        // Clients that come through a load balancer or another product's gateway have no sidecar either.
+        let plain = Policy { retries: Some(0), balancer: Some("round-robin"), ..Policy::default() };
+        for entry in self.entries.iter_mut().filter(|entry| self.mesh.is_some() && entry.policy.profile.is_none()) {
+            entry.policy = entry.policy.or(plain);
         }
     }
 

@@ -41,16 +41,17 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
                     } else if mesh == Some(LINKERD) {
                         known.extend(rules(object, Some(name), &|rule| linkerd::policy(service, Some((object, rule)))));
                     } else {
-                        known.extend(rules(object, Some(name), &policy));
+                        known.extend(rules(object, Some(name), &|rule| policy(rule, mesh == Some(ISTIO))));
                     }
                 }
                 "Gateway" if has_gateway => {}
                 "Gateway" => {
                     has_gateway = true;
                     let gateway = manifests.get("Gateway", namespace, name);
-                    let is_istio = gateway.is_some_and(|it| it.node.text_at("spec.gatewayClassName") == Some(ISTIO));
+                    let class = gateway.map_or(mesh, |it| it.node.text_at("spec.gatewayClassName"));
+                    let is_istio = class == Some(ISTIO);
                     let profile = is_istio.then_some(ISTIO);
-                    for mut rule in rules(object, None, &|rule| Policy { profile, ..policy(rule) }) {
+                    for mut rule in rules(object, None, &|rule| Policy { profile, ..policy(rule, is_istio) }) {
                         let new = requests(object, rule.node).into_iter().filter(|it| taken.insert(it.clone()));
                         if new.count() == 0 && rule.reach != Reach::Few {
                             rule.pass_over(
@@ -135,7 +136,7 @@ fn rules<'o>(object: &'o Object, parent: Option<&str>, policy: &dyn Fn(&Node) ->
     rules
 }
 
-fn policy(rule: &Node) -> Policy {
+fn policy(rule: &Node, is_istio: bool) -> Policy {
     let timeout = |path| rule.length_at(path).map(|time| if time.is_zero() { NO_TIMEOUT } else { time });
     let timeouts = Policy {
         total_timeout: timeout("timeouts.request"),
@@ -143,8 +144,8 @@ fn policy(rule: &Node) -> Policy {
         ..Policy::default()
     };
     let Some(retry) = rule.at("retry") else { return timeouts };
-    // Failures of the connection are always retried, and answers only if their code is listed.
-    let mut failures = vec!["refused", "reset", "timeout"];
+    // Answers are retried only if their code is listed. Of the failures of a connection, Istio retries only that to open it.
+    let mut failures = if is_istio { vec!["refused"] } else { vec!["refused", "reset", "timeout"] };
     let codes = retry.items_at("codes").iter().filter_map(|code| code.number());
     failures.extend(codes.flat_map(|code| Failures::of_status(&code.to_string())));
     let attempts = retry.number_at("attempts");

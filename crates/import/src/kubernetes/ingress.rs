@@ -1,5 +1,6 @@
 //! Where clients come in: Ingresses, the Routes of OpenShift, and Services with a load balancer.
 
+use super::injection::ISTIO;
 use super::pods::seconds;
 use super::{Manifests, Object, annotation};
 use crate::declared::{Backend, Component, Entry, Inventory};
@@ -113,13 +114,15 @@ fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component
     controller.mesh = controller.mesh.filter(|_| calls_services);
 }
 
-/// How ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in its ConfigMap.
+/// How Istio or ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in nginx's ConfigMap.
 fn policy(ingress: &Object, defaults: Option<&Node>) -> Option<Policy> {
     let annotations = ingress.node.at("metadata.annotations").map_or(&[][..], Node::entries);
     let class = annotation(&ingress.node, "kubernetes.io/ingress.class").and_then(|class| class.text());
     let class = ingress.node.text_at("spec.ingressClassName").or(class).unwrap_or_default();
-    let is_of_other =
-        ["alb", "gce", "azure", "traefik", "haproxy", "kong", "istio"].iter().any(|it| class.starts_with(it));
+    if class == ISTIO {
+        return Some(Policy { profile: Some(ISTIO), ..Policy::default() });
+    }
+    let is_of_other = ["alb", "gce", "azure", "traefik", "haproxy", "kong"].iter().any(|it| class.starts_with(it));
     let has_annotations = annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress."));
     if is_of_other || !class.contains("nginx") && !has_annotations && defaults.is_none() {
         return None;

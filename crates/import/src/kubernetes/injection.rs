@@ -1,6 +1,6 @@
 //! In which mesh a pod is: by its sidecar, its own labels and annotations, or those of its namespace.
 
-use super::{Manifests, annotation, workloads};
+use super::{Manifests, Object, annotation, workloads};
 use crate::document::Node;
 
 pub(super) const ISTIO: &str = "istio";
@@ -70,11 +70,16 @@ impl<'m> Meshes<'m> {
         // In ambient mode only a waypoint follows rules about requests.
         let signs = [inject, label(pod, "istio.io/rev")].into_iter();
         let mut signs = signs.chain(["istio-injection", "istio.io/rev", "istio.io/use-waypoint"].map(of_namespace));
-        signs.any(|sign| sign.is_some_and(|value| value != "none")).then_some(true).or_else(|| {
-            let is_waypoint = |it: &super::Object| it.node.text_at("spec.gatewayClassName") == Some("istio-waypoint");
-            (of_namespace("istio.io/dataplane-mode") == Some("ambient"))
-                .then(|| self.manifests.all("Gateway").any(is_waypoint))
-        })
+        let is_ambient = || of_namespace("istio.io/dataplane-mode") == Some("ambient");
+        let has_sign = signs.any(|sign| sign.is_some_and(|value| value != "none"));
+        has_sign.then_some(true).or_else(|| is_ambient().then(|| self.has_waypoint()))
+    }
+
+    /// Whether the files have a proxy of Istio's ambient mode, or a namespace that uses one.
+    pub(super) fn has_waypoint(&self) -> bool {
+        let is_used = |it: &Object| label(&it.node, "istio.io/use-waypoint").is_some_and(|name| name != "none");
+        let is_one = |it: &Object| it.node.text_at("spec.gatewayClassName") == Some("istio-waypoint");
+        self.manifests.all("Gateway").any(is_one) || self.manifests.all("Namespace").any(is_used)
     }
 }
 

@@ -86,6 +86,7 @@ fn probe(container: &Node) -> Option<Probe> {
     if readiness.is_some() {
         container.at("livenessProbe").inspect(|liveness| liveness.skip());
     }
+    probe.ignore_at("tcpSocket", Probe::CONNECTS_ONLY);
     // Kubernetes takes 0 for a field that is not set.
     let setting = |key: &str, default: u64| probe.number_at(key).filter(|value| *value > 0).unwrap_or(default);
     let every = seconds(setting("periodSeconds", 10));
@@ -113,6 +114,10 @@ fn pre_stop(container: &Node) -> Option<Span> {
     let command = hook.items_at("exec.command").iter().filter_map(|item| item.text());
     let words: Vec<&str> =
         command.flat_map(|text| text.split([' ', ';', '&', '\n'])).filter(|it| !it.is_empty()).collect();
+    let mut after_signal = words.iter().skip_while(|word| !word.ends_with("kill") && **word != "quit");
+    if after_signal.any(|word| word.ends_with("sleep")) {
+        hook.ignore("it signals the program before a sleep, and here the pod serves during all sleeps");
+    }
     let sleeps = words.windows(2).filter(|pair| pair[0].rsplit('/').next() == Some("sleep"));
     let lengths = sleeps.map(|pair| pair[1].parse::<Span>().or_else(|_| format!("{}s", pair[1]).parse()).ok());
     let has_loop = words.iter().any(|word| ["while", "until", "for"].contains(word));

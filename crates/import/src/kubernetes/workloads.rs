@@ -1,7 +1,7 @@
 //! Deployments and their like become components, under the names of the Services that select them.
 
-use super::injection::Meshes;
-use super::istio::Subset;
+use super::injection::{ISTIO, Meshes};
+use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all, report_headless};
 use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
@@ -22,6 +22,9 @@ const WORKLOADS: [&str; 9] = [
     "Pod",
     KNATIVE,
 ];
+
+const WAYPOINT: &str = "A waypoint is simulated as a sidecar of each caller in its namespace. A real one serves the calls to \
+                        its services, and its limits hold for all callers together: correct `at_once`.";
 
 /// Adds the components.
 pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes, inventory: &mut Inventory) {
@@ -56,6 +59,8 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         component.listens |= !names.is_empty();
         let hosts: Vec<String> = names.iter().map(|name| object.host(name)).collect();
         component.aliases.extend(names.iter().chain(&hosts).cloned());
+        let mut ports = hosts.iter().map(|host| manifests.service(host).and_then(services::main_port));
+        component.is_opaque = meshes.any() == Some(ISTIO) && !hosts.is_empty() && ports.all(is_opaque);
         if component.instances > Some(1) {
             report_headless(manifests, &hosts);
         }
@@ -84,6 +89,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
             format!("Guessed from its rules: pods have the sidecar of {mesh}, unless a file says otherwise.")
         }),
     );
+    about.extend(meshes.has_waypoint().then(|| WAYPOINT.to_owned()));
     let jobs = manifests.all("CronJob").chain(manifests.all("Job")).inspect(|job| job.node.dismiss());
     let jobs: Vec<&str> = jobs.map(|job| &*job.name).collect();
     about.extend((!jobs.is_empty()).then(|| format!("Left out, jobs for which no request waits: {}.", list(&jobs))));

@@ -306,6 +306,12 @@ fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str])
 /// Completes a graph of metrics once the files have had their say about its calls.
 pub(crate) fn finish(graph: &mut Graph) {
     let names: Vec<String> = graph.services.iter().map(|service| service.name.clone()).collect();
+    let unknown = graph.services.iter().filter(|service| service.instances.is_none() && service.origin.is_none());
+    let unknown = list(&Vec::from_iter(unknown.map(|service| &service.name)));
+    if !unknown.is_empty() {
+        let note = "Guessed to have one instance, because neither a label `pod` nor a manifest tells";
+        graph.about.insert(1.min(graph.about.len()), format!("{note}: {unknown}."));
+    }
     for service in &mut graph.services {
         let optional = service.calls().filter(|call| call.optional).map(|call| &names[call.to.service]);
         let optional = list(&Vec::from_iter(optional));

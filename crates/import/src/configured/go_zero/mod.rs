@@ -49,11 +49,13 @@ pub(super) fn declare<'f>(
     inventory: &mut Inventory,
     ledger: &mut Ledger,
 ) -> Result<OrderedMap<usize, Deadline>, Refusal> {
-    // A service may have a file for each environment. The first counts, so mounted ones come first, and those for developers last.
+    // A service may have a file for each environment. The first counts, so mounted ones come first, then those that a
+    // command names, and those for developers last.
     let mut files: Vec<&File> = files.collect();
     files.order_by_key(|file| {
         (
             file.runner.is_none(),
+            !inventory.components.iter().any(|container| file.is_argument_of(container)),
             file.name.split(['/', '-', '_', '.']).any(|word| matches!(word, "dev" | "test" | "local")),
         )
     });

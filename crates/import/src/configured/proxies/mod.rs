@@ -67,16 +67,27 @@ impl Proxies {
     }
 }
 
+const BY_CONNECTION: &str = "For TCP it balances connections, and here requests. A caller that keeps one connection, as gRPC does, \
+                             really reaches only one server.";
+
 /// A proxy with these routes. One without any is a server of files, or has its routes in a file that is missing.
-fn component(product: &str, backends: Vec<Backend>) -> Component {
-    let note = backends.is_empty().then(|| format!("The imported files of {product} pass no request on."));
+fn component(product: &str, mut backends: Vec<Backend>) -> Component {
+    let mut notes =
+        Vec::from_iter(backends.is_empty().then(|| format!("The imported files of {product} pass no request on.")));
+    // The addresses of Envoy's servers lack their ports.
+    if product != "envoy" {
+        notes.extend(upstream::unite(&mut backends));
+    }
+    if backends.iter().any(|it| it.is_tcp && it.servers.len() > 1 && it.policy.balancer != Some("first")) {
+        notes.push(BY_CONNECTION.to_owned());
+    }
     Component {
         name: product.to_owned(),
         image: product.to_owned(),
         listens: true,
         is_proxy: !backends.is_empty(),
         backends,
-        notes: Vec::from_iter(note),
+        notes,
         ..Component::default()
     }
 }

@@ -5,8 +5,9 @@ use crate::declared::Backend;
 use crate::document::Node;
 use crate::operation::{Operation, Probe};
 use crate::policy::Policy;
-use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::net::IpAddr;
+use std::rc::Rc;
 
 pub(super) const MAX_SERVERS: usize = 1_000;
 
@@ -29,6 +30,10 @@ pub(super) struct Upstream {
     /// That of all servers, if they have one.
     port: Option<u16>,
     pub(super) instances: u64,
+    /// The addresses of its servers, the standbys last.
+    addresses: Rc<[String]>,
+    /// Whether the proxy sees no requests, and balances connections.
+    pub(super) is_tcp: bool,
     operation: Operation,
     pub(super) policy: Policy,
 }
@@ -65,7 +70,9 @@ impl Upstream {
         }
         let mut ports = servers.iter().map(|server| Address::of(server.address).port);
         let port = ports.next().flatten().filter(|first| ports.all(|port| port == Some(*first)));
-        Self { name: name.to_owned(), image: "", hosts, port, instances: servers.len() as u64, operation, policy }
+        let addresses = servers.iter().map(|server| server.address.to_owned()).collect();
+        let instances = servers.len() as u64;
+        Self { name: name.to_owned(), hosts, port, instances, addresses, operation, policy, ..Self::default() }
     }
 
     /// What a route with this weight calls. Hosts that no file declares become the instances of one service with the upstream's name.
@@ -78,12 +85,39 @@ impl Upstream {
             image: self.image.to_owned(),
             instances: (self.instances > 1).then_some(self.instances),
             operation: self.operation.clone(),
+            servers: Rc::clone(&self.addresses),
+            is_tcp: self.is_tcp,
             weight: weight * part / total,
             policy: policy.or(self.policy),
             ..Backend::default()
         };
         self.hosts.iter().map(backend).collect()
     }
+}
+
+/// Gives upstreams with the same servers one name, so that these count once. Returns a note if they prefer different ones.
+pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
+    let upstreams: OrderedMap<String, Rc<[String]>> =
+        backends.iter().map(|backend| (backend.name.clone(), Rc::clone(&backend.servers))).collect();
+    let mut by_servers: OrderedMap<OrderedSet<&String>, Vec<&String>> = OrderedMap::new();
+    upstreams.iter().for_each(|(name, servers)| by_servers.entry(servers.iter().collect()).or_default().push(name));
+    let mut united = OrderedMap::new();
+    for names in by_servers.values().filter(|names| names.len() > 1) {
+        let differ = names.iter().any(|name| upstreams[*name].first() != upstreams[names[0]].first());
+        united.extend(names.iter().map(|name| (*name, (names[0], differ))));
+    }
+    let mut has_lost_order = false;
+    for backend in backends {
+        let Some((name, differ)) = united.get(&backend.name).copied() else { continue };
+        has_lost_order |= differ && backend.policy.balancer.take_if(|balancer| *balancer == "first").is_some();
+        // A server without a host name has that of its upstream.
+        if backend.host == backend.name && backend.servers.iter().all(|it| host(it) != Some(&backend.host)) {
+            backend.host.clone_from(name);
+        }
+        backend.name.clone_from(name);
+    }
+    let note = "Its upstreams have the same servers with different standbys. Here all servers get requests.";
+    has_lost_order.then(|| note.to_owned())
 }
 
 /// The limit of connections that each of several servers has, from the limits with their sources. A scenario has one for all.

@@ -106,8 +106,13 @@ fn weight(route: &Setting) -> Option<(String, u64)> {
 fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
     // Here the gateway takes only a number of milliseconds, and drops `2s` in silence.
     let own = route.at("metadata.response-timeout");
-    let timeout = own.parsed(|text| text.parse::<i64>().ok()).and_then(|_| own.timeout());
-    let timeout = timeout.or(gateway.at("httpclient.response-timeout").timeout());
+    let of_all = gateway.at("httpclient.response-timeout");
+    let timeout = if is_servlet(root) {
+        [own, of_all].iter().for_each(|setting| setting.ignore("only the gateway for WebFlux follows it"));
+        None
+    } else {
+        own.parsed(|text| text.parse::<i64>().ok()).and_then(|_| own.timeout()).or(of_all.timeout())
+    };
     let mut policy = Policy { timeout: timeout.or(Some(NO_TIMEOUT)), ..Policy::default() };
     // The gateway numbers each list on its own, and sorts all filters by these numbers.
     let lists = [gateway.at("default-filters"), route.at("filters")];

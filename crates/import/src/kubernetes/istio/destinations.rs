@@ -180,7 +180,7 @@ fn speaks(port: Option<&Node>, protocols: &[&str]) -> bool {
 }
 
 /// Whether a sidecar sees only connections to a port, and no requests.
-pub(super) fn is_opaque(port: Option<&Node>) -> bool {
+pub(crate) fn is_opaque(port: Option<&Node>) -> bool {
     let number = port.and_then(|port| port.at("port")?.peek());
     matches!(number, Some("3306" | "5432" | "6379" | "27017"))
         || speaks(port, &["tcp", "tls", "https", "mysql", "mongo", "redis", "postgres"])

@@ -2,7 +2,7 @@
 
 mod destinations;
 
-pub(super) use destinations::Subset;
+pub(super) use destinations::{Subset, is_opaque};
 
 use super::injection::ISTIO;
 use super::matching::{self, Reach, Rule};

@@ -19,7 +19,9 @@ pub(super) fn read(name: &str, cluster: &Node, is_tcp: bool) -> Upstream {
     if servers.is_empty() {
         servers.push(Server { source: cluster, address: name, weight: 1, priority: 0 });
     }
-    Upstream::new(name, servers, policy, probe)
+    let mut upstream = Upstream::new(name, servers, policy, probe);
+    upstream.is_tcp = is_tcp;
+    upstream
 }
 
 pub(super) fn hides_replicas(cluster: &Node, replicas: Replicas) -> bool {
@@ -163,6 +165,8 @@ fn ejection(cluster: &Node) -> Option<Ejection> {
 }
 
 fn probe(check: &Node) -> Option<Probe> {
+    let over_tcp = check.at("~tcp_health_check").filter(|tcp| tcp.at("receive").is_none());
+    over_tcp.inspect(|tcp| tcp.ignore(Probe::CONNECTS_ONLY));
     let every = check.length_at("interval")?;
     let timeout = check.length_at("timeout")?;
     if timeout > every {

@@ -3,6 +3,7 @@
 use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
 use super::super::{Replicas, all};
 use super::{Section, Settings};
+use crate::document::Node;
 use crate::operation::Probe;
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
 use faultlab_core::engine::Span;
@@ -40,6 +41,7 @@ pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstrea
     };
     let mut upstream = Upstream::new(name, servers, policy, probe);
     upstream.image = store.unwrap_or_default();
+    upstream.is_tcp = settings.get("mode").and_then(Node::peek) != Some("http");
     upstream
 }
 
@@ -112,6 +114,10 @@ fn balancer(algorithm: &str) -> Option<Option<&'static str>> {
 
 fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
     server.text("check").filter(|check| *check == "on")?;
+    let asks = ["option-httpchk", "tcp-check", "option-mysql-check", "option-pgsql-check", "option-redis-check"];
+    if asks.iter().all(|key| settings.get(key).is_none()) {
+        server.get("check")?.ignore(Probe::CONNECTS_ONLY);
+    }
     let every = server.time("inter").unwrap_or(Span::from_secs(2));
     let timeout = settings.time("timeout-check").unwrap_or(every);
     if timeout > every {

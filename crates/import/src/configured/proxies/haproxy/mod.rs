@@ -151,6 +151,11 @@ fn rules<'n>(frontend: &Section<'n>) -> Vec<&'n Node> {
     let itself = frontend.node.at("server").and(frontend.node.at("name"));
     let default = frontend.settings.get("default_backend").or(itself);
     let mut rules: Vec<&Node> = all(frontend.node, "use_backend").chain(default).collect();
+    let answers = ["redirect", "http-request-redirect", "http-request-return", "http-request-deny"];
+    let mut answers = answers.into_iter().flat_map(|key| all(frontend.node, key)).filter_map(Node::peek);
+    if answers.any(|rule| rule.split(' ').all(|word| !matches!(word, "if" | "unless"))) {
+        rules.drain(..).for_each(|rule| rule.ignore("the frontend answers all requests itself"));
+    }
     if let Some(last) = rules.iter().position(|rule| rule.peek().is_some_and(|text| !text.contains([' ', '%']))) {
         rules.drain(last + 1..).for_each(|rule| rule.ignore("an earlier rule takes all requests"));
     }

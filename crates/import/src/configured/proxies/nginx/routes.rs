@@ -130,7 +130,7 @@ impl<'n> Reader<'n> {
         if host.is_empty() || host.contains('$') && host.contains(char::is_lowercase) {
             return pass.ignore("a variable chooses its server: add that call");
         }
-        let upstream = self.upstreams.get(address).cloned().unwrap_or_else(|| {
+        let mut upstream = self.upstreams.get(address).cloned().unwrap_or_else(|| {
             let mut variables = pass.peek().unwrap_or_default().split('$').skip(1);
             let is_resolved_anew = variables.any(|it| !it.trim_start_matches('{').starts_with(char::is_uppercase));
             upstreams::of_address(pass, address, addresses, is_resolved_anew)
@@ -140,6 +140,7 @@ impl<'n> Reader<'n> {
         }
         // Only in `stream` does a server pass on without a location.
         let is_stream = module == "proxy" && !target.contains("://") && self.scopes.len() == 2;
+        upstream.is_tcp = is_stream;
         let (zone, limit) = self.limit().unzip();
         self.zones.push(zone);
         let policy = Policy { limit, ..self.policy(module, is_stream, upstream.instances) };
