@@ -17,7 +17,7 @@ pub(super) fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     };
     let mut records = Records::new(text, delimiter);
     let mut rows: Vec<_> = std::iter::from_fn(|| records.next_lenient(is_value)).collect();
-    rows.retain(|row| !row.is_rule());
+    rows.retain(|row| !row.is_rule() && !has_types(row));
     let header = take_header(&mut rows).or_else(|| commented_header(text, delimiter));
     let first = rows.first().ok_or_else(|| CsvError::new(1, "the file has no line with a time and a rate", CURE))?;
     let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
@@ -38,6 +38,14 @@ pub(super) fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     let has_commas =
         rows.iter().flat_map(|row| &row.cells).any(|cell| cell.contains(',') && numbers::unit(cell).is_some());
     Ok(Csv::new(header, rows, (delimiter == ',' && !has_commas).then_some(Separator::Point)))
+}
+
+/// Whether a row has the types of the columns, as ClickHouse writes them below their names.
+fn has_types(row: &Record) -> bool {
+    let types = ["int", "uint", "integer", "long", "float", "double", "decimal", "string", "datetime", "nullable"];
+    let is_type =
+        |cell: &str| types.contains(&cell.to_lowercase().split(|it: char| !it.is_alphabetic()).next().unwrap_or(""));
+    row.cells.iter().all(|cell| is_type(cell))
 }
 
 /// Removes what stands above the data, and returns the names of the columns if they are part of it.

@@ -92,6 +92,10 @@ impl<'t> Csv<'t> {
         header.cells.truncate(rows.iter().map(Record::width).fold(header.width(), usize::max));
         // Files that were joined repeat their header.
         rows.retain(|row| !row.cells.starts_with(&header.cells));
+        // If most rows begin with `#`, it is a part of their values, as in `#123`.
+        if 2 * rows.iter().filter(|row| row.is_comment()).count() < rows.len() {
+            rows.retain(|row| !row.is_comment());
+        }
         for row in &rows {
             check_row(row, &header, delimiter)?;
         }
@@ -121,9 +125,9 @@ impl<'t> Csv<'t> {
         self.rows.iter().map(|row| row.line)
     }
 
-    /// How many lines below the header of its text were skipped as comments.
+    /// The lines below the header of its text that are no rows: how many of each kind, and the kind in words.
     #[doc(hidden)]
-    pub fn comments(&self, text: &str) -> usize {
+    pub fn other_lines(&self, text: &str) -> [(usize, &'static str); 2] {
         let last_line =
             |row: &Record| row.line + row.cells.iter().map(|cell| cell.matches('\n').count()).sum::<usize>();
         let last_lines: Vec<usize> = self.rows.iter().map(last_line).collect();
@@ -131,7 +135,12 @@ impl<'t> Csv<'t> {
             self.rows.get(last_lines.partition_point(|last| *last < line)).is_some_and(|row| row.line <= line)
         };
         let below = text.lines().zip(1..).skip(self.header.line);
-        below.filter(|(text, line)| text.trim_start_matches([' ', '"']).starts_with('#') && !is_in_row(*line)).count()
+        let comments = below
+            .filter(|(text, line)| text.trim_start_matches([' ', '"']).starts_with('#') && !is_in_row(*line))
+            .count();
+        // A stray quote makes one cell of many rows.
+        let continued = self.rows.iter().zip(&last_lines).map(|(row, last)| last - row.line).sum();
+        [(comments, "rows skipped as comments"), (continued, "lines that continue a quoted cell")]
     }
 
     /// The place of the column with this name, in any case.

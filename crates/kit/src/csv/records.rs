@@ -27,7 +27,7 @@ impl Record<'_> {
     }
 
     /// `#` before other cells is the name of a column, and the others are errors of a spreadsheet.
-    fn is_comment(&self) -> bool {
+    pub(super) fn is_comment(&self) -> bool {
         let is_cell = matches!(self.cell(0), "#" | "#N/A" | "#DIV/0!" | "#NAME?" | "#NUM!" | "#REF!" | "#VALUE!");
         self.cell(0).starts_with('#') && !(is_cell && self.filled() > 1)
     }

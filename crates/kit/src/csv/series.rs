@@ -5,6 +5,7 @@ use super::layout::{CURE, is_time, is_unix_time, is_value, table};
 use super::numbers;
 use super::units::{self, SECOND};
 use super::{Csv, CsvError, SAMPLE, times};
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Span};
 
 /// The rates of a table, and how they were found.
@@ -34,10 +35,10 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     let counts = [
         (csv.rows.len() - points.len(), "rows without a rate"),
-        (csv.comments(text), "rows skipped as comments"),
         (points.windows(2).filter(|pair| pair[0].0 > pair[1].0).count(), "rows earlier than the one above"),
     ];
-    let repairs = counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}"));
+    let counts = counts.into_iter().chain(csv.other_lines(text));
+    let repairs = counts.filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}"));
     points.sort_unstable();
     if let Some([(time, first, _), (_, second, _)]) = points.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         let cause = format!("there are two rates at {time}, here and in line {first}");
@@ -148,10 +149,18 @@ impl Csv<'_> {
     /// The rows of two hosts would make one curve that jumps between them.
     fn refuse_several_series(&self) -> Result<(), CsvError> {
         let labels = ["host", "instance", "pod", "server", "service", "series", "metric", "path", "region"];
-        for column in labels.into_iter().filter_map(|name| self.column(name).ok()) {
+        let is_label = |column: &usize| {
+            let words: Vec<&str> = self.values(*column).take(SAMPLE).filter(|cell| !is_value(cell)).collect();
+            let changes = words.windows(2).filter(|pair| pair[0] != pair[1]).count();
+            let different = OrderedSet::from_iter(&words).len();
+            let take_turns = 2 * changes > words.len() && 3 * different <= words.len();
+            take_turns || labels.contains(&&*self.header.cell(*column).to_lowercase())
+        };
+        for column in (0..self.names().len()).filter(is_label) {
             let first = self.values(column).next().unwrap_or_default();
             if let Some(row) = self.texts(column).position(|cell| cell.is_some_and(|it| it != first && !is_value(it))) {
-                return Err(self.error(row, column, "begins a second series", "keep one series, or their sum"));
+                let cure = "keep one series, or their sum; remove the column if it only has notes";
+                return Err(self.error(row, column, "begins a second series", cure));
             }
         }
         Ok(())

@@ -13,6 +13,7 @@ fn a_table_is_the_same_however_it_was_saved() {
     for text in [
         "kind,size\nrose,1234.5\nlily,\niris,-0.25\n",
         "\u{feff}kind;size\r\nrose;1.234,5\r\nlily;NA\r\niris;−0,25\r\n",
+        "kind,size\nrose,1234.5\n#tulip,9\nlily,\niris,-0.25\n",
         "sep=;\nkind;size;\nrose;1 234,5;\nlily;;\n;;\niris;-2,5E-01;",
         "Flowers, measured in May\n\nkind\tSize \rrose\t1234.5\rlily\t?\riris\t-.25\r",
         "Flowers,,\nExported:,today,\n,kind,size\n0,rose,\"1,234.5\"\n1,lily,#N/A\n2,iris,-0.25\n",
@@ -87,6 +88,7 @@ fn rates_over_time_are_the_same_however_they_were_saved() {
         "2026-03-08T10:00-05:00,250\n2026-03-08T07:01-08:00,1200",
         "# minute,rpm\n0,15000\n1,72000",
         "202603312359.0,250\n202604010000.0,1200",
+        "minute,rps\nUInt32,Float64\n0,250\n1,1200",
         "Zeit,Anfragen je Minute\n0,15000\n60,72000",
     ] {
         let points = rates_over_time(text).unwrap_or_else(|error| panic!("{text}: {error}")).points;
@@ -135,6 +137,8 @@ fn rates_over_time_are_not_guessed() {
         ("stage,duration,rps\nwarm,20s,5\npeak,60s,50", 2, "the length of a stage"),
         ("Time in minutes\n0,5\n1,6", 1, "can be seconds, or have the unit"),
         ("638765432100000000,5\n638765432700000000,6", 1, "is not a time"),
+        ("time,job,rps\n0,a,1\n1,b,9\n2,a,1\n3,b,9\n4,a,1\n5,b,9", 3, "begins a second series"),
+        ("minutes,rps\n0:00,1\n0:30,2", 3, "or minutes and seconds"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {
@@ -156,6 +160,7 @@ fn days_are_lengths_of_time_with_any_number_of_digits() {
 #[test]
 fn rows_that_are_skipped_or_moved_are_counted() {
     let text = "# a title\nnote,time,rps\n\"a\n# b\",9,5\n#123,60,60\n,70,\n,0,5";
-    let repairs = "; rows without a rate: 1; rows skipped as comments: 1; rows earlier than the one above: 1";
+    let repairs = "; rows without a rate: 1; rows earlier than the one above: 1; rows skipped as comments: 1; \
+                   lines that continue a quoted cell: 1";
     assert_eq!(rates_over_time(text).unwrap().repairs, repairs);
 }

@@ -106,7 +106,9 @@ impl Csv<'_> {
         };
         let Some((short, row)) = longest(1) else { return Ok(()) };
         let name = self.header.cell(column).to_lowercase();
-        let names_minutes = ["m:s", "min:s", "(min", "[min"].iter().any(|unit| name.contains(unit));
+        let names_minutes = ["m:s", "min:s", "(min", "[min", "minutes", "seconds", "(s)", "elapsed"]
+            .iter()
+            .any(|unit| name.contains(unit));
         if names_minutes && !name.contains("h:m") || longest(2).is_some_and(|(full, _)| short > full + 2 * HOUR) {
             let cause = "can mean hours and minutes, or minutes and seconds";
             return Err(self.error(row, column, cause, "write all three, as in 00:01:30"));

@@ -95,7 +95,8 @@ pub(super) fn has_unknown_length(name: &str) -> bool {
 pub(super) fn has_unknown_scale(name: &str) -> bool {
     let factors = ["k", "000", "1000", "thousand", "tsd", "tausend", "million", "millions", "millionen", "mio", "mln"];
     let is_factor = |word: &String| factors.contains(&word.as_str()) || word.contains(['万', '千']);
-    let is_multiplied = name.rsplit_once(')').is_some_and(|(_, end)| end.trim_start().starts_with('*'));
+    let is_multiplied = name.rsplit_once(')').is_some_and(|(_, end)| end.trim_start().starts_with('*'))
+        || name.starts_with(char::is_numeric) && name.contains('*');
     thousandths(name) == 1_000 && (words(name).iter().any(is_factor) || name.contains("(M)") || is_multiplied)
 }
 
