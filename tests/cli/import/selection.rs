@@ -1,7 +1,8 @@
-//! Which pods a Service selects, and which of several routes takes a request.
+//! Which pods a Service selects, and which routes, rules and recordings apply to them.
 
 use super::manifests::{object, shop, workload};
 use super::{assert_at, imported, table_of};
+use faultlab::import::Importer;
 
 #[test]
 fn a_route_gets_no_request_that_another_one_takes() {
@@ -88,4 +89,47 @@ fn a_rare_entrance_keeps_its_share() {
     let scenario = imported("file", &[("web", 20_000), ("export", 1)].map(line).concat());
     assert_at(&scenario.parse().unwrap(), "workload.ask", "{ export = 50, web = 1000000 }");
     assert!(scenario.contains("Guessed to have one instance"), "{scenario}");
+}
+
+#[test]
+fn rules_hold_for_the_service_that_is_called() {
+    let rule =
+        object("DestinationRule", "it", "host: b, trafficPolicy: {connectionPool: {http: {http2MaxRequests: 8}}}");
+    let route = object(
+        "VirtualService",
+        "it",
+        "hosts: [b], http: [{retries: {attempts: 0}, route: [{destination: {host: b}}]}]",
+    );
+    for (spec, call) in [
+        ("selector: {app: b}", "['b']"),
+        ("type: ExternalName, externalName: b.default.svc.cluster.local", "[{ to = 'b', retries = 0, at_once = 8 }]"),
+    ] {
+        let files = workload("a", "args: ['http://other']") + &workload("b", "") + &object("Service", "other", spec);
+        assert_at(&table_of(&[&(files + &rule + &route)]), "config.services.a.calls", call);
+    }
+}
+
+#[test]
+fn an_annotation_that_may_inject_nothing_is_reported() {
+    let pod = workload("a", "").replace("{labels:", "{annotations: {sidecar.istio.io/inject: 'true'}, labels:");
+    assert!(imported("file", &(pod + &object("Namespace", "default", ""))).contains("in a namespace without a label"));
+}
+
+#[test]
+fn what_metrics_lack_or_have_elsewhere_is_named() {
+    let to_web = r#"reporter="destination",destination_app="web",destination_workload_namespace="test""#;
+    let series = format!(
+        "istio_requests_total{{{to_web}}} 9\n\
+         istio_request_duration_milliseconds_bucket{{{to_web},le=\"5\"}} 9\n\
+         istio_request_duration_milliseconds_bucket{{{to_web},le=\"+Inf\"}} 9\n\
+         istio_requests_total{{reporter=\"destination\",destination_app=\"api\"}} 9\n"
+    );
+    let mut importer = Importer::new(None);
+    importer.add("series", &series).unwrap();
+    importer.add("web", &workload("web", "").replace("{name: web}", "{name: web, namespace: prod}")).unwrap();
+    let scenario = importer.finish(&|_| None).unwrap().replace("\n# ", " ");
+    assert!(
+        scenario.contains("for the rest: api.") && scenario.contains("recorded in the namespace test"),
+        "{scenario}"
+    );
 }

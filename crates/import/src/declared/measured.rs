@@ -120,6 +120,12 @@ impl Inventory {
                 service.notes.push(format!("Another recorded service also has all instances of {}.", component.name));
             }
             let component = version.unwrap_or(component);
+            if component.states_namespace && !service.namespace.is_empty() && service.namespace != component.namespace {
+                let [recorded, declared] = [&service.namespace, &component.namespace];
+                service
+                    .notes
+                    .push(format!("It was recorded in the namespace {recorded}, and has the manifests of {declared}."));
+            }
             service.operation = component.operation.clone();
             service.origin.clone_from(&component.origin);
             service.notes.extend(component.notes.iter().cloned());

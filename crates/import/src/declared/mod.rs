@@ -77,6 +77,8 @@ pub(super) struct Component {
     pub(super) is_consumer: bool,
     /// Whether a sidecar sees only the connections to it, and no requests.
     pub(super) is_opaque: bool,
+    /// The Services of the type ExternalName that lead to it, each with the host of its target.
+    pub(super) external_names: Vec<(String, String)>,
     /// Whether its settings say that it reads messages and sends none. It may answer requests too.
     pub(super) reads_messages: bool,
     /// Whether a route names it, and sends it nothing.

@@ -49,6 +49,9 @@ impl<'i> Routing<'i> {
         let namespace = caller.map_or("", |caller| &caller.namespace);
         let applies = |route: &Route| caller.is_none_or(|caller| route.applies_in(caller.mesh));
         let found = self.directory.find(host, namespace);
+        // The rules for the target of an ExternalName hold for that name too.
+        let mut names = found.iter().flat_map(|place| &self.components[*place].external_names);
+        let host = names.find(|(name, _)| name == first_label(host)).map_or(host, |(_, target)| target);
         let is_its = |route: &&&Route| {
             let is_same = !found.is_empty() || route.host.starts_with(host) || host.starts_with(&route.host);
             applies(route) && is_same && self.directory.find(&route.host, "") == found
@@ -58,7 +61,10 @@ impl<'i> Routing<'i> {
         if reached.is_empty() {
             reached = self.spread(&[(host.to_owned(), 1)], namespace);
         }
+        let own = [(host.to_owned(), 1)];
+        let hosts = route.map_or(&own[..], |route| &route.to);
         for to in &mut reached {
+            let applies = |route: &Route| applies(route) && !self.is_for_other_service(route, to.place, hosts);
             to.policy = route.map(|route| route.policy).unwrap_or_default().or(self.policy_of(to.place, &applies));
             to.policy.profile = caller.map_or(to.policy.profile, |caller| caller.mesh);
         }
@@ -85,6 +91,16 @@ impl<'i> Routing<'i> {
             .collect()
     }
 
+    /// Whether a rule is for one Service of a component, and these hosts are others that select the same pods.
+    fn is_for_other_service(&self, rule: &Route, place: usize, hosts: &[(String, u64)]) -> bool {
+        let Component { aliases, namespace, .. } = &self.components[place];
+        let service = |host: &str| format!("{}.{namespace}.svc", host.split(['.', '#']).next().unwrap_or_default());
+        let called: Vec<String> =
+            hosts.iter().map(|(host, _)| service(host)).filter(|it| aliases.contains(it)).collect();
+        let own = service(&rule.host);
+        !called.is_empty() && aliases.contains(&own) && !called.contains(&own)
+    }
+
     fn policy_of(&self, place: usize, applies: &dyn Fn(&Route) -> bool) -> Policy {
         // That of a subset comes before that of its service, and replaces it.
         let route = self.policies.get(&place).into_iter().flatten().find(|route| applies(route));
@@ -106,8 +122,10 @@ impl<'i> Routing<'i> {
     pub(super) fn entered(&self, entries: &[Entry]) -> Vec<Destination> {
         let mut entered = Vec::new();
         for entry in entries {
-            let applies = |route: &Route| route.applies_in(entry.policy.profile);
             for to in self.spread(&entry.to, "") {
+                let applies = |route: &Route| {
+                    route.applies_in(entry.policy.profile) && !self.is_for_other_service(route, to.place, &entry.to)
+                };
                 entered.push(Destination { policy: entry.policy.or(self.policy_of(to.place, &applies)), ..to });
             }
         }

@@ -67,6 +67,14 @@ impl<'m> Meshes<'m> {
         if inject == Some("false") || of_namespace("istio-injection") == Some("disabled") {
             return Some(false);
         }
+        let has_label = label(pod, "sidecar.istio.io/inject").is_some();
+        let is_plain =
+            namespace.is_some() && of_namespace("istio-injection").or(of_namespace("istio.io/rev")).is_none();
+        if inject == Some("true") && !has_label && is_plain {
+            let reason =
+                "in a namespace without a label for Istio it usually injects nothing; here the pod has a sidecar";
+            annotation(pod, "sidecar.istio.io/inject")?.ignore(reason);
+        }
         // In ambient mode only a waypoint follows rules about requests.
         let signs = [inject, label(pod, "istio.io/rev")].into_iter();
         let mut signs = signs.chain(["istio-injection", "istio.io/rev", "istio.io/use-waypoint"].map(of_namespace));

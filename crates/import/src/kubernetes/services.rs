@@ -147,7 +147,10 @@ impl<'m> Services<'m> {
             if targets.is_empty() {
                 service.node.ignore("it leads to no imported workload");
             }
-            targets.into_iter().for_each(|component| component.aliases.push(service.host(&service.name)));
+            for component in targets {
+                component.aliases.push(service.host(&service.name));
+                component.external_names.push((service.name.clone(), target.clone()));
+            }
         }
     }
 }

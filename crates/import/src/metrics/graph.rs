@@ -171,6 +171,13 @@ impl Metrics {
         graph.about.push(format!(
             "Metrics of {services}. They do not say in which order calls are made, or which are retries. {times}"
         ));
+        let untimed = graph.services.iter().filter(|service| graph.has_times && service.work.time.is_none());
+        let untimed = list(&Vec::from_iter(untimed.map(|service| &service.name)));
+        if !untimed.is_empty() {
+            graph.about.push(format!(
+                "No buckets with the labels of both ends give the times of these, so each works for 1 ms and its callers for the rest: {untimed}."
+            ));
+        }
         let has_rate = self.has_rates && asked.calls > 0.0;
         graph.pace = match has_rate {
             true => Pace {
