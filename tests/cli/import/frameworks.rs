@@ -365,3 +365,25 @@ fn the_command_chooses_among_the_files_of_go_zero() {
     let scenario = scenario_of(&[("compose.yml", compose), ("etc/a.yaml", &file("a")), ("etc/b.yaml", &file("b"))]);
     assert!(scenario.contains(r#"to = "b""#) && !scenario.contains(r#"to = "a""#), "{scenario}");
 }
+
+#[test]
+fn options_count_where_java_and_a_shell_take_them() {
+    for (command, workers) in [
+        (r#"sh -c "java -jar a.jar --server.tomcat.threads.max=7""#, "7"),
+        ("java -jar -Dserver.tomcat.threads.max=7 a.jar", "7"),
+        ("java -jar a.jar -Dserver.tomcat.threads.max=7", ""),
+    ] {
+        let compose = format!("services: {{shop: {{image: a, command: '{command}'}}}}");
+        let scenario = scenario_of(&[("compose.yml", &compose), ("application.properties", SHOP)]);
+        assert_at(&scenario.parse().unwrap(), "config.services.shop.workers", workers);
+    }
+}
+
+#[test]
+fn mounted_parameters_of_nginx_replace_the_stock_ones() {
+    let compose = "services: {edge: {image: nginx, volumes: ['./a.conf:/etc/nginx/a.conf', './proxy_params:/etc/nginx/proxy_params']}}";
+    let site = "server { location / { proxy_pass http://a; include proxy_params; } }";
+    let scenario =
+        scenario_of(&[("compose.yml", compose), ("a.conf", site), ("proxy_params", "proxy_read_timeout 7s;")]);
+    assert!(scenario.contains(r#"timeout = "7s""#) && !scenario.contains("60s\" }"), "{scenario}");
+}

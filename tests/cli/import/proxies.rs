@@ -244,3 +244,16 @@ fn haproxy_says_what_it_does_without_http() {
                  redirect scheme https if !{ ssl_fc } => !pass no request on";
     assert_cases(haproxy, cases);
 }
+
+#[test]
+fn limits_that_a_proxy_counts_apart_are_reported() {
+    let haproxy = "listen a¶server a app:80 maxconn 5¶listen b¶server b app:80 maxconn %";
+    assert_cases(haproxy, "5 => equal limits for app\n6 => !equal limits");
+    let nginx = "limit_req_zone $server_name zone=a:1m rate=9r/s; limit_req_zone all zone=b:1m rate=9r/s;
+                 server { location / { limit_req zone=a; proxy_pass http://app; } } %";
+    let cases = "server { } => each virtual host
+                 server { location / { limit_req zone=b; proxy_pass http://app; } } => zone has the same rate";
+    assert_cases(nginx, cases);
+    let nginx = "upstream u { % server a max_conns=5; } server { proxy_pass u; }";
+    assert_cases(nginx, "least_conn; => each worker process\nzone u 64k; => !each worker process");
+}

@@ -17,7 +17,8 @@ const MAX_INCLUDED: usize = 200;
 const MAX_BASES: usize = 8;
 
 /// The ends of the names of mounted files that are searched for addresses.
-const CONFIGURATION: [&str; 8] = [".conf", ".cfg", ".template", "Caddyfile", ".yaml", ".yml", ".toml", ".properties"];
+const CONFIGURATION: [&str; 9] =
+    ["_params", ".conf", ".cfg", ".template", "Caddyfile", ".yaml", ".yml", ".toml", ".properties"];
 
 /// The folders in which proxies look for their configuration.
 const OF_PROXIES: [&str; 6] = ["etc/nginx", "etc/envoy", "etc/haproxy", "etc/caddy", "etc/traefik", "nginx/conf"];

@@ -74,6 +74,7 @@ const BY_CONNECTION: &str = "For TCP it balances connections, and here requests.
 fn component(product: &str, mut backends: Vec<Backend>) -> Component {
     let mut notes =
         Vec::from_iter(backends.is_empty().then(|| format!("The imported files of {product} pass no request on.")));
+    notes.extend(upstream::shared_limits(&backends));
     // The addresses of Envoy's servers lack their ports.
     if product != "envoy" {
         notes.extend(upstream::unite(&mut backends));

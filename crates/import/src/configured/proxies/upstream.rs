@@ -95,6 +95,15 @@ impl Upstream {
     }
 }
 
+/// In a scenario, calls of one service with equal settings share their limits. Returns a note if two upstreams would.
+pub(super) fn shared_limits(backends: &[Backend]) -> Option<String> {
+    let mut first = OrderedMap::new();
+    let mut limited = backends.iter().filter(|it| it.policy.pool.is_some() || it.policy.at_once.is_some());
+    let second = limited.find(|it| *first.entry((&it.host, it.policy.written())).or_insert(&it.name) != &it.name)?;
+    let cure = "To keep them apart, import them with different values";
+    Some(format!("Several upstreams have equal limits for {}, and share one here. {cure}.", second.host))
+}
+
 /// Gives upstreams with the same servers one name, so that these count once. Returns a note if they prefer different ones.
 pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
     let upstreams: OrderedMap<String, Rc<[String]>> =
@@ -104,7 +113,9 @@ pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
     let mut united = OrderedMap::new();
     for names in by_servers.values().filter(|names| names.len() > 1) {
         let differ = names.iter().any(|name| upstreams[*name].first() != upstreams[names[0]].first());
-        united.extend(names.iter().map(|name| (*name, (names[0], differ))));
+        let hosts: OrderedSet<_> = upstreams[names[0]].iter().map(|address| host(address)).collect();
+        let common = hosts.first().copied().flatten().filter(|_| hosts.len() == 1).unwrap_or(names[0]);
+        united.extend(names.iter().map(|name| (*name, (common, differ))));
     }
     let mut has_lost_order = false;
     for backend in backends {
@@ -112,9 +123,9 @@ pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
         has_lost_order |= differ && backend.policy.balancer.take_if(|balancer| *balancer == "first").is_some();
         // A server without a host name has that of its upstream.
         if backend.host == backend.name && backend.servers.iter().all(|it| host(it) != Some(&backend.host)) {
-            backend.host.clone_from(name);
+            name.clone_into(&mut backend.host);
         }
-        backend.name.clone_from(name);
+        name.clone_into(&mut backend.name);
     }
     let note = "Its upstreams have the same servers with different standbys. Here all servers get requests.";
     has_lost_order.then(|| note.to_owned())

@@ -29,18 +29,23 @@ impl Environment {
     /// In Spring's order, in which the last counts: variables, `-D`, `SPRING_APPLICATION_JSON`, `--`.
     pub(super) fn of<'v>(variables: impl Iterator<Item = &'v (String, String)>) -> Self {
         let variables: Vec<_> = variables.collect();
-        let words = variables.iter().flat_map(|(_, value)| value.split_whitespace());
-        let options = |mark| words.clone().filter_map(move |word| word.strip_prefix(mark)?.split_once('='));
         let mut environment = Self::default();
         variables.iter().for_each(|(name, value)| environment.set(name, value));
-        options("-D").for_each(|(name, value)| environment.set(name, value));
+        // What follows the jar is for the program, which takes no `-D`.
+        variables
+            .iter()
+            .flat_map(|(_, value)| options(before_jar(value), "-D"))
+            .for_each(|(name, value)| environment.set(name, value));
         if let Some(json) = environment.values.get("springapplicationjson") {
             match super::parse(json.trim_matches('\'')).as_deref() {
                 Ok([tree]) if !tree.children.is_empty() => environment.set_all("", tree),
                 _ => _ = environment.ignored.get_mut().insert("SPRING_APPLICATION_JSON (not understood)".to_owned()),
             }
         }
-        options("--").for_each(|(name, value)| environment.set(name, value));
+        variables
+            .iter()
+            .flat_map(|(_, value)| options(value, "--"))
+            .for_each(|(name, value)| environment.set(name, value));
         environment
     }
 
@@ -64,6 +69,17 @@ impl Environment {
     pub(super) fn configures_spring(&self) -> bool {
         self.values.keys().any(|key| is_about_calls(key)) || !self.ignored.borrow().is_empty()
     }
+}
+
+/// The names and values of the words such as `--name=value` in a command, without the quotes of a shell.
+fn options<'c>(command: &'c str, mark: &'static str) -> impl Iterator<Item = (&'c str, &'c str)> {
+    let bare = |text: &'c str| text.trim_matches(['"', '\'']);
+    let pairs = command.split_whitespace().filter_map(move |word| bare(word).strip_prefix(mark)?.split_once('='));
+    pairs.map(move |(name, value)| (name, bare(value)))
+}
+
+fn before_jar(command: &str) -> &str {
+    command.split_once(".jar ").filter(|(before, _)| before.contains("-jar ")).map_or(command, |(before, _)| before)
 }
 
 pub(crate) fn is_about_calls(key: &str) -> bool {

@@ -42,6 +42,12 @@ pub(super) fn proxy(http: &Node, stream: Option<&Node>, addresses: Replicas) -> 
                     servers again when none is left. Set its `panic` to \"0%\" to see \"no live upstreams\".";
         proxy.notes.push(note.to_owned());
     }
+    let mut by_rate = OrderedMap::new();
+    for zone in reader.zones.iter().flatten() {
+        if !std::ptr::eq(*by_rate.entry(zone.at("rate").and_then(Node::peek)).or_insert(*zone), *zone) {
+            zone.ignore("another zone has the same rate, and equal routes to one server share one limit here");
+        }
+    }
     // A zone that all routes share is a limit of the proxy itself.
     let mut users: OrderedMap<Option<*const Node>, usize> = OrderedMap::new();
     reader.zones.iter().for_each(|zone| *users.entry(zone.map(std::ptr::from_ref)).or_default() += 1);
@@ -210,6 +216,9 @@ impl<'n> Reader<'n> {
             if key.contains('$') && !matches!(key, "$server_name" | "$host" | "$server_port" | "$server_addr") {
                 request.ignore("it limits each client or key by itself, and the simulated load stands for many");
                 return None;
+            }
+            if key.contains('$') && self.scopes[0].get("server").is_some_and(|servers| servers.len() > 1) {
+                zone.ignore("nginx has this rate for each virtual host, and here they may share it");
             }
             request.dismiss_at("zone");
             let burst = request.number_at("burst").unwrap_or(0);

@@ -35,6 +35,9 @@ pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
     for server in servers.iter().filter(|_| limits.is_empty()) {
         server.source.ignore_at("max_conns", "a server without a limit takes the other requests");
     }
+    if let Some((_, limit)) = limits.iter().max_by_key(|(max, _)| *max).filter(|_| block.get("zone").is_none()) {
+        limit.ignore("without a `zone` each worker process has this limit, and here there is one");
+    }
     let policy = Policy {
         balancer: balancer(block),
         at_once: limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add),
