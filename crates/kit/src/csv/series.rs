@@ -4,9 +4,12 @@ use super::dates::Timestamp;
 use super::layout::{CURE, is_time, is_unix_time, is_value, table};
 use super::numbers;
 use super::units::{self, SECOND};
-use super::{Csv, CsvError, SAMPLE, times};
+use super::{Csv, CsvError, DELIMITERS, SAMPLE, quoted, times};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Span};
+
+/// How many ignored lines and columns are named.
+const NAMED: usize = 4;
 
 /// The rates of a table, and how they were found.
 #[doc(hidden)]
@@ -30,8 +33,9 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     csv.refuse_units_apart([time, rate])?;
     csv.refuse_unit_above(text, rate)?;
     csv.refuse_unit_of_time_above(text, time)?;
-    csv.refuse_several_series()?;
-    let rows = csv.timeline(time)?.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
+    let times = csv.timeline(time)?;
+    csv.refuse_several_series(&times)?;
+    let rows = times.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     let counts = [
         (csv.rows.len() - points.len(), "rows without a rate"),
@@ -49,10 +53,23 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
         ));
     }
     let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
-    Ok(Series { points, column: csv.describe(rate), repairs: repairs.collect() })
+    let ignored = csv.ignored(text, [time, rate]);
+    Ok(Series { points, column: csv.describe(rate), repairs: repairs.chain(ignored).collect() })
 }
 
 impl Csv<'_> {
+    /// Names the titles and the other columns, because a unit or a factor may be among them.
+    fn ignored(&self, text: &str, used: [usize; 2]) -> Option<String> {
+        let titles = text.lines().take(self.header.line - 1).filter(|line| line.contains(char::is_alphabetic));
+        let others = (0..self.names().len()).filter(|column| !used.contains(column));
+        let named =
+            others.filter(|column| !self.header.cell(*column).is_empty() && self.values(*column).next().is_some());
+        let titles = titles.map(|line| format!("the line {}", quoted(line)));
+        let parts: Vec<String> = titles.chain(named.map(|column| self.describe(column))).collect();
+        let more = if parts.len() > NAMED { " and more" } else { "" };
+        (!parts.is_empty()).then(|| format!("; ignored: {}{more}", parts[..parts.len().min(NAMED)].join(", ")))
+    }
+
     /// Makes one column of a column of dates and a column of times of day.
     fn join_date_and_clock(&mut self) {
         let find = |wanted: fn(Timestamp) -> bool| {
@@ -147,14 +164,20 @@ impl Csv<'_> {
     }
 
     /// The rows of two hosts would make one curve that jumps between them.
-    fn refuse_several_series(&self) -> Result<(), CsvError> {
+    fn refuse_several_series(&self, times: &[Span]) -> Result<(), CsvError> {
         let labels = ["host", "instance", "pod", "server", "service", "series", "metric", "path", "region"];
+        let restarts: Vec<usize> = (1..times.len()).filter(|row| times[*row] < times[row - 1]).collect();
         let is_label = |column: &usize| {
+            let changes_at = |row: &usize| {
+                let [above, own] = [row - 1, *row].map(|row| self.rows[row].cell(*column));
+                above != own && !is_value(own) && self.rows.get(row + 1).is_some_and(|next| next.cell(*column) == own)
+            };
+            let follow_each_other = !restarts.is_empty() && restarts.iter().all(changes_at);
             let words: Vec<&str> = self.values(*column).take(SAMPLE).filter(|cell| !is_value(cell)).collect();
             let changes = words.windows(2).filter(|pair| pair[0] != pair[1]).count();
             let different = OrderedSet::from_iter(&words).len();
             let take_turns = 2 * changes > words.len() && 3 * different <= words.len();
-            take_turns || labels.contains(&&*self.header.cell(*column).to_lowercase())
+            take_turns || follow_each_other || labels.contains(&&*self.header.cell(*column).to_lowercase())
         };
         for column in (0..self.names().len()).filter(is_label) {
             let first = self.values(column).next().unwrap_or_default();
@@ -168,11 +191,11 @@ impl Csv<'_> {
 
     /// A title such as `Requests per minute` may be about the rates, or about something else.
     fn refuse_unit_above(&self, text: &str, rate: usize) -> Result<(), CsvError> {
-        if units::period(self.header.cell(rate)).is_some() || !self.has_numbers(rate) {
-            return Ok(());
-        }
-        let has_unit =
-            |line: &str| units::period(line).is_some_and(|it| it != SECOND) || units::thousandths(line) != 1_000;
+        let has_own = units::period(self.header.cell(rate)).is_some();
+        let has_unit = |line: &str| {
+            let has_period = !has_own && units::period(line).is_some_and(|it| it != SECOND);
+            (has_period || units::thousandths(line) != 1_000) && self.has_numbers(rate)
+        };
         let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
         let cause = format!("the rates in {} can be per second, or have the unit of this line", self.describe(rate));
         Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `requests per minute`"))
@@ -184,7 +207,12 @@ impl Csv<'_> {
         if units::length_in_name(self.header.cell(time)).is_some() || !self.values(time).all(is_bare) {
             return Ok(());
         }
-        let has_unit = |line: &str| line.contains(" in ") && units::length_in_name(line).is_some_and(|it| it != SECOND);
+        let has_unit = |line: &str| {
+            // A header may go on in a second line, as `Hour` does in `(UTC)`.
+            let of_name = line.split(DELIMITERS).nth(time).and_then(|name| units::length(&name.trim().to_lowercase()));
+            let of_title = units::length_in_name(line).filter(|_| line.contains(" in "));
+            of_name.or(of_title).is_some_and(|it| it != SECOND)
+        };
         let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
         let cause = format!("the times in {} can be seconds, or have the unit of this line", self.describe(time));
         Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `time (min)`"))
@@ -194,7 +222,7 @@ impl Csv<'_> {
     fn timeline(&self, column: usize) -> Result<Vec<Span>, CsvError> {
         let name = self.header.cell(column).to_lowercase();
         let is_clock = |cell: &str| times::may_be_clock(cell, &name);
-        if self.cells(column).all(|cell| numbers::is_number(cell)) && self.cells(column).any(is_clock) {
+        if self.cells(column).all(numbers::is_number) && self.cells(column).any(is_clock) {
             let row = self.cells(column).position(is_clock).unwrap_or(0);
             return Err(self.error(row, column, "can mean seconds, or a time of day or of the year", times::CURE));
         }

@@ -139,6 +139,9 @@ fn rates_over_time_are_not_guessed() {
         ("638765432100000000,5\n638765432700000000,6", 1, "is not a time"),
         ("time,job,rps\n0,a,1\n1,b,9\n2,a,1\n3,b,9\n4,a,1\n5,b,9", 3, "begins a second series"),
         ("minutes,rps\n0:00,1\n0:30,2", 3, "or minutes and seconds"),
+        ("time,node,rps\n0,a,1\n8,a,1\n1,b,9\n9,b,9", 4, "begins a second series"),
+        ("Load (in thousands)\ntime,req/s\n0,7", 1, "or have the unit of this line"),
+        ("Hour,Requests\n(UTC),(per second)\n8,100", 1, "can be seconds, or have the unit"),
         ("0,5 kB/s", 1, "is not a rate"),
         ("0,5\n1,-5", 2, "is not a rate"),
     ] {
@@ -161,6 +164,6 @@ fn days_are_lengths_of_time_with_any_number_of_digits() {
 fn rows_that_are_skipped_or_moved_are_counted() {
     let text = "# a title\nnote,time,rps\n\"a\n# b\",9,5\n#123,60,60\n,70,\n,0,5";
     let repairs = "; rows without a rate: 1; rows earlier than the one above: 1; rows skipped as comments: 1; \
-                   lines that continue a quoted cell: 1";
+                   lines that continue a quoted cell: 1; ignored: the line `# a title`, the column `note`";
     assert_eq!(rates_over_time(text).unwrap().repairs, repairs);
 }

@@ -41,7 +41,7 @@ fn a_file_trains_the_same_model_however_it_was_saved() {
     );
     assert!(plain.contains("gets 4 of 4 right"), "{plain}");
     assert_eq!(run(format!("\u{feff}Plants in May;;;\n\n{}", plants(';', ','))), plain);
-    assert_eq!(run(plants(',', '.').replace(".5", ".5 m")), plain);
+    assert_eq!(run(plants(',', '.').replace(".5", ".5 m")).replace("; `9.5 m` is read as 9.5", ""), plain);
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn a_column_of_days_is_read_as_its_numbers() {
         let row = |row: u32| format!("{}{unit},{}\n", 1500 - row * 70, row / 10);
         remarks(&format!("workload.data = '''age,label\n{}'''", (0..20).map(row).collect::<String>()))
     };
-    assert_eq!(of(" days"), of(""));
+    assert_eq!(of(" days").replace("; `1500 days` is read as 1500", ""), of(""));
 }
 
 #[test]
@@ -102,6 +102,7 @@ fn what_is_skipped_or_merged_is_named() {
     for (data, remark) in [
         ("x,label\n1,a\n# 2,b\n3,b", "skipped as comments: 1"),
         ("x,label\n1,1.1\n3,1.10\n4,2", "`1.10` counts as `1.1`"),
+        ("version,label\n1.2.10,a\n1.3.10,b", "`1.2.10` is read as a time"),
         ("gene,label\nAA,a\nAa,b", "`Aa` counts as `AA`"),
         (",x,label\n2026-03-01,1,a\n2026-03-02,2,b", "column 1 has no name, and is left out"),
         ("x,label\n1,1541815603606036480\n2,1541815603606036481", "2 classes"),

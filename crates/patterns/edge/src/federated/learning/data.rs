@@ -12,8 +12,8 @@ use faultlab_scenario::MAX_CLIENTS;
 /// A column with more different values than these is no category.
 const MOST_CLASSES: usize = 100;
 const MOST_CATEGORIES: usize = 30;
-/// How many columns with merged spellings the summary names.
-const MOST_MERGES: usize = 5;
+/// How many merged spellings, and how many unusual cells, the summary names.
+const MOST_NAMED: usize = 5;
 /// From here on, whole numbers such as identifiers can differ and still be the same float.
 const INEXACT: f64 = 9e15;
 /// Rows times features. Each word of a column is a feature, so a file of 4 MiB could fill gigabytes.
@@ -105,10 +105,13 @@ impl Data {
         let indexes: Vec<(usize, &str)> = indexes.filter(|(column, _)| !ignored.contains(column)).collect();
         ignored.extend(indexes.iter().map(|(column, _)| *column));
         let mut columns = Vec::new();
+        let mut readings = Vec::new();
         let mut filled = 0;
         let max_features = (MAX_VALUES / kept.len()).min(MAX_WEIGHTS / classes.len());
         for (column, name) in csv.names().enumerate().filter(|(column, _)| !ignored.contains(column)) {
-            for values in features_of(csv, column, name)? {
+            let features = features_of(csv, column, name)?;
+            readings.extend(reading(csv, column, &features));
+            for values in features {
                 if columns.len() == max_features {
                     let size = format!("{} rows of {} classes", kept.len(), classes.len());
                     let cause =
@@ -137,7 +140,8 @@ impl Data {
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
         let of_words = (0..csv.names().len()).filter(|column| !ignored.contains(column) && !csv.has_numbers(*column));
         let merges = [label].into_iter().chain(client).chain(of_words).filter_map(|column| merged(csv, column));
-        repairs.extend(merges.take(MOST_MERGES));
+        repairs.extend(merges.take(MOST_NAMED));
+        repairs.extend(readings.into_iter().take(MOST_NAMED));
         let width = columns.len() + 1;
         let mut features = Vec::with_capacity(kept.len() * width);
         for row in 0..kept.len() {
@@ -224,6 +228,19 @@ fn merged(csv: &Csv, column: usize) -> Option<String> {
     let mut cells = csv.texts(column).zip(places).filter_map(|(cell, place)| cell.zip(place));
     let (cell, place) = cells.find(|(cell, place)| first[*place].get_or_insert(*cell) != cell)?;
     Some(format!("; `{}` counts as `{}`", shown(cell), names[place]))
+}
+
+/// How a cell was read that is more than a plain number. `3G` may be a code, and `1.2.10` a version.
+fn reading(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Option<String> {
+    let [values] = features else { return None };
+    let (cell, value) = csv.texts(column).zip(values).find_map(|(cell, value)| cell.zip(*value))?;
+    if !cell.trim_start_matches(['$', '€', '£', '¥']).starts_with(char::is_numeric)
+        || cell.replacen(',', ".", 1).parse::<f64>().is_ok()
+    {
+        return None;
+    }
+    let meaning = if csv.quantities(column).is_ok() { value.to_string() } else { "a time".to_owned() };
+    Some(format!("; `{}` is read as {meaning}", shown(cell)))
 }
 
 fn shown(cell: &str) -> String {
