@@ -138,3 +138,15 @@ fn a_container_that_a_proxy_lists_twice_runs_once() {
     assert_at(&table, "config.services.api.instances", "");
     assert_eq!(table["config"]["services"]["edge"]["calls"][0]["at_once_each"].as_integer(), Some(4));
 }
+
+#[test]
+fn an_alias_holds_in_its_network_and_a_container_has_the_name_of_its_service() {
+    let compose = "services:
+      a: {image: a, networks: [one], environment: {DB_HOST: db}}
+      b: {image: b, networks: [two], environment: {DB_HOST: db, A_URL: 'http://shop-a-1'}}
+      first: {image: postgres, networks: {one: {aliases: [db]}}}
+      second: {image: postgres, networks: {two: {aliases: [db]}}}";
+    let table = table_of(&[compose]);
+    assert_at(&table, "config.services.a.calls", "['first']");
+    assert_at(&table, "config.services.b.calls", "['second', 'a']");
+}

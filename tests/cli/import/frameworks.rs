@@ -387,3 +387,14 @@ fn mounted_parameters_of_nginx_replace_the_stock_ones() {
         scenario_of(&[("compose.yml", compose), ("a.conf", site), ("proxy_params", "proxy_read_timeout 7s;")]);
     assert!(scenario.contains(r#"timeout = "7s""#) && !scenario.contains("60s\" }"), "{scenario}");
 }
+
+#[test]
+fn a_variable_that_is_only_passed_on_changes_nothing() {
+    let compose = "services: {shop: {image: a, environment: [THREADS]}}";
+    let file = format!(
+        "{SHOP}server.tomcat.threads.max=${{THREADS:7}}\nspring.cloud.discovery.client.simple.instances.a[0].uri=b"
+    );
+    let scenario = scenario_of(&[("compose.yml", compose), ("application.properties", &file)]);
+    assert_at(&scenario.parse().unwrap(), "config.services.shop.workers", "7");
+    assert!(scenario.contains("Spring spring.cloud.discovery"), "{scenario}");
+}

@@ -465,7 +465,13 @@ fn an_autoscaler_starts_with_the_pods_that_report_at_the_end() {
     let fixed = workload("web", "resources: {limits: {cpu: 1}}");
     let scaled =
         fixed.clone() + &object("HorizontalPodAutoscaler", "web", "scaleTargetRef: {name: web}, maxReplicas: 9");
-    for (files, instances) in [(vec![&*series], "3"), (vec![&series, &scaled], "3"), (vec![&series, &fixed], "2")] {
+    let free = fixed.replace("replicas: 2,", "");
+    for (files, instances) in [
+        (vec![&*series], "3"),
+        (vec![&series, &free], "3"),
+        (vec![&series, &scaled], "3"),
+        (vec![&series, &fixed], "2"),
+    ] {
         assert_at(&table_of(&files), "config.services.web.instances", instances);
     }
 }

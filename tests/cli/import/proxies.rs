@@ -182,6 +182,8 @@ fn each_replica_behind_a_name_is_a_server_of_nginx() {
     let nginx = "upstream u { server shop max_conns=10; } server { location / { proxy_pass http://u; } }";
     let compose = "services: {edge: {image: nginx}, shop: {image: a, scale: 3}}";
     assert_has(&[("compose.yml", compose), ("nginx.conf", nginx)], "retries = 2|at_once = 30, at_once_each = 10");
+    let nginx = nginx.replace("shop max_conns=10", "my-shop-1; server my-shop-2; server my-shop-3");
+    assert_has(&[("compose.yml", compose), ("nginx.conf", &nginx)], "to = shop, timeout = 60s, retries = 2");
 }
 
 #[test]
@@ -256,4 +258,10 @@ fn limits_that_a_proxy_counts_apart_are_reported() {
     assert_cases(nginx, cases);
     let nginx = "upstream u { % server a max_conns=5; } server { proxy_pass u; }";
     assert_cases(nginx, "least_conn; => each worker process\nzone u 64k; => !each worker process");
+}
+
+#[test]
+fn a_container_without_replicas_fills_one_slot() {
+    let compose = "services: {edge: {image: haproxy}, api: {image: a}}";
+    assert_has(&[("compose.yml", compose), ("file", "listen a\nserver-template s 10 api:80 maxconn 4")], "size = 4,");
 }

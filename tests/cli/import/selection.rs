@@ -53,6 +53,12 @@ fn a_choice_that_is_not_simulated_is_reported() {
         (object("Gateway", "it", "gatewayClassName: istio-waypoint"), "A waypoint is simulated as a sidecar"),
         (workload("a", "readinessProbe: {tcpSocket: {port: 80}}"), "it only connects"),
         (workload("a", "lifecycle: {preStop: {exec: {command: ['kill 1; sleep 9']}}}"), "it signals the program"),
+        (
+            workload("canary", "")
+                .replace("labels: {app: canary}", "labels: {app: next, canary: it}")
+                .replace("{app: canary}", "{canary: it}"),
+            "share a Service",
+        ),
         (wildcard, "a host with a wildcard is not simulated"),
     ] {
         let scenario = imported("file", &shop(&others));
@@ -132,4 +138,22 @@ fn what_metrics_lack_or_have_elsewhere_is_named() {
         scenario.contains("for the rest: api.") && scenario.contains("recorded in the namespace test"),
         "{scenario}"
     );
+}
+
+#[test]
+fn a_subset_without_requests_lends_no_policy() {
+    let subsets = "{name: a, trafficPolicy: {connectionPool: {http: {http2MaxRequests: 2}}}}, {name: b}";
+    let to = |subset, weight| format!("{{destination: {{host: next, subset: {subset}}}, weight: {weight}}}");
+    let route = format!("hosts: [next], http: [{{route: [{}, {}]}}]", to("a", 0), to("b", 100));
+    let rules = object("VirtualService", "it", &route)
+        + &object("DestinationRule", "it", &format!("host: next, subsets: [{subsets}]"));
+    assert_at(&table_of(&[&shop(&rules)]), "config.services.stock.calls", "['next']");
+}
+
+#[test]
+fn a_default_backend_gets_nothing_beside_a_rule_for_all_paths() {
+    let spec =
+        "defaultBackend: {service: {name: b}}, rules: [{http: {paths: [{path: /, backend: {service: {name: a}}}]}}]";
+    let files = workload("a", "") + &workload("b", "") + &object("Ingress", "it", spec);
+    assert_at(&table_of(&[&files]), "workload.ask", "{ a = 1 }");
 }

@@ -124,7 +124,7 @@ impl Project {
         let ended: OrderedSet<String> = awaited.filter(|(_, ends)| *ends).map(|(name, _)| name).collect();
         let mut components: Vec<Component> =
             self.services.iter().map(|service| service.component(ended.contains(&service.name))).collect();
-        self.add_aliases_of_links(&mut components);
+        self.add_scoped_aliases(&mut components);
         // A service without an image is only there to be extended.
         let extends = self.services.iter().flat_map(|service| &service.parts).filter_map(|part| part.get("extends"));
         let bases: OrderedSet<&str> =
@@ -146,10 +146,22 @@ impl Project {
         Ok(())
     }
 
-    /// The alias of a link holds for one caller, as the short name of a Service does for one namespace. So the caller gets its own.
-    fn add_aliases_of_links(&self, components: &mut [Component]) {
+    /// The alias of a link holds for one caller, and that in a network for its members, as the short name of a Service does for one
+    /// namespace. So each such caller gets a namespace of its own.
+    fn add_scoped_aliases(&self, components: &mut [Component]) {
+        let mut holders: OrderedMap<&str, Vec<(&str, &str)>> = OrderedMap::new();
+        for service in &self.services {
+            for (network, alias) in service.aliases_in_networks() {
+                holders.entry(alias).or_default().push((network, &service.name));
+            }
+        }
+        holders.retain(|_, holders| holders.iter().any(|(network, _)| *network != holders[0].0));
         for (index, caller) in self.services.iter().enumerate() {
-            for (service, alias) in caller.links().filter(|(service, alias)| service != alias) {
+            let mut scoped: Vec<_> = caller.links().filter(|(service, alias)| service != alias).collect();
+            for (alias, holders) in &holders {
+                scoped.extend(holders.iter().filter(|(network, _)| caller.is_in(network)).map(|(_, it)| (*it, *alias)));
+            }
+            for (service, alias) in scoped {
                 components[index].namespace = format!("links{index}");
                 let target = components.iter_mut().find(|component| component.name == service);
                 target.into_iter().for_each(|target| target.aliases.push(format!("{alias}.links{index}.svc")));

@@ -136,10 +136,20 @@ impl Declared {
         format!("{:?}", (build.text(), texts, Vec::from_iter(arguments), build.pairs_at("args")))
     }
 
+    /// Each alias that it has in a network, after the name of that.
+    pub(super) fn aliases_in_networks(&self) -> impl Iterator<Item = (&str, &str)> {
+        let networks = self.all("networks").flat_map(|networks| networks.entries());
+        networks.flat_map(|(name, it)| it.items_at("aliases").iter().filter_map(|alias| Some((&**name, alias.text()?))))
+    }
+
+    pub(super) fn is_in(&self, network: &str) -> bool {
+        let has = |all: &Node| all.get(network).is_some() || all.items().iter().any(|it| it.text() == Some(network));
+        self.all("networks").any(has) || network == "default" && self.all("networks").next().is_none()
+    }
+
     /// The other names under which it is reached.
     fn aliases(&self) -> Vec<String> {
-        let networks = self.all("networks").flat_map(|networks| networks.entries());
-        let aliases = networks.flat_map(|(_, network)| network.items_at("aliases")).filter_map(|alias| alias.text());
+        let aliases = self.aliases_in_networks().map(|(_, alias)| alias);
         let ports = self.all("ports").flat_map(Node::items).filter_map(|port| match port.text() {
             Some(text) => self.variables.fill(text).rsplit(':').nth(1)?.parse().ok(),
             None => port.text_at("published")?.parse().ok(),

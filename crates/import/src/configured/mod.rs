@@ -255,6 +255,11 @@ fn rendered(template: &str, container: Option<&Component>, is_known: &dyn Fn(&st
     text
 }
 
+/// The note of a second container with the files of a program.
+fn twin_of(name: &str) -> String {
+    format!("It runs {name} too. If it registers under that name it shares its calls, and here it does not.")
+}
+
 fn unreadable(refusal: &Refusal) -> String {
     format!("A mounted file is not read. {refusal}; {}.", refusal.help)
 }

@@ -14,6 +14,8 @@ pub(super) struct Directory {
     /// Whether a file says so.
     is_stated: Vec<bool>,
     namespaces: OrderedSet<String>,
+    /// The names of the services of compose files.
+    of_compose: OrderedSet<String>,
 }
 
 impl Directory {
@@ -30,16 +32,18 @@ impl Directory {
                 add(places.entry(name.to_lowercase()).or_default(), place);
                 add(plain.entry(letters(name)).or_default(), place);
             }
-            for (_, name) in
-                component.settings.iter().filter(|(name, value)| name == "OTEL_SERVICE_NAME" && !value.is_empty())
-            {
+            let is_name =
+                |(key, _): &&(String, String)| ["OTEL_SERVICE_NAME", "SPRING_APPLICATION_NAME"].contains(&&**key);
+            for (_, name) in component.settings.iter().filter(is_name).filter(|(_, name)| !name.is_empty()) {
                 add(plain.entry(letters(name)).or_default(), place);
             }
         }
         let homes: Vec<String> = components.iter().map(|component| component.namespace.clone()).collect();
         let namespaces = homes.iter().cloned().chain(["default".to_owned()]).collect();
         let is_stated = components.iter().map(|component| component.states_namespace).collect();
-        Self { places, plain, homes, is_stated, namespaces }
+        let of_compose = components.iter().filter(|it| it.has_container() && it.operation.pod.is_none());
+        let of_compose = of_compose.map(|component| component.name.to_lowercase()).collect();
+        Self { places, plain, homes, is_stated, namespaces, of_compose }
     }
 
     /// What a caller in this namespace reaches under a host name. `api.example.com` is not the service `api`.
@@ -61,6 +65,7 @@ impl Directory {
             (_, [name, home]) if !namespace.is_empty() && home.len() > 3 && !is_outside(&host) => (*name, Some(*home)),
             _ => return Vec::new(),
         };
+        let name = self.service_of_container(name).unwrap_or(name);
         let wanted = home.unwrap_or(namespace);
         // A Service decides which pods it means, whatever their workloads are called.
         if let Some(selected) = self.places.get(&format!("{name}.{wanted}.svc")) {
@@ -70,6 +75,13 @@ impl Directory {
         let near: Vec<usize> = all.clone().filter(|place| self.homes[*place] == wanted).collect();
         // Manifests often leave the namespace to the command that applies them.
         if near.is_empty() { all.filter(|place| home.is_none() || !self.is_stated[*place]).collect() } else { near }
+    }
+
+    /// Compose names the containers of `orders` as in `shop-orders-1` or `shop_orders_1`.
+    pub(super) fn service_of_container<'h>(&self, host: &'h str) -> Option<&'h str> {
+        let (stem, _) = host.rsplit_once(['-', '_']).filter(|(_, number)| number.parse::<u8>().is_ok())?;
+        let mut ends = stem.match_indices(['-', '_']).map(|(at, _)| &stem[at + 1..]);
+        ends.find(|end| self.of_compose.contains(*end) && !self.places.contains_key(host))
     }
 
     /// The components that traces or metrics know under a name. They write `CartService` or `cart.shop` for what manifests call `cart`.

@@ -75,6 +75,8 @@ pub(super) struct Component {
     pub(super) is_reactive: bool,
     /// Whether it is known to take its work from a queue.
     pub(super) is_consumer: bool,
+    /// Whether something other than its file may decide on its `instances`.
+    pub(super) may_be_scaled: bool,
     /// Whether a sidecar sees only the connections to it, and no requests.
     pub(super) is_opaque: bool,
     /// The Services of the type ExternalName that lead to it, each with the host of its target.

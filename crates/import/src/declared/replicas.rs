@@ -8,7 +8,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 impl Inventory {
     /// Tells how many instances the host has that a container names.
     pub(crate) fn replicas(&self) -> impl Fn(&str, Option<usize>) -> Option<u64> + use<> {
-        self.counter(|container| container.instances)
+        self.counter(|container| container.instances.or(container.has_container().then_some(1)))
     }
 
     /// The same for the addresses of a host. Docker gives a name those of all replicas, and Kubernetes gives a Service one.
@@ -21,6 +21,7 @@ impl Inventory {
         let namespaces: Vec<_> = self.components.iter().map(|container| container.namespace.clone()).collect();
         let counts: Vec<_> = self.components.iter().map(count).collect();
         move |host, caller| match *directory.find(host, caller.map_or("", |caller| &namespaces[caller])) {
+            [_] if directory.service_of_container(host).is_some() => None,
             [one] => counts[one],
             _ => None,
         }

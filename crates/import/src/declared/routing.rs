@@ -91,14 +91,17 @@ impl<'i> Routing<'i> {
             .collect()
     }
 
-    /// Whether a rule is for one Service of a component, and these hosts are others that select the same pods.
+    /// Whether a rule is for one Service or subset of a component, and these hosts are others that select the same pods.
     fn is_for_other_service(&self, rule: &Route, place: usize, hosts: &[(String, u64)]) -> bool {
         let Component { aliases, namespace, .. } = &self.components[place];
         let service = |host: &str| format!("{}.{namespace}.svc", host.split(['.', '#']).next().unwrap_or_default());
-        let called: Vec<String> =
-            hosts.iter().map(|(host, _)| service(host)).filter(|it| aliases.contains(it)).collect();
-        let own = service(&rule.host);
-        !called.is_empty() && aliases.contains(&own) && !called.contains(&own)
+        let called = hosts.iter().filter(|(host, weight)| *weight > 0 && aliases.contains(&service(host)));
+        let called: Vec<&str> = called.map(|(host, _)| &**host).collect();
+        let is_meant = |host: &&str| match rule.host.contains('#') {
+            true => first_label(host) == first_label(&rule.host),
+            false => service(host) == service(&rule.host),
+        };
+        !called.is_empty() && aliases.contains(&service(&rule.host)) && !called.iter().any(is_meant)
     }
 
     fn policy_of(&self, place: usize, applies: &dyn Fn(&Route) -> bool) -> Policy {

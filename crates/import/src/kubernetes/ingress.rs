@@ -38,7 +38,8 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
                     "an earlier rule has its host and path; a controller chooses one, and here both get requests";
                 object.node.ignore_at("spec.rules", reason);
             }
-            entries.push(Entry::to(host, policy));
+            let is_unused = address == [None; 2] && has_root_path(object);
+            entries.push(Entry { to: vec![(host, u64::from(!is_unused))], policy });
         }
     }
     // A canary of ingress-nginx takes a share of the requests for the same host and path.
@@ -112,6 +113,11 @@ fn pass_through_controller(entries: &mut Vec<Entry>, components: &mut [Component
     }
     // It calls the addresses of pods, and a mesh has its rules for those of Services.
     controller.mesh = controller.mesh.filter(|_| calls_services);
+    if controller.mesh.is_some() {
+        let note = "A call has one layer of retries here. So its own retries and timeout replace those of its sidecar, \
+                    which really apply to each of its attempts.";
+        controller.notes.push(note.to_owned());
+    }
 }
 
 /// How Istio or ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in nginx's ConfigMap.
@@ -147,6 +153,12 @@ fn policy(ingress: &Object, defaults: Option<&Node>) -> Option<Policy> {
 
 fn of_nginx<'o>(ingress: &'o Object, name: &str) -> Option<&'o Rc<Node>> {
     annotation(&ingress.node, &format!("nginx.ingress.kubernetes.io/{name}"))
+}
+
+/// Whether an Ingress has a rule for `/`, beside which its default backend gets only requests for unknown hosts.
+fn has_root_path(ingress: &Object) -> bool {
+    let mut paths = ingress.node.items_at("spec.rules").iter().flat_map(|rule| rule.items_at("http.paths"));
+    paths.any(|path| path.text_at("path") == Some("/") && path.text_at("pathType") != Some("Exact"))
 }
 
 /// Each public host and path of an Ingress, with the Service behind it.

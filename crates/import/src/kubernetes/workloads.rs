@@ -89,6 +89,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
             format!("Guessed from its rules: pods have the sidecar of {mesh}, unless a file says otherwise.")
         }),
     );
+    about.extend(without_failover(&inventory.components));
     about.extend(meshes.has_waypoint().then(|| WAYPOINT.to_owned()));
     let jobs = manifests.all("CronJob").chain(manifests.all("Job")).inspect(|job| job.node.dismiss());
     let jobs: Vec<&str> = jobs.map(|job| &*job.name).collect();
@@ -99,6 +100,19 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
             "Not found, although workloads take settings from them: {names}. Calls may be missing here."
         ));
     }
+}
+
+/// A note on the workloads that one Service selects, and that subsets or other Services keep apart.
+fn without_failover(components: &[Component]) -> Option<String> {
+    let mut selected: OrderedMap<&str, OrderedSet<&str>> = OrderedMap::new();
+    for component in components.iter().filter(|it| it.absent.is_none() && it.instances != Some(0)) {
+        for host in component.aliases.iter().filter(|alias| alias.ends_with(".svc")) {
+            selected.entry(host).or_default().insert(&component.name);
+        }
+    }
+    let names: OrderedSet<&str> = selected.into_values().filter(|names| names.len() > 1).flatten().collect();
+    let note = "These share a Service but are separate services here, so no call fails over among them";
+    (!names.is_empty()).then(|| format!("{note}: {}.", list(&Vec::from_iter(names))))
 }
 
 /// The kind, the namespace and the name of the workload that an autoscaler is for.
@@ -167,6 +181,7 @@ fn component(object: &Object, pod: &Node, autoscaler: Option<&Object>) -> Compon
         image: main.text_at("image").unwrap_or_default().to_owned(),
         listens: !main.items_at("ports").is_empty(),
         instances: Some(replicas.unwrap_or(1)),
+        may_be_scaled: replicas.is_none() && object.kind != "Pod" || autoscaler.is_some(),
         origin: Some(format!("{}/{}", object.kind, object.name)),
         operation: pods::operation(pod, main),
         absent: if PLATFORM.contains(&&*object.namespace) {

@@ -91,7 +91,11 @@ pub(super) fn declare<'f>(
         let (first, Some(runner), root) = programs[index].clone() else { continue };
         for twin in inventory.twins(runner).into_iter().filter(|twin| taken.insert(*twin)) {
             let program = program(&first.name, root, Some(&inventory.components[twin]));
-            programs.push((Component { aliases: Vec::new(), ..program }, Some(twin), root));
+            programs.push((
+                Component { aliases: Vec::new(), notes: vec![super::twin_of(&first.name)], ..program },
+                Some(twin),
+                root,
+            ));
         }
     }
     let has_containers = !inventory.components.is_empty();

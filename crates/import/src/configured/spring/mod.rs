@@ -65,7 +65,10 @@ pub(super) fn declare<'f>(
         let tree = application.settings(&environment, container.is_some_and(|it| it.operation.pod.is_some()));
         let mut program =
             program(&application.name, &Setting::root(&tree, &environment), container.is_some_and(|it| it.listens));
-        program.aliases.retain(|_| !application.is_twin);
+        if application.is_twin {
+            program.aliases.clear();
+            program.notes.push(super::twin_of(&application.name));
+        }
         let place = inventory.join(program, application.runner);
         inventory.components[place].keep_variables(&common, |variable| application.mentions(variable));
         configured.push((place, tree, environment));

@@ -54,7 +54,10 @@ impl Environment {
         if is_about_calls(&key) && LIMITS.split(' ').any(|word| key.contains(word)) {
             self.unread.get_mut().insert(key.clone(), name.to_owned());
         }
-        if !key.is_empty() {
+        // Compose leaves out a variable that it should pass on and does not have.
+        if value.is_empty() {
+            self.values.remove(&key);
+        } else if !key.is_empty() {
             self.values.insert(key, value.to_owned());
         }
     }

@@ -29,6 +29,12 @@ pub(super) fn hides_replicas(cluster: &Node, replicas: Replicas) -> bool {
         && servers(cluster).iter().any(|server| replicas(server.address) > Some(1))
 }
 
+/// Whether the hosts of a cluster have different numbers of replicas.
+pub(super) fn has_uneven_hosts(cluster: &Node, replicas: Replicas) -> bool {
+    let counts: Vec<u64> = servers(cluster).iter().filter_map(|server| replicas(server.address)).collect();
+    counts.iter().any(|count| *count != counts[0])
+}
+
 fn servers(cluster: &Node) -> Vec<Server<'_>> {
     let groups = cluster.items_at("~load_assignment.endpoints").iter();
     let endpoints = groups.flat_map(|group| group.items_at("~lb_endpoints").iter().map(move |source| (group, source)));

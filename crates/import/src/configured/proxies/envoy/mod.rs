@@ -62,6 +62,8 @@ pub(super) fn read(source: &Source, replicas: Replicas, ledger: &mut Ledger) -> 
                 "type",
                 "Envoy sees one host and keeps each connection to one replica, but requests are balanced over all here",
             );
+        } else if clusters::has_uneven_hosts(cluster, replicas) {
+            cluster.ignore_at("type", "each address of a host gets a share in Envoy, and here each host does");
         }
     }
     let mut proxy = component("envoy", reader.backends);
