@@ -13,7 +13,7 @@ spec:
           args: ["--url=http://stock"]
           resources: { limits: { cpu: 500m } }
           startupProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 20 }
-          readinessProbe: { tcpSocket: { port: 80 } }
+          readinessProbe: { httpGet: { port: 80 } }
           lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
 ---
 apiVersion: apps/v1
@@ -27,7 +27,7 @@ spec:
       containers:
         - name: stock
           image: stock
-          livenessProbe: { tcpSocket: { port: 80 } }
+          livenessProbe: { httpGet: { port: 80 } }
           lifecycle: { preStop: { sleep: { seconds: 5 } } }
         # Only their names say which of the two containers answers requests.
         - { name: logs, image: logs, ports: [{ containerPort: 9000 }] }

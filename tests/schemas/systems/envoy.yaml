@@ -30,7 +30,7 @@ static_resources:
           - lb_endpoints: [{ endpoint: { address: { socket_address: { address: stock-2 } } } }]
       circuit_breakers: { thresholds: [{ max_connections: 10 }] }
       outlier_detection: { consecutive_5xx: 7 }
-      health_checks: [{ interval: 5s, timeout: 1s, tcp_health_check: {} }]
+      health_checks: [{ interval: 5s, timeout: 1s, http_health_check: { path: / } }]
     - name: shop
     - name: cart
       load_assignment:
