@@ -50,6 +50,7 @@ use document::{Harmless, Ledger};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use graph::{Graph, Pace, Target};
 use kind::Found;
+use names::file_name;
 use std::cell::RefCell;
 
 /// Reads files, and makes one scenario of them.
@@ -150,7 +151,7 @@ impl Importer {
             return Err(Refusal::whole("there is no file", "name one"));
         }
         let files = numbers::list(&self.files);
-        let mut names: Vec<&str> = self.files.iter().map(|file| name_of(file)).collect();
+        let mut names: Vec<&str> = self.files.iter().map(|file| file_name(file)).collect();
         names.dedup();
         let title = format!("The services of {}", numbers::list(&names));
         let mut ledger = std::mem::take(&mut self.ledger);
@@ -158,7 +159,7 @@ impl Importer {
         let mut sources = format!("{} ({products})", numbers::count(self.files.len() as u64, "file"));
         let referred = RefCell::new(OrderedSet::new());
         let remember =
-            |path: &str| referred.borrow_mut().extend((!path.ends_with('/')).then(|| name_of(path).to_owned()));
+            |path: &str| referred.borrow_mut().extend((!path.ends_with('/')).then(|| file_name(path).to_owned()));
         let beside = &|path: &str| beside(path).inspect(|_| remember(path));
         let mut graph = self.graph(beside, &mut ledger).map_err(|refusal| refusal.of(&files))?;
         graph.pass_connections_on();
@@ -226,10 +227,6 @@ fn take_rate(graph: &mut Graph, other: Graph) {
     graph.recorded.iter_mut().for_each(|own| own.rate = other.recorded.and_then(|other| Some(other.rate? * part)));
     let per_thousand_seconds = (other.pace.per_thousand_seconds as f64 * part) as u64;
     graph.pace = Pace { per_thousand_seconds, ..other.pace };
-}
-
-fn name_of(file: &str) -> &str {
-    file.rsplit(['/', '\\']).next().unwrap_or_default()
 }
 
 /// Leaves out what would close a cycle of calls, and says so.

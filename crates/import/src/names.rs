@@ -68,3 +68,8 @@ fn letters(number: u32) -> String {
     let last = char::from(b'b' + (number % 25) as u8);
     if number < 25 { last.to_string() } else { letters(number / 25 - 1) + &last.to_string() }
 }
+
+/// The last part of a path, on any system.
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or_default()
+}

@@ -43,6 +43,12 @@ pub(super) fn list(names: &[impl AsRef<str>]) -> String {
     shown.join(", ") + &end
 }
 
+/// A note such as `Left out: a, b.`, unless there is no name.
+pub(super) fn listing(title: &str, names: impl IntoIterator<Item = impl AsRef<str>>) -> Option<String> {
+    let names = Vec::from_iter(names);
+    (!names.is_empty()).then(|| format!("{title}: {}.", list(&names)))
+}
+
 /// The first of several long names.
 pub(super) fn few(names: &[String]) -> String {
     match names.split_at_checked(3) {

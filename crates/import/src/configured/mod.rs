@@ -12,7 +12,8 @@ pub(super) use address::{Address, port_alias};
 use crate::declared::{Component, Inventory};
 use crate::document::{Harmless, Ledger, Node};
 use crate::kind::{self, Found};
-use crate::numbers::list;
+use crate::names::file_name;
+use crate::numbers::listing;
 use crate::{Kind, Refusal};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use proxies::Proxies;
@@ -101,9 +102,8 @@ impl File {
 
     /// Whether the command of a container names it, as in `-f etc/order.yaml`.
     fn is_argument_of(&self, container: &Component) -> bool {
-        let commands = container.settings.iter().filter(|(name, _)| name.is_empty());
-        let mut words = commands.flat_map(|(_, line)| line.split([' ', '=']));
-        words.any(|word| word.rsplit('/').next() == self.target.rsplit(['/', '\\']).next())
+        let mut words = container.commands().flat_map(|line| line.split([' ', '=']));
+        words.any(|word| word.rsplit('/').next() == Some(file_name(&self.target)))
     }
 
     fn source(&self) -> Source<'_> {
@@ -130,19 +130,16 @@ impl Configured {
         spring::declare(of_kind(Kind::Spring), inventory, ledger)?;
         let deadlines = go_zero::declare(of_kind(Kind::GoZero), inventory, ledger)?;
         let unmatched = inventory.components[containers..].iter().filter(|program| program.absent.is_none());
-        let unmatched = list(&Vec::from_iter(unmatched.map(|program| &program.name)));
-        if containers > 0 && !unmatched.is_empty() {
-            inventory
-                .about
-                .push(format!("No container has the name of these, so each is a service of its own: {unmatched}."));
-        }
+        let title = "No container has the name of these, so each is a service of its own";
+        inventory.about.extend(listing(title, unmatched.map(|program| &program.name)).filter(|_| containers > 0));
         let has_containers = !inventory.components.is_empty();
         let replicas = inventory.replicas();
         let addresses = inventory.addresses();
+        let only_proxy = || inventory.only(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
         let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();
         for file in files.iter().filter(|file| !matches!(file.kind, Kind::Spring | Kind::GoZero)) {
             let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
-            let container = runner.map(|runner| &inventory.components[runner]).or_else(|| only_proxy(inventory));
+            let container = runner.or_else(only_proxy).map(|place| &inventory.components[place]);
             let text = rendered(&file.text, container, &|host| replicas(host, runner).is_some());
             proxies.entry(runner).or_default().add(
                 file.kind,
@@ -228,13 +225,6 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
         Kind::Spring => is_alone || !container.name.contains("config"),
         _ => true,
     }
-}
-
-/// The container of nginx or HAProxy, if there is exactly one.
-fn only_proxy(inventory: &Inventory) -> Option<&Component> {
-    let mut proxies =
-        inventory.components.iter().filter(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
-    proxies.next().filter(|_| proxies.next().is_none())
 }
 
 /// A template with the numbers, times and known hosts that its container sets, as in `${TIMEOUT}`. Other values could be secrets.

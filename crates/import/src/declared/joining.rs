@@ -4,7 +4,7 @@ use super::directory::{self, Directory};
 use super::products::{self, Role};
 use super::{Backend, Component, Inventory, SharedSettings};
 use crate::configured::port_alias;
-use crate::numbers::list;
+use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -62,8 +62,7 @@ impl Inventory {
         fn program(container: &Component) -> Option<(&str, Vec<&str>)> {
             // An image without a publisher, such as `openjdk`, runs whatever is mounted.
             let source = if container.is_built { &container.recipe } else { &container.image };
-            let lines = container.settings.iter().filter(|(name, _)| name.is_empty());
-            let words = lines.flat_map(|(_, line)| line.split_whitespace()).filter(|word| !word.starts_with('-'));
+            let words = container.commands().flat_map(str::split_whitespace).filter(|word| !word.starts_with('-'));
             (container.has_container() && (container.is_built || source.contains('/')))
                 .then(|| (&**source, words.collect()))
         }
@@ -103,7 +102,7 @@ impl Inventory {
         programs.flat_map(|it| &it.shared).filter(|it| !seen.insert(&it.name)).map(|it| it.name.clone()).collect()
     }
 
-    fn only(&self, fits: impl Fn(&Component) -> bool) -> Option<usize> {
+    pub(crate) fn only(&self, fits: impl Fn(&Component) -> bool) -> Option<usize> {
         let mut places = (0..self.components.len()).filter(|place| fits(&self.components[*place]));
         places.next().filter(|_| places.next().is_none())
     }
@@ -197,10 +196,7 @@ impl Inventory {
                 }
             }
         }
-        if !machines.is_empty() {
-            let hosts = list(&Vec::from_iter(machines));
-            self.about.push(format!("No file says what runs on these hosts, so each port is a service: {hosts}."));
-        }
+        self.about.extend(listing("No file says what runs on these hosts, so each port is a service", machines));
     }
 
     /// The host under which a backend is declared, or else its name.
@@ -272,6 +268,11 @@ impl Component {
     /// Whether it may run the project's own code.
     pub(crate) fn is_program(&self) -> bool {
         self.absent.is_none() && !self.role().is_store() && !products::is_proxy_image(&self.image)
+    }
+
+    /// Its command lines, which are the settings without a name.
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &str> {
+        self.settings.iter().filter(|(name, _)| name.is_empty()).map(|(_, line)| &**line)
     }
 
     /// All its settings. Of two with one name the last counts.

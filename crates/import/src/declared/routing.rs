@@ -1,6 +1,6 @@
 //! Where the calls of a host go and how they are made, by the rules of meshes and gateways.
 
-use super::directory::Directory;
+use super::directory::{Directory, first_label};
 use super::{Component, Entry, Inventory, Route};
 use crate::graph::{ALWAYS, Graph, Target};
 use crate::numbers::list;
@@ -208,8 +208,4 @@ pub(super) fn report_unused<'r>(routes: &[Route], used: impl Iterator<Item = &'r
             false => "no imported service has its host in that namespace",
         });
     }
-}
-
-fn first_label(host: &str) -> &str {
-    host.split('.').next().unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
 use crate::declared::{Component, Inventory};
 use crate::document::Node;
-use crate::numbers::list;
+use crate::numbers::{list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -111,8 +111,7 @@ fn without_failover(components: &[Component]) -> Option<String> {
         }
     }
     let names: OrderedSet<&str> = selected.into_values().filter(|names| names.len() > 1).flatten().collect();
-    let note = "These share a Service but are separate services here, so no call fails over among them";
-    (!names.is_empty()).then(|| format!("{note}: {}.", list(&Vec::from_iter(names))))
+    listing("These share a Service but are separate services here, so no call fails over among them", names)
 }
 
 /// The kind, the namespace and the name of the workload that an autoscaler is for.

@@ -7,7 +7,7 @@ use super::parties::{self, AreApart, Named, Party};
 use super::{CALLED, CALLER, CLIENTS, Edge, MESHED, Metrics};
 use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Takes, Target, Way, Work};
 use crate::names::{distinct, valid};
-use crate::numbers::{count, length, list};
+use crate::numbers::{count, length, list, listing};
 use crate::{Recorded, Refusal};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -172,12 +172,9 @@ impl Metrics {
             "Metrics of {services}. They do not say in which order calls are made, or which are retries. {times}"
         ));
         let untimed = graph.services.iter().filter(|service| graph.has_times && service.work.time.is_none());
-        let untimed = list(&Vec::from_iter(untimed.map(|service| &service.name)));
-        if !untimed.is_empty() {
-            graph.about.push(format!(
-                "No buckets with the labels of both ends give the times of these, so each works for 1 ms and its callers for the rest: {untimed}."
-            ));
-        }
+        let title = "No buckets with the labels of both ends give the times of these, so each works for 1 ms and its \
+                     callers for the rest";
+        graph.about.extend(listing(title, untimed.map(|service| &service.name)));
         let has_rate = self.has_rates && asked.calls > 0.0;
         graph.pace = match has_rate {
             true => Pace {
@@ -191,16 +188,10 @@ impl Metrics {
             }
         };
         graph.about.extend(self.notes());
-        if !uncalled.is_empty() {
-            graph.about.push(format!(
-                "No series has requests to these, so clients ask them as often as they call: {}. Take background jobs out of `ask`.",
-                list(&uncalled)
-            ));
-        }
-        if !unexplained.is_empty() {
-            let note = "The series lack some callers in the mesh, so their requests come from clients here";
-            graph.about.push(format!("{note}: {}.", list(&unexplained)));
-        }
+        let note = listing("No series has requests to these, so clients ask them as often as they call", &uncalled);
+        graph.about.extend(note.map(|note| note + " Take background jobs out of `ask`."));
+        let title = "The series lack some callers in the mesh, so their requests come from clients here";
+        graph.about.extend(listing(title, &unexplained));
         if uncalled.is_empty() && !self.lacks_check && unexplained.is_empty() {
             graph.recorded = self.recorded(made.iter().any(|calls| !calls.is_empty()));
         }
@@ -314,10 +305,9 @@ fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str])
 pub(crate) fn finish(graph: &mut Graph) {
     let names: Vec<String> = graph.services.iter().map(|service| service.name.clone()).collect();
     let unknown = graph.services.iter().filter(|service| service.instances.is_none() && service.origin.is_none());
-    let unknown = list(&Vec::from_iter(unknown.map(|service| &service.name)));
-    if !unknown.is_empty() {
-        let note = "Guessed to have one instance, because neither a label `pod` nor a manifest tells";
-        graph.about.insert(1.min(graph.about.len()), format!("{note}: {unknown}."));
+    let title = "Guessed to have one instance, because neither a label `pod` nor a manifest tells";
+    if let Some(note) = listing(title, unknown.map(|service| &service.name)) {
+        graph.about.insert(1.min(graph.about.len()), note);
     }
     for service in &mut graph.services {
         let optional = service.calls().filter(|call| call.optional).map(|call| &names[call.to.service]);

@@ -131,6 +131,11 @@ pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
     has_lost_order.then(|| note.to_owned())
 }
 
+/// The limits of connections in these settings, each with its source. None if a server has no limit.
+pub(super) fn limits_of<'n>(settings: impl Iterator<Item = Option<&'n Node>>) -> Option<Vec<(u64, &'n Node)>> {
+    settings.map(|source| Some((source?.number().filter(|max| *max > 0)?, source?))).collect()
+}
+
 /// The limit of connections that each of several servers has, from the limits with their sources. A scenario has one for all.
 pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u64> {
     let max = limits.iter().map(|(limit, _)| *limit).max().filter(|_| limits.len() > 1)?;

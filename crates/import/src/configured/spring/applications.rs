@@ -5,6 +5,7 @@ use super::tree::{self, Tree, relaxed};
 use crate::Refusal;
 use crate::configured::File;
 use crate::declared::Inventory;
+use crate::names::file_name;
 use crate::numbers::list;
 use faultlab_core::engine::ordered::Sorting;
 
@@ -52,7 +53,7 @@ impl<'f> Parsed<'f> {
     pub(super) fn of(file: &'f File) -> Result<Self, Refusal> {
         let mut folder: Vec<&str> = file.name.split(['/', '\\']).filter(|part| !matches!(*part, "." | "..")).collect();
         folder.pop();
-        let last = file.target.rsplit(['/', '\\']).next().unwrap_or_default();
+        let last = file_name(&file.target);
         let stem = last.rsplit_once('.').map_or(last, |(stem, _)| stem);
         let documents = tree::parse(&file.text)?;
         let name = |tree| Setting::root(tree, &Environment::default()).at("spring.application.name").text();

@@ -122,10 +122,8 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
     for filter in filters.into_iter().rev().filter_map(|(_, filter)| Step::of(filter)) {
         match &*filter.name {
             "Retry" if policy.retries.is_none() => {
-                policy = {
-                    let is_limited = policy.timeout < timeout.or(Some(NO_TIMEOUT));
-                    retry(&filter, is_servlet(root), is_limited).or(policy)
-                }
+                let is_limited = policy.timeout < timeout.or(Some(NO_TIMEOUT));
+                policy = retry(&filter, is_servlet(root), is_limited).or(policy);
             }
             "CircuitBreaker" => add_breaker(root, route, &filter, &mut policy),
             "Retry" => filter.setting.ignore("only the innermost `Retry` of a route is simulated"),

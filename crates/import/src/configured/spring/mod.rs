@@ -18,6 +18,7 @@ use super::address::{Address, port_alias};
 use crate::Refusal;
 use crate::declared::{Backend, Component, Inventory};
 use crate::document::{Harmless, Ledger};
+use crate::names::file_name;
 use crate::operation::Operation;
 use applications::Parsed;
 use clients::Peers;
@@ -45,7 +46,7 @@ pub(super) fn is_one(text: &str) -> bool {
 
 /// Whether Spring would load a file by its name. That of a profile may have only the application's own keys.
 pub(super) fn is_named(file: &str) -> bool {
-    let name = file.rsplit(['/', '\\']).next().unwrap_or_default();
+    let name = file_name(file);
     matches!(name.split(['-', '.']).next(), Some("application" | "bootstrap"))
         && [".properties", ".yml", ".yaml"].iter().any(|end| name.ends_with(end))
 }

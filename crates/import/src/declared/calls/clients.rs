@@ -4,7 +4,7 @@ use super::System;
 use crate::declared::products::Role;
 use crate::declared::routing::Destination;
 use crate::graph::Graph;
-use crate::numbers::list;
+use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use std::cmp::Reverse;
 
@@ -72,24 +72,14 @@ impl System<'_> {
         let unexpected = asked.iter().filter(|place| asked.len() > 1 && !is_expected(**place));
         let (uncalled, behind_jobs): (Vec<usize>, Vec<usize>) =
             unexpected.partition(|place| roots.contains(place) || called.contains(place));
-        let names = |places: &[usize]| list(&Vec::from_iter(places.iter().map(|place| &graph.services[*place].name)));
-        if !uncalled.is_empty() {
-            graph.about.push(format!(
-                "No file names a caller of these, so clients ask them directly: {}. Add the calls that their code makes.",
-                names(&uncalled)
-            ));
-        }
-        if !behind_jobs.is_empty() {
-            let note = "Only programs that get no request call these, so clients ask them directly";
-            graph.about.push(format!("{note}: {}.", names(&behind_jobs)));
-        }
-        let idle: Vec<&str> = idle
-            .into_iter()
-            .filter(|place| asked.binary_search(place).is_err())
-            .map(|place| &*graph.services[place].name)
-            .collect();
-        if !idle.is_empty() {
-            graph.about.push(format!("No request reaches these: {}.", list(&idle)));
-        }
+        idle.retain(|place| asked.binary_search(place).is_err());
+        let note = |title, places: &[usize]| listing(title, places.iter().map(|place| &graph.services[*place].name));
+        let notes = [
+            note("No file names a caller of these, so clients ask them directly", &uncalled)
+                .map(|note| note + " Add the calls that their code makes."),
+            note("Only programs that get no request call these, so clients ask them directly", &behind_jobs),
+            note("No request reaches these", &idle),
+        ];
+        graph.about.extend(notes.into_iter().flatten());
     }
 }

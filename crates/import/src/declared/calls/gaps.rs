@@ -5,7 +5,7 @@ use super::hints::NAME;
 use crate::declared::products::{self, Role};
 use crate::declared::{Component, addresses};
 use crate::graph::{Graph, Way};
-use crate::numbers::{few, list};
+use crate::numbers::{few, list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 impl System<'_> {
@@ -151,7 +151,5 @@ pub(super) fn note_calls(graph: &mut Graph, title: &str, calls: &OrderedMap<usiz
         [only] => format!("{} calls {only}", name(from)),
         names => format!("{} calls ({})", name(from), list(names)),
     };
-    if !calls.is_empty() {
-        graph.about.push(format!("{title}: {}.", list(&Vec::from_iter(calls.iter().map(shown)))));
-    }
+    graph.about.extend(listing(title, calls.iter().map(shown)));
 }

@@ -11,7 +11,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// How sure each kind of hint is. Where calls form a cycle, the least sure one is left out.
 pub(super) const NAME: u64 = 1;
-pub(super) const START_ORDER: u64 = 2;
+const START_ORDER: u64 = 2;
 pub(super) const ADDRESS: u64 = 3;
 pub(super) const BACKEND: u64 = 10;
 

@@ -18,7 +18,7 @@ use super::routing::Routing;
 use super::{Component, Inventory, Route};
 use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Way, Work};
 use crate::names::{distinct, valid};
-use crate::numbers::list;
+use crate::numbers::{list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use settings::Addresses;
 use sharing::Sharing;
@@ -96,11 +96,7 @@ pub(super) fn graph(mut inventory: Inventory) -> Graph {
     let system = System::of(&inventory.components, &inventory.routes);
     let mut graph = Graph { about: inventory.about, calls_are_guessed: true, mesh: inventory.mesh, ..Graph::default() };
     let names = distinct(system.components.iter().map(|component| valid(&component.name, "service")));
-    if names.len() > declared {
-        graph
-            .about
-            .push(format!("Known only by their addresses, so set their instances: {}.", list(&names[declared..])));
-    }
+    graph.about.extend(listing("Known only by their addresses, so set their instances", &names[declared..]));
     for (place, (component, name)) in system.components.iter().zip(names).enumerate() {
         let role = system.roles[place];
         let is_namesake = component.states_namespace && name != valid(&component.name, "service");
@@ -207,8 +203,7 @@ impl<'i> System<'i> {
 
     fn takes_jobs(&self, place: usize) -> bool {
         let component = &self.components[place];
-        let command = component.settings.iter().find(|(name, _)| name.is_empty());
-        products::takes_jobs(&component.name, command.map_or("", |(_, line)| line))
+        products::takes_jobs(&component.name, component.commands().next().unwrap_or_default())
     }
 
     fn is_front(&self, place: usize) -> bool {

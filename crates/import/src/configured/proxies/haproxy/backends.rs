@@ -1,6 +1,6 @@
 //! A backend of HAProxy: its servers, how they are checked, and how they are called.
 
-use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
+use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each, limits_of};
 use super::super::{Replicas, all};
 use super::{Section, Settings};
 use crate::document::Node;
@@ -135,11 +135,7 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
 
 /// Requests wait in a queue when all servers have reached their `maxconn`.
 fn limits(settings: &Settings, servers: &[&Settings]) -> Option<Policy> {
-    let limits = servers.iter().map(|server| {
-        let source = server.get("maxconn")?;
-        Some((source.number().filter(|max| *max > 0)?, source))
-    });
-    let Some(limits) = limits.collect::<Option<Vec<_>>>() else {
+    let Some(limits) = limits_of(servers.iter().map(|server| server.get("maxconn"))) else {
         let stated = servers.iter().filter_map(|server| server.get("maxconn")).filter(|max| max.peek() != Some("0"));
         stated.for_each(|limit| limit.ignore("a server without a limit takes the other requests"));
         return None;

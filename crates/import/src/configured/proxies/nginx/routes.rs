@@ -97,20 +97,7 @@ impl<'n> Reader<'n> {
         let server = self.scopes.get(1).filter(|_| self.scopes[0].contains_key("server"));
         let returns = block.text_at("return").is_some() || server.is_some_and(|server| server.contains_key("return"));
         let is_denied = all(block, "deny").any(|who| who.peek() == Some("all")) && block.get("allow").is_none();
-        let mut is_redirected = false;
-        let leaves = |rule: &&Node| rule.peek().is_some_and(|rule| LEAVING.iter().any(|flag| rule.ends_with(flag)));
-        for rule in all(block, "rewrite")
-            .filter(leaves)
-            .filter(|_| block.entries().iter().any(|(key, _)| key.ends_with("_pass")))
-        {
-            let pattern = rule.peek().and_then(|rule| rule.split(' ').next()).unwrap_or_default();
-            let start = pattern.trim_start_matches('^').trim_end_matches('$').trim_end_matches("(.*)");
-            if path.starts_with(start) && !pattern.ends_with("/$") {
-                is_redirected = true;
-            } else {
-                rule.ignore("the requests that it matches leave the location, and here they do not");
-            }
-        }
+        let is_redirected = block.entries().iter().any(|(key, _)| key.ends_with("_pass")) && is_rewritten(block, path);
         !(returns || is_denied || is_redirected || is_internal && is_aside)
     }
 
@@ -229,6 +216,22 @@ impl<'n> Reader<'n> {
             })
         })
     }
+}
+
+/// Whether a `rewrite` takes all requests out of the location for a path. One that takes only some is reported.
+fn is_rewritten(location: &Node, path: &str) -> bool {
+    let mut takes_all = false;
+    for rule in all(location, "rewrite") {
+        let Some(text) = rule.peek().filter(|text| LEAVING.iter().any(|flag| text.ends_with(flag))) else { continue };
+        let pattern = text.split(' ').next().unwrap_or_default();
+        let start = pattern.trim_start_matches('^').trim_end_matches('$').trim_end_matches("(.*)");
+        if path.starts_with(start) && !pattern.ends_with("/$") {
+            takes_all = true;
+        } else {
+            rule.ignore("the requests that it matches leave the location, and here they do not");
+        }
+    }
+    takes_all
 }
 
 /// Whether an `if` may choose a server by something other than the path, the host, the method or the port.

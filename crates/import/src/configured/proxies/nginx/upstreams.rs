@@ -1,6 +1,6 @@
 //! An `upstream` of nginx.
 
-use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each};
+use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, limit_of_each, limits_of};
 use super::super::{Replicas, all};
 use super::syntax::time;
 use crate::document::Node;
@@ -27,11 +27,7 @@ pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
         servers.extend(resolved(server, addresses).take(MAX_SERVERS - servers.len()));
     }
     let active = servers.iter().filter(|server| server.priority == 0);
-    let limits = active.map(|server| {
-        let source = server.source.at("max_conns")?;
-        Some((source.number().filter(|max| *max > 0)?, source))
-    });
-    let limits = limits.collect::<Option<Vec<_>>>().unwrap_or_default();
+    let limits = limits_of(active.map(|server| server.source.at("max_conns"))).unwrap_or_default();
     for server in servers.iter().filter(|_| limits.is_empty()) {
         server.source.ignore_at("max_conns", "a server without a limit takes the other requests");
     }
