@@ -125,9 +125,9 @@ impl<'t> Csv<'t> {
         self.rows.iter().map(|row| row.line)
     }
 
-    /// The lines below the header of its text that are no rows: how many of each kind, and the kind in words.
+    /// Remarks such as `; rows skipped as comments: 2`, on the caller's counts and on the lines of its text that are no rows.
     #[doc(hidden)]
-    pub fn other_lines(&self, text: &str) -> [(usize, &'static str); 2] {
+    pub fn repairs(&self, text: &str, counts: &[(usize, &str)]) -> String {
         let last_line =
             |row: &Record| row.line + row.cells.iter().map(|cell| cell.matches('\n').count()).sum::<usize>();
         let last_lines: Vec<usize> = self.rows.iter().map(last_line).collect();
@@ -140,7 +140,9 @@ impl<'t> Csv<'t> {
             .count();
         // A stray quote makes one cell of many rows.
         let continued = self.rows.iter().zip(&last_lines).map(|(row, last)| last - row.line).sum();
-        [(comments, "rows skipped as comments"), (continued, "lines that continue a quoted cell")]
+        let own = [(comments, "rows skipped as comments"), (continued, "lines that continue a quoted cell")];
+        let counts = counts.iter().chain(&own).filter(|(count, _)| *count > 0);
+        counts.map(|(count, what)| format!("; {what}: {count}")).collect()
     }
 
     /// The place of the column with this name, in any case.

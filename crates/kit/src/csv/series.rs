@@ -13,7 +13,7 @@ const NAMED: usize = 4;
 
 /// The rates of a table, and how they were found.
 #[doc(hidden)]
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug)]
 #[non_exhaustive]
 pub struct Series {
     /// In the order of their times, without the rows that have no rate.
@@ -41,8 +41,6 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
         (csv.rows.len() - points.len(), "rows without a rate"),
         (points.windows(2).filter(|pair| pair[0].0 > pair[1].0).count(), "rows earlier than the one above"),
     ];
-    let counts = counts.into_iter().chain(csv.other_lines(text));
-    let repairs = counts.filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}"));
     points.sort_unstable();
     if let Some([(time, first, _), (_, second, _)]) = points.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         let cause = format!("there are two rates at {time}, here and in line {first}");
@@ -53,14 +51,19 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
         ));
     }
     let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
-    let ignored = csv.ignored(text, [time, rate]);
-    Ok(Series { points, column: csv.describe(rate), repairs: repairs.chain(ignored).collect() })
+    let repairs = csv.repairs(text, &counts) + &csv.ignored(text, [time, rate]).unwrap_or_default();
+    Ok(Series { points, column: csv.describe(rate), repairs })
 }
 
 impl Csv<'_> {
+    /// The lines of its text above the header.
+    fn titles<'t>(&self, text: &'t str) -> impl Iterator<Item = &'t str> {
+        text.lines().take(self.header.line - 1)
+    }
+
     /// Names the titles and the other columns, because a unit or a factor may be among them.
     fn ignored(&self, text: &str, used: [usize; 2]) -> Option<String> {
-        let titles = text.lines().take(self.header.line - 1).filter(|line| line.contains(char::is_alphabetic));
+        let titles = self.titles(text).filter(|line| line.contains(char::is_alphabetic));
         let others = (0..self.names().len()).filter(|column| !used.contains(column));
         let named =
             others.filter(|column| !self.header.cell(*column).is_empty() && self.values(*column).next().is_some());
@@ -166,7 +169,7 @@ impl Csv<'_> {
     /// The rows of two hosts would make one curve that jumps between them.
     fn refuse_several_series(&self, times: &[Span]) -> Result<(), CsvError> {
         let labels = ["host", "instance", "pod", "server", "service", "series", "metric", "path", "region"];
-        let restarts: Vec<usize> = (1..times.len()).filter(|row| times[*row] < times[row - 1]).collect();
+        let restarts: Vec<usize> = times::falls(times).collect();
         let is_label = |column: &usize| {
             let changes_at = |row: &usize| {
                 let [above, own] = [row - 1, *row].map(|row| self.rows[row].cell(*column));
@@ -191,12 +194,15 @@ impl Csv<'_> {
 
     /// A title such as `Requests per minute` may be about the rates, or about something else.
     fn refuse_unit_above(&self, text: &str, rate: usize) -> Result<(), CsvError> {
+        if !self.has_numbers(rate) {
+            return Ok(());
+        }
         let has_own = units::period(self.header.cell(rate)).is_some();
         let has_unit = |line: &str| {
             let has_period = !has_own && units::period(line).is_some_and(|it| it != SECOND);
-            (has_period || units::thousandths(line) != 1_000) && self.has_numbers(rate)
+            has_period || units::thousandths(line) != 1_000
         };
-        let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
+        let Some(index) = self.titles(text).position(has_unit) else { return Ok(()) };
         let cause = format!("the rates in {} can be per second, or have the unit of this line", self.describe(rate));
         Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `requests per minute`"))
     }
@@ -213,7 +219,7 @@ impl Csv<'_> {
             let of_title = units::length_in_name(line).filter(|_| line.contains(" in "));
             of_name.or(of_title).is_some_and(|it| it != SECOND)
         };
-        let Some(index) = text.lines().take(self.header.line - 1).position(has_unit) else { return Ok(()) };
+        let Some(index) = self.titles(text).position(has_unit) else { return Ok(()) };
         let cause = format!("the times in {} can be seconds, or have the unit of this line", self.describe(time));
         Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `time (min)`"))
     }
@@ -222,8 +228,9 @@ impl Csv<'_> {
     fn timeline(&self, column: usize) -> Result<Vec<Span>, CsvError> {
         let name = self.header.cell(column).to_lowercase();
         let is_clock = |cell: &str| times::may_be_clock(cell, &name);
-        if self.cells(column).all(numbers::is_number) && self.cells(column).any(is_clock) {
-            let row = self.cells(column).position(is_clock).unwrap_or(0);
+        if self.cells(column).all(numbers::is_number)
+            && let Some(row) = self.cells(column).position(is_clock)
+        {
             return Err(self.error(row, column, "can mean seconds, or a time of day or of the year", times::CURE));
         }
         if units::has_unknown_length(&name)

@@ -158,9 +158,14 @@ pub(super) fn may_be_clock(cell: &str, name: &str) -> bool {
     is_padded && units::length_in_name(name).is_none() || cell.len() <= 6 && names.split(',').any(|it| it == name)
 }
 
+/// The rows that are earlier than the one above.
+pub(super) fn falls(times: &[Span]) -> impl Iterator<Item = usize> {
+    (1..times.len()).filter(|row| times[*row] < times[row - 1])
+}
+
 /// The row at which times that rise begin anew below the first, as the hours `11, 12, 1` do.
 pub(super) fn wrap(times: &[Span]) -> Option<usize> {
-    let mut falls = (1..times.len()).filter(|row| times[*row] < times[row - 1]);
+    let mut falls = falls(times);
     falls.next().filter(|_| falls.next().is_none() && times.len() > 2 && times.last() < times.first())
 }
 

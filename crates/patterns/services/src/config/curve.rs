@@ -16,8 +16,7 @@ pub struct Curve {
     /// At least one, in the order of their times.
     points: Arc<[(Span, Rate)]>,
     peak: Rate,
-    /// What was found in its file.
-    file: Option<Arc<csv::Series>>,
+    as_read: Option<Arc<str>>,
 }
 
 impl PartialEq for Curve {
@@ -39,7 +38,18 @@ impl Curve {
         if peak > FASTEST {
             return Err(format!("the curve rises to {peak}, and {FASTEST} is the most: choose lower rates"));
         }
-        Ok(Self { points: points.into(), peak, file: None })
+        Ok(Self { points: points.into(), peak, as_read: None })
+    }
+
+    fn of_file(csv::Series { points, column, repairs, .. }: csv::Series) -> Result<Self, String> {
+        let curve = Self::new(points)?;
+        let (end, _) = curve.points[curve.points.len() - 1];
+        let highest = curve.points.iter().find(|(_, rate)| *rate == curve.peak);
+        let rates = count(curve.points.len() as u64, "rate");
+        let as_read = highest.map(|(time, peak)| {
+            format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}{repairs}").into()
+        });
+        Ok(Self { as_read, ..curve })
     }
 
     /// Its highest rate.
@@ -48,12 +58,8 @@ impl Curve {
     }
 
     /// How its file was read, so that a wrong column or unit shows.
-    pub(crate) fn as_read(&self) -> Option<String> {
-        let csv::Series { column, repairs, .. } = &**self.file.as_ref()?;
-        let (end, _) = self.points.last()?;
-        let (time, peak) = self.points.iter().find(|(_, rate)| *rate == self.peak)?;
-        let rates = count(self.points.len() as u64, "rate");
-        Some(format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}{repairs}"))
+    pub(crate) fn as_read(&self) -> Option<Arc<str>> {
+        self.as_read.clone()
     }
 
     /// How long it takes from `now` until as many requests have come as would come within `gap` at the peak. `Span::MAX` if they never do.
@@ -128,9 +134,7 @@ impl<'de> Visitor<'de> for Points {
             return Err(E::invalid_value(de::Unexpected::Str(text), &self));
         }
         let explain = |error: csv::CsvError| format!("line {} of the CSV: {}: {}", error.line, error.cause, error.cure);
-        let file = csv::rates_over_time(text).map_err(explain).map_err(E::custom)?;
-        let curve = Curve::new(file.points.clone()).map_err(E::custom)?;
-        Ok(Curve { file: Some(file.into()), ..curve })
+        csv::rates_over_time(text).map_err(explain).and_then(Curve::of_file).map_err(E::custom)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Curve, A::Error> {

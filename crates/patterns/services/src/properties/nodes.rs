@@ -10,8 +10,7 @@ use super::releases::{self, Release, Users};
 use super::scaling::{self, Autoscaler};
 use crate::activator::Activator;
 use crate::client::Client;
-use crate::config::Curve;
-use crate::config::Service;
+use crate::config::{Curve, Service};
 use crate::controller::Controller;
 use crate::healing::properties::Healing;
 use crate::instance::Instance;
@@ -22,6 +21,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
+use std::sync::Arc;
 
 /// What is known of a node since it last started.
 #[derive(Default)]
@@ -45,7 +45,7 @@ pub(crate) struct Nodes {
     tally: Tally,
     answered: bool,
     /// How the file of the curve was read.
-    curve: Option<String>,
+    curve: Option<Arc<str>>,
 }
 
 impl Nodes {
@@ -115,7 +115,7 @@ impl Monitor<Msg> for Nodes {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if let Some(curve) = &self.curve {
-            findings.remark(Remark::new("Curve", curve));
+            findings.remark(Remark::new("Curve", &**curve));
         }
         let pile = self.piles.highest(world, self.recovery.disturbed());
         self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);

@@ -133,9 +133,7 @@ impl Data {
         scale(&mut columns, load);
         let counts =
             [(labels.len() - kept.len(), "rows without a label skipped"), (filled, "empty cells filled with the mean")];
-        let counts = counts.into_iter().chain(csv.other_lines(text));
-        let mut repairs: String =
-            counts.filter(|(count, _)| *count > 0).map(|(count, what)| format!("; {what}: {count}")).collect();
+        let mut repairs = csv.repairs(text, &counts);
         repairs.extend(indexes.iter().filter_map(|(column, name)| left_out(csv, *column, name)));
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
         let of_words = (0..csv.names().len()).filter(|column| !ignored.contains(column) && !csv.has_numbers(*column));
