@@ -46,6 +46,11 @@ pub(super) fn guesses(graph: &Graph, sizes: &Sizes) -> Vec<Guess> {
     assumptions(graph, sizes).into_iter().map(guess).collect()
 }
 
+/// What is assumed, in words.
+pub(super) fn assumed(graph: &Graph, sizes: &Sizes) -> Vec<String> {
+    assumptions(graph, sizes).into_iter().map(|(_, assumed, ..)| assumed).collect()
+}
+
 /// The same as the setting `guessed` lists them.
 pub(super) fn names(graph: &Graph, sizes: &Sizes) -> Vec<&'static str> {
     let names: OrderedSet<&str> = assumptions(graph, sizes).into_iter().map(|(name, ..)| name).collect();

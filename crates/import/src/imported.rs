@@ -100,6 +100,11 @@ impl Imported {
         (requests <= MOST_TRIED).then(|| guesses::trial(&self.graph, &self.sizes))
     }
 
+    /// What was guessed, in words.
+    pub fn assumed(&self) -> Vec<String> {
+        guesses::assumed(&self.graph, &self.sizes)
+    }
+
     /// What was guessed, each with a trial of another value.
     pub fn guesses(&self) -> Vec<Guess> {
         guesses::guesses(&self.graph, &self.sizes)

@@ -36,6 +36,7 @@ mod refusal;
 mod sizing;
 mod thinning;
 mod traces;
+mod words;
 mod write;
 
 pub use document::Ignored;

@@ -20,7 +20,7 @@ fn import(services: &str) -> (toml::Table, Vec<String>) {
 #[test]
 fn a_service_calls_only_what_its_requests_need() {
     let others = "cart: {image: a, environment: [STOCK_HOST=stock]}, stock: {image: a, ports: ['81:80']}, web: {image: a}, \
-                  eureka: {build: .}, redis: {image: redis}, kafka1: {build: .}, kafka2: {build: .}";
+                  eureka: {build: .}, redis: {image: redis}, kafka1: {build: .}, kafka2: {build: .}, wait-list: {build: .}";
     let cases = [
         ("env_file: all.env, environment: [CART_URL=]", "['stock']"),
         ("env_file: [all.env, later.env]", "['stock']"),
@@ -32,6 +32,9 @@ fn a_service_calls_only_what_its_requests_need() {
         ("environment: [CART_SERVICE_PORT=80, REDIS_PASSWORD=x]", "['cart', 'redis']"),
         ("environment: ['URL=http://host.docker.internal:81/a']", "['stock']"),
         ("environment: ['ORIGINATION_URL=http://cart', 'CORS_ORIGIN=http://stock']", "['cart']"),
+        ("environment: ['ADVERTISEMENT_URL=http://cart', 'App__RedirectUri=http://stock']", "['cart']"),
+        ("environment: ['WAIT_LIST_URL=http://wait-list', 'WAIT_HOSTS=stock:80']", "['wait-list']"),
+        ("environment: ['CALLBACK_SERVICE_URL=http://cart', 'CALLBACK_URL=http://stock/callback']", "['cart']"),
         ("environment: [REDIS_PORT=6379, REDIS_HOST=localhost]", ""),
         ("environment: ['DSN=postgres://me@db.example.com/shop']", "['external-postgres']"),
     ];

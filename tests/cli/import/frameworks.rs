@@ -440,6 +440,11 @@ fn a_container_reads_only_the_file_that_it_starts_with() {
             [("nginx.conf", main("a")), ("dev.conf", main("b"))],
             "b",
         ),
+        (
+            "image: nginx, command: 'sh -c \"rm -f /tmp/pid; nginx\"'",
+            [("nginx.conf", main("a")), ("dev.conf", main("b"))],
+            "a",
+        ),
         ("image: a, command: -f b.yaml", [("a.yaml", service("a")), ("b.yaml", service("b"))], "b"),
     ] {
         let mut importer = Importer::new(None);
@@ -497,7 +502,22 @@ fn machines_with_different_numbers_are_different_services() {
     }
     let table = table_of(&["Name: shop\nPort: 80\nA: {Target: 'k8s://a/rpc:1'}\nB: {Target: 'k8s://b/rpc:1'}"]);
     assert_eq!(table["config"]["services"]["shop"]["calls"].as_array().unwrap().len(), 2, "{table}");
-    assert_brings(SHOP, &[("feign.client.config.crm.url=http://10.0.0.1:8080", r#"to = "crm""#)]);
+    let regions = "east.stock.base-url=http://10.0.0.1\nwest.stock.base-url=http://10.0.0.2";
+    assert_brings(SHOP, &[("feign.client.config.crm.url=http://10.0.0.1:8080", r#"to = "crm""#), (regions, "stock-2")]);
+}
+
+#[test]
+fn a_key_is_read_word_by_word() {
+    let cases = [
+        ("loan-origination.url=http://loans", "['loans']"),
+        ("app.licenseService.url=http://permits", "['permits']"),
+        ("doctor.client.url=http://localhost:9001", "['doctor']"),
+        ("app.redirectUri=http://web", ""),
+        ("api.license.url=http://localhost:9001", ""),
+    ];
+    for (setting, calls) in cases {
+        assert_at(&table_of(&[&format!("{SHOP}{setting}")]), "config.services.shop.calls", calls);
+    }
 }
 
 #[test]

@@ -271,6 +271,8 @@ fn linkerd_follows_the_route_or_else_the_service_that_is_called() {
         (timed.replace("port: 80", "port: 80, appProtocol: grpc"), "['stock']"),
         (service("stock", "port: 80", "retry.linkerd.io/grpc: unavailable"), "['stock']"),
         (profile("routes: [{condition: {pathRegex: .*}}, {condition: {pathRegex: .*}, timeout: 1s}]"), "['stock']"),
+        (profile("routes: [{condition: {pathRegex: /livestream}, timeout: 1s}, {timeout: 9s}]"), one_second),
+        (profile("routes: [{condition: {pathRegex: /health/live}, timeout: 9s}, {timeout: 1s}]"), one_second),
         (profile(split), "[{ one_of = { stock = 90, next = 10 } }]"),
     ];
     for (rules, calls) in cases {

@@ -332,6 +332,7 @@ fn a_check_for_replicas_and_a_server_in_two_backends_are_reported() {
 fn a_server_that_only_redirects_to_https_passes_nothing_on() {
     let nginx = "server { server_name a b; % location / { proxy_pass http://old; } } server { listen 443; location / { proxy_pass http://new; } }";
     let cases = "rewrite ^ https://$host$request_uri? permanent; => !backend/old
+                 rewrite ^(/.*)$ https://shop$1 permanent; => !backend/old
                  rewrite ^/$ /home permanent; => backend/old
                  if ($scheme = http) { return 301 https://$host; } => !backend/old
                  listen 444 ssl; if ($scheme = http) { return 301 https://$host; } => backend/old

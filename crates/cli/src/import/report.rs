@@ -24,7 +24,7 @@ pub(crate) fn summary(imported: &Imported) -> String {
     let read = format!("{} from {}.", count(imported.services() as u64, "service"), imported.sources());
     // The first note says where the calls and the times are from.
     let basis = imported.notes().into_iter().next();
-    let assumed: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
+    let assumed = imported.assumed();
     let guessed = (!assumed.is_empty()).then(|| format!("{}.", assumed.join("; ")));
     let names = few(imported.ignored().iter().map(Ignored::name).collect());
     let ignored = (!names.is_empty()).then(|| format!("{names}. The end of the scenario has their files and lines."));

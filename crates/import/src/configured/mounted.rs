@@ -7,6 +7,7 @@ use crate::document::{Ledger, Node};
 use crate::kind::{self, Found};
 use crate::names::file_name;
 use crate::numbers::listing;
+use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -70,18 +71,23 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
     let is_alone = all.iter().filter(|other| other.kind == file.kind).nth(1).is_none();
     match file.kind {
         Kind::GoZero => is_alone || file.is_argument_of(container),
-        Kind::Spring => is_alone || !container.name.contains("config"),
+        Kind::Spring => is_alone || !words::has(&container.name, "config configserver configuration"),
         _ if !file.is_main() => true,
         _ => {
             let mains = || all.iter().filter(|other| other.kind == file.kind && other.is_main());
             let named = Vec::from_iter(mains().filter(|main| main.is_argument_of(container)));
             let usual = Vec::from_iter(mains().filter(|main| main.has_usual_name()));
-            // With a folder behind `-f`, HAProxy reads all files in it.
-            let has_folder = named.is_empty() && container.commands().any(|line| line.contains("-f "));
+            let reads_all = named.is_empty() && file.kind == Kind::Haproxy && container.commands().any(names_folder);
             let started = if named.is_empty() { usual } else { named };
-            has_folder || started.is_empty() || started.iter().any(|it| it.target == file.target)
+            reads_all || started.is_empty() || started.iter().any(|it| it.target == file.target)
         }
     }
+}
+
+/// Whether the last command of a line has a folder behind `-f`. HAProxy reads all files in it.
+fn names_folder(line: &str) -> bool {
+    let words: Vec<&str> = line.rsplit([';', '&']).next().unwrap_or_default().split(' ').collect();
+    words.windows(2).any(|pair| pair[0] == "-f" && !pair[1].ends_with(".cfg"))
 }
 
 /// A template with the numbers, times and known hosts that its container sets, as in `${TIMEOUT}`. Other values could be secrets.

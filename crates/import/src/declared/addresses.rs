@@ -4,6 +4,7 @@
 //! in a setting whose name asks for one.
 
 use super::Component;
+use crate::words::{self, has, is};
 use faultlab_core::engine::ordered::OrderedSet;
 
 /// Words in the names of settings that hold an address.
@@ -12,17 +13,17 @@ const ADDRESSES: &[&str] = &[
     "BACKEND", "PEER", "SOURCE", "SVC", "CONTACT",
 ];
 
-/// Settings that name services without calling them.
-const OTHERS: &[&str] = &["ORIGIN", "CORS", "REDIRECT", "CALLBACK", "NO_PROXY", "ADVERTISE", "LISTEN", "ALLOWED"];
+/// Words of settings that name services without calling them. Spring's variables run two words together.
+const OTHERS: &str = "origin origins cors redirect redirects callback callbacks no-proxy noproxy advertise advertised listen \
+    listener listeners allowed issuer wait redirecturi redirecturl callbackurl allowedorigins allowedhosts issueruri";
 
 /// The last words of settings that hold no address.
 const NAMES: &[&str] = &["USER", "USERNAME", "PASSWORD", "NAME", "DATABASE", "DB", "TOPIC", "QUEUE"];
 
-/// Words of settings for logs, traces, metrics, heartbeats, registries, cached keys and the order of starts.
-/// No request waits for these.
-const BACKGROUND: &str = "LOG LOGS LOGGING LOGGER SYSLOG GELF OTEL OTLP TRACING TRACE TRACES TELEMETRY JAEGER ZIPKIN METRICS \
-    STATSD SENTRY APM DD HEARTBEAT HEALTHCHECK HEALTHCHECKS HEALTHCHECKSUI LIVENESS READINESS EUREKA ZOOKEEPER CONSUL NACOS WAIT \
-    JWK JWKS ISSUER";
+/// Words of settings for logs, traces, metrics, heartbeats, registries and cached keys. No request waits for these.
+const BACKGROUND: &str = "log logs logging logger syslog gelf otel otlp tracing trace traces telemetry jaeger zipkin metrics \
+    statsd sentry apm dd heartbeat healthcheck healthchecks healthchecksui liveness readiness eureka zookeeper consul nacos \
+    jwk jwks";
 
 /// The last parts of the paths of health checks.
 const HEALTH_PATHS: &str = "health healthz healthcheck hc ready readyz readiness livez liveness ping heartbeat metrics";
@@ -31,27 +32,22 @@ const HEALTH_PATHS: &str = "health healthz healthcheck hc ready readyz readiness
 const MOST_SECTIONS: usize = 8;
 const LONGEST_SECTION: usize = 64;
 
-fn is_among(word: &str, words: &str) -> bool {
-    words.split(' ').any(|known| known.eq_ignore_ascii_case(word))
+/// Whether the name of a setting says that no request goes to a host in it.
+fn is_no_call(name: &str, host: &str) -> bool {
+    has(name, BACKGROUND) || words::states_purpose(name, host, OTHERS)
 }
 
-fn has_word(name: &str, words: &str) -> bool {
-    name.split(['_', '-', '.', '/']).any(|word| is_among(word, words))
-}
-
-/// Whether the name of a setting says that no request goes to the hosts in it.
-fn is_no_call(name: &str) -> bool {
-    // These are the names of services.
-    let own = ["ORIGINAT", "ORIGIN_SERVICE", "REDIRECT_SERVICE", "CALLBACK_SERVICE", "ISSUER_SERVICE"];
-    let name = own.iter().fold(name.to_uppercase(), |name, word| name.replace(word, ""));
-    OTHERS.iter().any(|word| name.contains(word)) || has_word(&name, BACKGROUND)
+/// Whether a path is that of a health check or of metrics, as `/actuator/health` is.
+pub(crate) fn is_path_of_probes(path: &str) -> bool {
+    let last = path.trim_end_matches(['/', '.', '*', '$']).rsplit('/').next().unwrap_or_default();
+    is(last, HEALTH_PATHS) || is(last, "live check") && has(path, "health")
 }
 
 /// Whether a setting holds an address for browsers, which a backend only writes into its pages and mails.
 pub(super) fn is_link(name: &str) -> bool {
-    let is_of_page = has_word(name, "FRONTEND SITE UI") && has_word(name, "URL URI");
+    let is_of_page = has(name, "frontend site ui") && has(name, "url uri");
     is_of_page
-        || has_word(name, "PUBLIC BROWSER") && !has_word(name, "KEY API")
+        || has(name, "public browser") && !has(name, "key api")
         || name.ends_with("External")
         || name.ends_with("EXTERNAL_URL")
 }
@@ -64,7 +60,7 @@ pub(super) fn is_variable(name: &str) -> bool {
 /// Whether a variable may say which store is used, as a user, a password or the name of a database does not.
 pub(super) fn may_name_store(name: &str) -> bool {
     let last = name.rsplit('_').next().unwrap_or_default().to_uppercase();
-    is_variable(name) && !is_no_call(name) && !NAMES.contains(&&*last) && !is_among(&last, "KEY SECRET PASS ID")
+    is_variable(name) && !is_no_call(name, "") && !NAMES.contains(&&*last) && !is(&last, "key secret pass id")
 }
 
 /// Whether the name of a variable leaves no doubt that it holds an address.
@@ -80,20 +76,20 @@ pub(super) fn is_unset(name: &str, value: &str) -> bool {
     let host = behind_scheme.rsplit('@').next().unwrap_or_default();
     // `:8080` alone is where a program listens.
     let is_missing = host.is_empty() || host.starts_with(['$', '{', '<']) || host.starts_with(':') && host != value;
-    is_missing && names_address(name) && !is_no_call(name) && !is_link(name)
+    is_missing && names_address(name) && !is_no_call(name, "") && !is_link(name)
 }
 
 /// Whether a host in a variable is surely that of another machine.
 pub(super) fn is_remote(name: &str, value: &str, host: &str) -> bool {
     let is_local = host.ends_with("localhost") || host.starts_with("127.") || host == "0.0.0.0";
     let is_host = (names_address(name) || value.contains("://")) && host.parse::<u64>().is_err();
-    is_variable(name) && is_host && !is_local && !is_link(name) && !is_among(host, "true false")
+    is_variable(name) && is_host && !is_local && !is_link(name) && !is(host, "true false")
 }
 
 /// Whether a host has a full name in a domain that is not that of a cluster or of Docker.
 pub(super) fn is_outside(host: &str) -> bool {
     let domain = host.rsplit_once('.').map_or("", |(_, last)| last);
-    is_among(domain, "com net org io co cloud tech dev internal") && !host.contains(".docker.")
+    is(domain, "com net org io co cloud tech dev internal") && !host.contains(".docker.")
 }
 
 /// What the variables of a component speak of without giving its host: `REDIS` of `REDIS_PORT`. With each, whether the
@@ -102,7 +98,7 @@ pub(super) fn without_host(component: &Component) -> Vec<(String, bool)> {
     let mut subjects = Vec::new();
     for (name, value) in &component.settings {
         let Some((subject, last)) = name.rsplit_once('_') else { continue };
-        let is_credential = is_among(last, "USER USERNAME PASSWORD");
+        let is_credential = is(last, "user username password");
         if is_credential || last == "PORT" || is_unset(name, value) {
             subjects.push((subject.to_owned(), is_credential));
         }
@@ -116,15 +112,12 @@ pub(super) fn without_host(component: &Component) -> Vec<(String, bool)> {
             open.remove(subject);
         }
     }
-    subjects.retain(|(subject, _)| open.contains(subject) && !is_no_call(subject));
+    subjects.retain(|(subject, _)| open.contains(subject) && !is_no_call(subject, ""));
     subjects
 }
 
 /// The words of a setting that stand where a host does. An empty name is for command lines and the lines of files.
 pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
-    if is_no_call(name) {
-        return Vec::new();
-    }
     let key = name.rsplit('/').next().unwrap_or_default();
     let is_list = asks(&key.to_uppercase()) && !value.contains(['/', '=', '@']);
     let is_part = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.');
@@ -148,8 +141,11 @@ pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
             || word.contains(".svc");
         let is_scheme = after.starts_with("://");
         let is_placeholder = ["$", "${", "$("].iter().any(|start| before.ends_with(start));
-        // On a command line, the option before an address says what it is for.
-        let is_background = || previous.starts_with('-') && is_no_call(previous) || is_health_check(before, after);
+        let is_background = || {
+            // On a command line, the option before an address says what it is for.
+            let is_of_option = previous.starts_with('-') && is_no_call(previous, word);
+            is_of_option || is_no_call(name, word) || is_health_check(before, after)
+        };
         if (is_host || is_list || is_told) && !is_user && !is_scheme && !is_placeholder && !is_background() {
             found.push(word);
         }
@@ -163,8 +159,7 @@ pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
 /// Whether the texts around a host make it the URL of a health check.
 fn is_health_check(before: &str, after: &str) -> bool {
     let path: String = after.chars().take(200).take_while(|letter| !" ,;?\"'".contains(*letter)).collect();
-    let last = path.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
-    (before.ends_with("http://") || before.ends_with("https://")) && is_among(last, HEALTH_PATHS)
+    (before.ends_with("http://") || before.ends_with("https://")) && is_path_of_probes(&path)
 }
 
 /// The lines of a file of configuration as settings, named by their paths: `/zipkin/url`. Comments are left out.
@@ -191,7 +186,7 @@ fn asks(name: &str) -> bool {
     let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
     let is_host_name = name.ends_with("HOST_NAME");
     let has_word =
-        ADDRESSES.iter().any(|word| name.contains(word)) || is_among(last, "SERVICE APPLICATION API IP DNS GATEWAY");
+        ADDRESSES.iter().any(|word| name.contains(word)) || is(last, "service application api ip dns gateway");
     has_word && (is_host_name || !NAMES.contains(&last))
 }
 

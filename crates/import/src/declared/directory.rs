@@ -115,7 +115,7 @@ pub(crate) fn is_alike(one: &str, other: &str) -> bool {
     is_named(one, other) || stem(one) == stem(other)
 }
 
-pub(super) fn first_label(name: &str) -> &str {
+pub(crate) fn first_label(name: &str) -> &str {
     name.split('.').next().unwrap_or_default()
 }
 

@@ -240,10 +240,7 @@ impl Inventory {
         let roots = graph.roots();
         let errors: Vec<u64> = graph.services.iter().map(|service| service.work.errors).collect();
         for (index, (service, places)) in graph.services.iter_mut().zip(found).enumerate() {
-            let is_gateway = places.is_empty() && roots.contains(&index)
-                || ["istio", "ingress", "gateway", "nginx", "envoy", "traefik", "kong"]
-                    .iter()
-                    .any(|it| service.known_as.to_lowercase().contains(it));
+            let is_gateway = places.is_empty() && roots.contains(&index) || products::is_gateway(&service.known_as);
             let components = || places.iter().map(|place| &self.components[*place]);
             let mesh = components().find_map(|component| component.mesh).or(self.mesh);
             let backends = components().flat_map(|component| &component.backends);

@@ -13,8 +13,8 @@ mod products;
 mod replicas;
 mod routing;
 
-pub(super) use addresses::{hosts, lines};
-pub(super) use directory::is_alike;
+pub(super) use addresses::{hosts, is_path_of_probes, lines};
+pub(super) use directory::{first_label, is_alike};
 pub(super) use joining::{alias_on_machine, published_alias};
 pub(super) use products::{is_gateway, is_load_generator, is_product, is_proxy_image, is_telemetry, store};
 
@@ -24,6 +24,7 @@ use super::graph::Graph;
 use super::numbers::list;
 use super::operation::Operation;
 use super::policy::Policy;
+use super::words;
 use faultlab_core::engine::ordered::OrderedMap;
 use products::{Role, Tool};
 use std::rc::Rc;
@@ -189,8 +190,9 @@ impl Component {
 
     fn tool(&self) -> Option<Tool> {
         // A job often has the image of the store that it prepares, but `test-db` is a store.
-        let is_job =
-            !self.listens && products::is_job(&self.name) && !(self.is_stateful() && self.name.contains("test"));
+        let is_job = !self.listens
+            && products::is_job(&self.name)
+            && !(self.is_stateful() && words::has(&self.name, "test tests"));
         products::tool(&self.name, &self.image, self.is_built).or(is_job.then_some(Tool::ByName))
     }
 

@@ -1,8 +1,7 @@
 //! Products that people run from their images, and a guess of how long each takes to answer.
-//!
-//! Names are compared word by word, so `temporal` is not Tempo and `consulting` is not Consul.
 
 use crate::graph::Takes;
+use crate::words::{self, SUFFIXES, ends_with, has, is, last_is, without};
 use faultlab_core::engine::Span;
 
 /// What a service is, as far as its image tells.
@@ -100,46 +99,6 @@ const WORKERS: &str = "worker workers consumer scheduler cron cronjob beat clock
 /// Words in the names of services that answer requests, whatever else their names say.
 const SERVERS: &str = "api service svc rpc server web";
 
-/// Last words of names that say nothing about what a service does.
-const SUFFIXES: &str = "service svc srv server microservice container deployment depl deploy";
-
-/// The words of a name between hyphens, and with one at each end: `My_app2` is `-my-app2-`.
-fn words(name: &str) -> String {
-    format!("-{}-", name.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "-"))
-}
-
-/// Whether a name has one of these words or phrases. A number may follow it, as in `redis1`.
-fn has(name: &str, phrases: &str) -> bool {
-    let name = words(name);
-    phrases.split_whitespace().any(|phrase| {
-        name.match_indices(phrase).any(|(at, _)| {
-            let rest = name[at + phrase.len()..].trim_start_matches(|letter: char| letter.is_ascii_digit());
-            name[..at].ends_with('-') && rest.starts_with('-')
-        })
-    })
-}
-
-/// Whether a name is one of these, and nothing more.
-fn is(name: &str, names: &str) -> bool {
-    let name = words(name);
-    names.split_whitespace().any(|known| name.trim_matches('-') == known)
-}
-
-/// Whether a name ends in one of these, perhaps followed by one of [`SUFFIXES`].
-fn ends_with(name: &str, phrases: &str) -> bool {
-    let name = words(name);
-    let name = name.trim_end_matches('-');
-    let ends = |name: &str| {
-        phrases.split_whitespace().filter_map(|end| name.strip_suffix(end)).any(|rest| rest.ends_with('-'))
-    };
-    ends(name) || name.rsplit_once('-').is_some_and(|(rest, last)| is(last, SUFFIXES) && ends(rest))
-}
-
-/// A name without these words, and without what separates words.
-fn without(name: &str, is_dropped: impl Fn(&str) -> bool) -> String {
-    words(name).split('-').filter(|word| !word.is_empty() && !is_dropped(word)).collect()
-}
-
 /// What a service is about: `cart` for `cartservice`, `carts-db` and `redis-cart`.
 pub(super) fn subject(name: &str) -> String {
     let name = without(name, |word| is(word, SUFFIXES) || store(word).is_some());
@@ -167,12 +126,10 @@ pub(crate) fn store(text: &str) -> Option<&'static str> {
         ("redis", "rediss valkey"),
         ("rabbitmq", "rabbit amqp amqps"),
     ];
-    let text = words(text);
-    let is_there = |word: &&str| text.contains(word) && has(&text, word);
-    let synonym = SYNONYMS.iter().find(|(_, others)| has(&text, others)).map(|(product, _)| *product);
-    let mut stores =
-        PRODUCTS.iter().filter(|(role, _)| role.is_store()).flat_map(|(_, names)| names.split_whitespace());
-    synonym.or_else(|| stores.find(is_there)).or_else(|| has(&text, "db database datasource").then_some(DATABASE))
+    let synonym = SYNONYMS.iter().find(|(_, others)| has(text, others)).map(|(product, _)| *product);
+    let stores = PRODUCTS.iter().filter(|(role, _)| role.is_store());
+    let named = || stores.flat_map(|(_, names)| words::found(text, names)).next();
+    synonym.or_else(named).or_else(|| has(text, "db database datasource").then_some(DATABASE))
 }
 
 /// The store whose clients can talk to that of an image.
@@ -295,7 +252,7 @@ pub(super) fn is_event_driven(image: &str) -> bool {
 
 /// Whether a service works by itself, so that no request waits for it. `api-worker` does, and `jobs-api` does not.
 pub(super) fn is_worker(name: &str) -> bool {
-    has(name, WORKERS) && !has(name, SERVERS) || is_job(name) || words(name).ends_with("-worker-")
+    has(name, WORKERS) && !has(name, SERVERS) || is_job(name) || last_is(name, "worker")
 }
 
 pub(super) fn is_job(name: &str) -> bool {
@@ -319,7 +276,7 @@ pub(super) fn role(name: &str, image: &str) -> Role {
     if let Some((role, _)) = PRODUCTS.iter().find(|(_, products)| is_it(products)) {
         return *role;
     }
-    if words(name).ends_with("-database-") || words(name).ends_with("-db-") {
+    if last_is(name, "database db") {
         return Role::Database;
     }
     let is_gateway =

@@ -13,6 +13,9 @@ use faultlab_core::engine::Span;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+/// Why a route or a rule is ignored that no request can reach.
+pub(super) const SHADOWED: &str = "an earlier route takes all its requests";
+
 /// A key of a map with its value.
 pub(super) type Field = (Box<str>, Rc<Node>);
 

@@ -5,8 +5,8 @@
 use super::injection::LINKERD;
 use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, annotation, pods, services};
-use crate::declared::{Entry, Inventory, Route};
-use crate::document::Node;
+use crate::declared::{Entry, Inventory, Route, is_path_of_probes};
+use crate::document::{Node, SHADOWED};
 use crate::numbers::duration;
 use crate::policy::{Backoff, Budget, Ejection, Failures, Policy};
 use faultlab_core::engine::Span;
@@ -69,7 +69,7 @@ pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {
         let mut rules: Vec<Rule> = Vec::new();
         for node in object.node.items_at("spec.routes") {
             if rules.last().is_some_and(|rule| rule.reach == Reach::All) {
-                node.ignore("an earlier route takes all requests");
+                node.ignore(SHADOWED);
                 continue;
             }
             let policy = of_profile(node, object.node.at("spec.retryBudget"));
@@ -79,13 +79,10 @@ pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {
             rules.push(Rule { node, reach, entry: Entry::to(host.clone(), policy) });
         }
         // Generated profiles list all routes, and people add settings to those that matter.
-        let is_of_probes = |rule: &Rule| {
-            let path = rule.node.text_at("condition.pathRegex").unwrap_or_default();
-            ["/health", "/ready", "/live", "/metrics", "/ping"].iter().any(|start| path.starts_with(start))
-        };
+        let is_of_probes = |rule: &Rule| rule.node.text_at("condition.pathRegex").is_some_and(is_path_of_probes);
         rules
             .extract_if(.., |rule| is_of_probes(rule))
-            .for_each(|rule| rule.node.ignore("calls do not take the route of a probe"));
+            .for_each(|rule| rule.node.ignore("its path seems to be for probes or metrics, so calls do not take it"));
         rules.order_by_key(|rule| rule.entry.policy == Policy::default());
         let backend = |backend: &Rc<Node>| {
             let authority = backend.text_at("authority")?.split(':').next()?;

@@ -3,11 +3,15 @@
 use super::injection;
 use crate::document::Node;
 use crate::operation::{Operation, Probe, Shutdown};
+use crate::words::has;
 use faultlab_core::engine::Span;
 use std::rc::Rc;
 
 /// How long the pattern lets an instance start.
 const DEFAULT_STARTUP: Span = Span::from_secs(10);
+
+/// Words in the names of containers that only help another.
+const HELPERS: &str = "exporter metrics proxy sidecar agent fluent fluentd fluentbit reload reloader sync gitsync";
 
 /// The containers that no mesh has added.
 pub(super) fn containers(pod: &Node) -> impl Iterator<Item = &Node> {
@@ -23,9 +27,8 @@ pub(super) fn main_container<'p>(pod: &'p Node, workload: &str, ports: &[&str]) 
     };
     let is_helper = |container: &Node| {
         let name = container.text_at("name").unwrap_or_default();
-        let words = ["exporter", "metrics", "proxy", "sidecar", "agent", "fluent", "reload", "sync"];
         let only_reports = matches!(container.items_at("ports"), [port] if port.text_at("name") == Some("metrics"));
-        only_reports || words.iter().any(|word| name.contains(word))
+        only_reports || has(name, HELPERS)
     };
     let has_program = containers(pod).any(|container| !is_proxy(container) && !is_helper(container));
     let lacks = |container: &&Node| {

@@ -3,6 +3,7 @@
 use super::{Manifests, Object};
 use crate::declared::Component;
 use crate::document::Node;
+use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// The ends of the names of workloads that are versions of one service.
@@ -52,8 +53,8 @@ fn without_number(pod: &str) -> String {
 
 /// The port to which calls are taken to go.
 pub(super) fn main_port(service: &Object) -> Option<&Node> {
-    let is_aside =
-        |name: &str| ["metric", "admin", "health", "monitor", "prom", "debug"].iter().any(|it| name.contains(it));
+    const ASIDE: &str = "metric metrics admin health healthz healthcheck monitor monitoring prom prometheus debug";
+    let is_aside = |name: &str| words::has(name, ASIDE);
     let ports = service.node.items_at("spec.ports").iter().map(|port| &**port);
     ports.min_by_key(|port| port.text_at("name").is_some_and(is_aside))
 }

@@ -129,7 +129,8 @@ impl Metrics {
     /// Adds the series of a text.
     pub(super) fn read(&mut self, text: &str) -> Result<(), Refusal> {
         let mut known = 0;
-        if text.contains("\"user\"") {
+        // What the caller `user` means depends on series that may come later.
+        if text.contains("\"user\"") && text.contains("server") && !self.has_user {
             series::read(text, &mut |series| self.has_user |= series.label(&["server"]) == Some("user"))?;
         }
         let is_partial = series::read(text, &mut |series| {

@@ -1,6 +1,7 @@
 //! Which callers and servers of the series are one service. Labels give each a name, and often a namespace and a workload.
 
 use super::series::Series;
+use crate::declared::first_label;
 use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
@@ -42,7 +43,7 @@ fn shared_services<'p>(asked: &[(&'p Party, &'p str)]) -> OrderedMap<[&'p str; 2
     let mut hosts: OrderedMap<[&str; 2], OrderedSet<&str>> = OrderedMap::new();
     let mut workloads: OrderedMap<[&str; 2], OrderedSet<&str>> = OrderedMap::new();
     for (party, host) in asked.iter().filter(|(party, _)| party.service == party.workload) {
-        let name = host.split('.').next().unwrap_or_default();
+        let name = first_label(host);
         hosts.entry([&party.namespace, &party.service]).or_default().insert(name);
         workloads.entry([&party.namespace, name]).or_default().insert(&party.service);
     }

@@ -5,15 +5,20 @@ use super::setting::Setting;
 use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::{Backend, Component};
+use crate::words::{has, states_purpose};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use std::rc::Rc;
 
 /// Sections in which no address is a call of a request, or that have their own reader.
 const SKIPPED: &str = "spring server management eureka logging info springdoc feign resilience4j minio";
 
-/// Parts of keys whose addresses are for browsers, for telemetry, or asked only now and then.
-const NO_CALLS: &str = "swagger openapi cors origin redirect callback frontend issuer jwk jwt realm oauth keycloak \
-    zipkin jaeger otlp tracing loki logstash license termsof";
+/// Words of keys whose addresses are for telemetry, or asked only now and then.
+const BACKGROUND: &str =
+    "swagger openapi jwk jwks jwt realm oauth oauth2 keycloak zipkin jaeger otlp tracing loki logstash frontend";
+
+/// Words of keys whose addresses are for browsers.
+const LINKS: &str = "cors origin origins redirect callback issuer license terms-of termsof";
 
 /// What people append to the name of a service when they name its address, its client or its breaker.
 const SUFFIXES: &str = "url uri host address endpoint base circuitbreaker breaker cb retry timelimiter ratelimiter \
@@ -79,7 +84,8 @@ struct Calls<'c> {
     caller: &'c mut Component,
     peers: &'c Peers,
     by_stem: OrderedMap<String, usize>,
-    by_name: OrderedMap<String, usize>,
+    /// With the addresses that tell namesakes apart.
+    by_name: OrderedMap<(String, Rc<[String]>), usize>,
 }
 
 /// Adds the calls of other services to an application that has its stores.
@@ -156,7 +162,8 @@ impl Calls<'_> {
     fn add(&mut self, url: &str, name: &str) -> Option<usize> {
         let backend =
             self.peers.backend(url, name, &self.caller.name).filter(|backend| backend.name != self.caller.name)?;
-        let index = *self.by_name.entry(backend.name.clone()).or_insert(self.caller.backends.len());
+        let key = (backend.name.clone(), Rc::clone(&backend.servers));
+        let index = *self.by_name.entry(key).or_insert(self.caller.backends.len());
         self.by_stem.insert(stem(name), index);
         self.by_stem.insert(stem(backend.name.split('.').next().unwrap_or_default()), index);
         if index == self.caller.backends.len() {
@@ -190,11 +197,12 @@ impl Calls<'_> {
         let path = relaxed(&setting.path);
         // A resource server has the token of each request checked here.
         let checks_tokens = path.ends_with("resourceuserinfouri");
-        if !checks_tokens && (!setting.is_own() || NO_CALLS.split_whitespace().any(|word| path.contains(word))) {
-            return None;
-        }
         let url = port.map_or_else(|| value.clone(), |port| format!("{value}:{port}"));
         let address = Address::of(&url);
+        let is_no_call = has(&setting.path, BACKGROUND) || states_purpose(&setting.path, address.host, LINKS);
+        if !checks_tokens && (!setting.is_own() || is_no_call) {
+            return None;
+        }
         let name = setting.path.rsplit('.').find(|name| !stem(name).is_empty() && name.parse::<u64>().is_err())?;
         let endings = ["url", "Url", "uri", "host", "-", "base", "Base", "-"];
         let name = endings.iter().fold(name, |name, ending| name.trim_end_matches(ending));
@@ -215,7 +223,7 @@ impl Calls<'_> {
         };
         let is_client = signs.iter().any(|word| path.contains(word));
         let is_call = is_address && (is_peer || address.host.contains(".svc"))
-            || is_url && (is_internal || is_client && !path.contains("doc"));
+            || is_url && (is_internal || is_client && !has(&setting.path, "doc docs documentation"));
         // A scenario's gateway chooses its route by chance, and would lead back to the caller.
         let is_routed =
             backend.name.contains("gateway") && self.peers.named(name).is_some_and(|peer| peer != backend.name);

@@ -6,6 +6,7 @@ use super::setting::{Setting, duration};
 use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
+use crate::document::SHADOWED;
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
@@ -33,7 +34,7 @@ pub(super) fn routes(root: &Setting, peers: &Peers, own_name: &str) -> Vec<Backe
         if route.at("enabled").flag() == Some(false) {
             route.dismiss();
         } else if is_shadowed(&route, &mut taken) {
-            route.ignore("an earlier route takes all its requests");
+            route.ignore(SHADOWED);
         } else if let Some(backend) = target(&route, &route.at("uri"), peers, own_name) {
             let (group, weight) = weight(&route).unwrap_or((route.path.clone(), 1));
             *totals.entry(group.clone()).or_default() += weight;

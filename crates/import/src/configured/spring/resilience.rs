@@ -8,6 +8,8 @@ use crate::declared::Backend;
 use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy, Window};
 use faultlab_core::engine::Span;
 
+const UNKNOWN_CLASS: &str = "it names an exception whose cause only the code knows";
+
 pub(super) const UNMATCHED: &str = "its name matches no call; only the code says what it guards";
 
 /// The longest wait of a backoff that has no bound.
@@ -148,9 +150,11 @@ impl<'s> Instance<'s> {
         if classes.is_empty() {
             return;
         }
-        if kinds.is_empty() && classes.iter().any(|class| of_class(class).is_none()) {
-            policy.retry_on = None;
-            return exceptions.ignore("all failures are guessed to be retried");
+        if classes.iter().any(|class| of_class(class).is_none()) {
+            exceptions.ignore(UNKNOWN_CLASS);
+            if kinds.is_empty() {
+                return exceptions.ignore("all failures are guessed to be retried");
+            }
         }
         policy.retry_on = Failures::named(&kinds);
         if kinds.is_empty() {
@@ -207,7 +211,6 @@ impl<'s> Instance<'s> {
         }
         Policy {
             retries: Some(attempts.unwrap_or(3) - 1),
-            retry_on: Failures::named(&failures(&self.at("retry-exceptions"))),
             backoff: Some(Backoff { first, most: Some(most), jitter: randomized.is_on() }),
             ..Policy::default()
         }
@@ -234,7 +237,7 @@ impl<'s> Instance<'s> {
 pub(super) fn failures(exceptions: &Setting) -> Vec<&'static str> {
     let kinds = |class: &String| {
         of_class(class).unwrap_or_else(|| {
-            exceptions.ignore("it names an exception whose cause only the code knows");
+            exceptions.ignore(UNKNOWN_CLASS);
             &[]
         })
     };

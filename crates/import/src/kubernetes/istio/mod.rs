@@ -8,7 +8,7 @@ use super::injection::ISTIO;
 use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, services};
 use crate::declared::{Entry, Inventory, Route};
-use crate::document::Node;
+use crate::document::{Node, SHADOWED};
 use crate::policy::{Backoff, Failures, Policy, Protocol};
 use faultlab_core::engine::ordered::OrderedSet;
 use std::rc::Rc;
@@ -92,7 +92,7 @@ fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec
             node.ignore(match (in_mesh, object.node.items_at("spec.gateways").len() > 1) {
                 (true, true) => "an earlier rule takes all calls between services",
                 (false, true) => "an earlier rule takes all requests of gateways",
-                _ => "an earlier rule takes all requests",
+                _ => SHADOWED,
             });
             continue;
         }

@@ -1,7 +1,7 @@
 //! Which routes of a virtual host get requests, and how each calls. The fields are those of `route_components.proto`.
 
 use super::{ROUTE, fraction};
-use crate::document::Node;
+use crate::document::{Node, SHADOWED};
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -68,7 +68,7 @@ pub(super) fn taken(routes: &[Rc<Node>]) -> Vec<(&Node, u64)> {
     for (route, wanted) in routes {
         let left = left_of.entry(wanted.path).or_insert(ROUTE);
         if *left == 0 || prefixes.iter().any(|prefix| wanted.begins_with(prefix)) {
-            route.ignore("an earlier route takes all its requests");
+            route.ignore(SHADOWED);
             continue;
         }
         if wanted.is_special && ordinary.contains(&wanted.path) {

@@ -2,7 +2,7 @@
 
 use super::super::{MAX_ITEMS, ROUTE, all};
 use crate::configured::CONDITION;
-use crate::document::Node;
+use crate::document::{Node, SHADOWED};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// Parts of the names of tests for the path, the host, the method or the port.
@@ -62,7 +62,7 @@ fn reached<'n>(frontend: &Node, rules: &[&'n Node]) -> Vec<&'n Node> {
         let Some(own) = prefixes(rule).filter(|_| taken.len() < MAX_ITEMS) else { return true };
         let is_reached = !own.iter().all(|path| taken.iter().any(|prefix| path.starts_with(prefix)));
         if !is_reached {
-            rule.ignore("an earlier rule takes all its requests");
+            rule.ignore(SHADOWED);
         }
         taken.extend(own);
         is_reached

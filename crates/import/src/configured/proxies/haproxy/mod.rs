@@ -7,7 +7,7 @@ mod syntax;
 use super::{MAX_ITEMS, Replicas, Source, all, component};
 use crate::Refusal;
 use crate::declared::Component;
-use crate::document::{Field, Harmless, Ledger, Node};
+use crate::document::{Field, Harmless, Ledger, Node, SHADOWED};
 use crate::policy::Policy;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -174,7 +174,7 @@ fn rules<'n>(frontend: &Section<'n>) -> Vec<&'n Node> {
         .iter()
         .position(|rule| rule.peek().is_some_and(|text| !text.trim_end_matches(" if TRUE").contains([' ', '%'])))
     {
-        rules.drain(last + 1..).for_each(|rule| rule.ignore("an earlier rule takes all requests"));
+        rules.drain(last + 1..).for_each(|rule| rule.ignore(SHADOWED));
     }
     rules
 }

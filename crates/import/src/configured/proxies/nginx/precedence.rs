@@ -14,8 +14,7 @@ pub(super) fn answers_all(server: &Node) -> bool {
     let redirects = |block: &Node| {
         all(block, "rewrite").filter_map(Node::peek).any(|rule| {
             let mut words = rule.split(' ');
-            let pattern = words.next().unwrap_or_default().trim_matches(['^', '/', '(', ')', '.', '*', '$']);
-            let is_for_all = pattern.is_empty() && !rule.starts_with("^/$");
+            let is_for_all = matches!(open_end(words.next().unwrap_or_default()), Some("" | "/"));
             is_for_all && words.any(|word| word.starts_with("https://") || matches!(word, "permanent" | "redirect"))
         })
     };
@@ -63,7 +62,7 @@ pub(super) fn is_rewritten(location: &Node, path: &str) -> bool {
         if has_break && ![" last", " permanent", " redirect"].iter().any(|flag| text.ends_with(flag)) {
             continue;
         }
-        let pattern = text.split(' ').next().unwrap_or_default().trim_start_matches('^');
+        let pattern = text.split(' ').next().unwrap_or_default();
         // Without a flag the new path may lead to the same location.
         let has_flag = text.split(' ').count() > 2;
         if !has_break && has_flag && open_end(pattern).is_some_and(|start| path.starts_with(start)) {
@@ -105,12 +104,14 @@ fn covered_locations(server: &Node) -> impl Iterator<Item = &Node> {
 
 /// The prefix that a location's regular expression stands for, if it says nothing else.
 fn literal_start(arguments: &str) -> Option<&str> {
-    let pattern = arguments.strip_prefix('~')?.trim_start_matches(['*', ' ']).trim_start_matches('^');
+    let pattern = arguments.strip_prefix('~')?.trim_start_matches(['*', ' ']);
     open_end(pattern).filter(|start| start.starts_with('/'))
 }
 
 /// The text with which a pattern begins, if anything may follow that.
 fn open_end(pattern: &str) -> Option<&str> {
-    let start = ["(.*)$", "(.*)", ".*$", ".*"].iter().find_map(|end| pattern.strip_suffix(end)).unwrap_or(pattern);
+    // Brackets only capture.
+    let pattern = pattern.trim_start_matches(['^', '(']);
+    let start = pattern.trim_end_matches(['$', ')']).strip_suffix(".*").map_or(pattern, |it| it.trim_end_matches('('));
     start.chars().all(|letter| letter.is_alphanumeric() || "/-_".contains(letter)).then_some(start)
 }

@@ -245,7 +245,7 @@ fn doubt(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Option<Stri
     let cell = csv.texts(column).flatten().find(|cell| cell.contains(char::is_numeric))?;
     let has_decimals = cell.rsplit_once(['.', ',']).is_some_and(|(_, end)| end.len() == 2 && end.parse::<u8>().is_ok());
     let meaning = match features {
-        [_] if is_amount(cell) && csv.has_timestamps(column) && csv.quantities(column).is_err() => "a time",
+        [_] if is_amount(cell) && has_times(csv, column) => "a time",
         [_, _, ..] if has_decimals => "a word",
         _ => return None,
     };
@@ -257,8 +257,7 @@ fn conversion(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Option
     let [values] = features else { return None };
     let (cell, value) = csv.texts(column).zip(values).find_map(|(cell, value)| cell.zip(*value))?;
     let is_plain = cell.replacen(',', ".", 1).parse::<f64>().is_ok();
-    (is_amount(cell) && !is_plain && csv.quantities(column).is_ok())
-        .then(|| format!("; `{}` is read as {value}", shown(cell)))
+    (is_amount(cell) && !is_plain && !has_times(csv, column)).then(|| format!("; `{}` is read as {value}", shown(cell)))
 }
 
 fn first_remarks(remarks: Vec<String>) -> String {
@@ -287,8 +286,7 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
             let one_hot = |word| places.iter().map(|place| Some(f64::from(u8::from(*place == Some(word))))).collect();
             return Ok((0..words.len()).map(one_hot).collect());
         }
-        // `12 days` is an amount, in the user's unit.
-        if csv.has_timestamps(column) && csv.quantities(column).is_err() {
+        if has_times(csv, column) {
             let times = csv.times(column).map_err(or_ignore)?;
             return Ok(vec![times.into_iter().map(|time| Some(time?.as_nanos() as f64 / 1e9)).collect()]);
         }
@@ -308,6 +306,11 @@ fn features_of(csv: &Csv, column: usize, name: &str) -> Result<Vec<Vec<Option<f6
         }
         None => Ok(vec![numbers]),
     }
+}
+
+/// Whether a column is read as times. `12 days` is an amount, in the user's unit.
+fn has_times(csv: &Csv, column: usize) -> bool {
+    csv.has_timestamps(column) && csv.quantities(column).is_err()
 }
 
 /// Whether a cell names a class such as `18-24`. A month such as `2024-01` is none.
