@@ -20,7 +20,7 @@ pub(super) fn table(text: &str) -> Result<Csv<'_>, CsvError> {
     rows.retain(|row| !row.is_rule() && !has_types(row));
     let header = take_header(&mut rows).or_else(|| commented_header(text, delimiter));
     let first = rows.first().ok_or_else(|| CsvError::new(1, "the file has no line with a time and a rate", CURE))?;
-    let mut header = header.unwrap_or(Record { line: first.line, cells: vec!["".into(); first.width().max(2)] });
+    let mut header = header.unwrap_or(Record::in_line(first.line, vec!["".into(); first.width().max(2)]));
     // Files that were joined repeat their header.
     rows.retain(|row| row.cells != header.cells);
     // psql ends with a line such as `(24 rows)`.

@@ -13,6 +13,7 @@
 
 mod dates;
 mod layout;
+mod memo;
 mod numbers;
 mod records;
 mod series;
@@ -21,6 +22,8 @@ mod tests;
 mod times;
 mod units;
 
+#[doc(hidden)]
+pub use memo::remembered;
 #[doc(hidden)]
 pub use numbers::is_amount;
 use numbers::{CellError, Separator};
@@ -130,18 +133,15 @@ impl<'t> Csv<'t> {
     /// Remarks such as `; rows skipped as comments: 2`, on the caller's counts and on the lines of its text that are no rows.
     #[doc(hidden)]
     pub fn repairs(&self, text: &str, counts: &[(usize, &str)]) -> String {
-        let last_line =
-            |row: &Record| row.line + row.cells.iter().map(|cell| cell.matches('\n').count()).sum::<usize>();
-        let last_lines: Vec<usize> = self.rows.iter().map(last_line).collect();
         let is_in_row = |line: usize| {
-            self.rows.get(last_lines.partition_point(|last| *last < line)).is_some_and(|row| row.line <= line)
+            self.rows.get(self.rows.partition_point(|row| row.last_line < line)).is_some_and(|row| row.line <= line)
         };
         let below = text.lines().zip(1..).skip(self.header.line);
         let comments = below
             .filter(|(text, line)| text.trim_start_matches([' ', '"']).starts_with('#') && !is_in_row(*line))
             .count();
         // A stray quote makes one cell of many rows.
-        let continued = self.rows.iter().zip(&last_lines).map(|(row, last)| last - row.line).sum();
+        let continued = self.rows.iter().map(|row| row.last_line - row.line).sum();
         let own = [(comments, "rows skipped as comments"), (continued, "lines that continue a quoted cell")];
         let counts = counts.iter().chain(&own).filter(|(count, _)| *count > 0);
         counts.map(|(count, what)| format!("; {what}: {count}")).collect()

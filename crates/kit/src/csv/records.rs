@@ -13,9 +13,15 @@ pub struct Record<'t> {
     pub line: usize,
     /// Its cells, without quotes.
     pub cells: Vec<Cow<'t, str>>,
+    /// A later line if a quoted cell goes on.
+    pub(super) last_line: usize,
 }
 
-impl Record<'_> {
+impl<'t> Record<'t> {
+    pub(super) fn in_line(line: usize, cells: Vec<Cow<'t, str>>) -> Self {
+        Self { line, cells, last_line: line }
+    }
+
     /// The cell at this place; empty if there is none.
     pub(super) fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", |cell| cell)
@@ -72,7 +78,7 @@ impl<'t> Records<'t> {
                     Some(record) => record.cells.into_iter().map(|cell| cell.into_owned().into()).collect(),
                     None => vec![trim(&bare).to_owned().into()],
                 };
-                let record = Record { line: self.line, cells };
+                let record = Record::in_line(self.line, cells);
                 self.rest = &self.rest[line.len()..];
                 self.end_line();
                 record
@@ -103,11 +109,12 @@ impl<'t> Records<'t> {
     }
 
     fn record(&mut self) -> Result<Record<'t>, CsvError> {
-        let mut record = Record { line: self.line, cells: vec![self.cell()?] };
+        let mut record = Record::in_line(self.line, vec![self.cell()?]);
         while let Some(rest) = self.rest.strip_prefix(self.delimiter) {
             self.rest = rest;
             record.cells.push(self.cell()?);
         }
+        record.last_line = self.line;
         self.end_line();
         Ok(record)
     }

@@ -101,7 +101,10 @@ impl Csv<'_> {
             let is_numeric = |cell: &str| {
                 cell.trim_start_matches(['~', '≈', '<', '>']).starts_with(char::is_numeric) || is_value(cell)
             };
-            columns.retain(|column| any(*column, is_numeric) || *column == 0 && units::is_name_of_time(name(0)));
+            let first_named = usize::from(name(0).is_empty());
+            columns.retain(|column| {
+                any(*column, is_numeric) || *column == first_named && units::is_name_of_time(name(first_named))
+            });
         }
         // From the strongest evidence to the weakest.
         let find = |test: &dyn Fn(usize) -> bool| columns.iter().copied().find(|column| test(*column));
@@ -259,8 +262,15 @@ impl Csv<'_> {
             self.cells(column).all(|cell| Timestamp::in_any_order(cell).is_some_and(|stamp| stamp.date.is_none()));
         if has_clocks {
             let cause = "can be on the same day as the row above, or beyond midnight";
-            times::pass_midnight(&mut times)
-                .map_err(|row| self.error(row, column, cause, "add dates, or sort the rows"))?;
+            let unclear = |row| self.error(row, column, cause, "add dates, or sort the rows by time");
+            let first_fall = times::falls(&times).next();
+            times::pass_midnight(&mut times).map_err(unclear)?;
+            // Sorted as text, `3:00` follows `21:00` on the same day.
+            let is_sorted_as_text = self.cells(column).is_sorted() || self.cells(column).is_sorted_by(|a, b| a >= b);
+            let exceeds_day = times.iter().any(|time| *time >= Span::from_secs(86_400));
+            if let Some(row) = first_fall.filter(|_| is_sorted_as_text && exceeds_day) {
+                return Err(unclear(row));
+            }
         }
         if let Some(row) = times::wrap(&times).filter(|_| has_clocks || units::length_in_name(&name).is_some()) {
             let cause = "can be before the rows above, or after a clock has begun anew";

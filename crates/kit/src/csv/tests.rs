@@ -105,6 +105,10 @@ fn rates_over_time_are_not_guessed() {
         ("03/04/2025,1\n04/04/2025,2", 2, "day/month/year or month/day/year"),
         ("time,web,api\n0,1,2", 1, "in the column `web` or in the column `api`"),
         ("21:00,1\n22:00,2\n03:00,3", 3, "or beyond midnight"),
+        ("0:00,1\n12:00,2\n21:00,3\n6:00,4", 4, "or beyond midnight"),
+        ("0,1\n30,1\n100,1\n130,1\n200,1\n230,1\n300,1", 3, "or a time of day"),
+        ("93000,1\n94500,1\n100000,1\n101500,1", 3, "or a time of day"),
+        (",time,rps\n0,Mon 06:00,5\n1,Mon 07:00,6", 2, "is not a time"),
         ("46082.5,1\n46082.75,2", 1, "seconds or a spreadsheet's date"),
         ("10:00 CST,1\n11:00 UTC,2", 1, "no known time zone"),
         ("2025-02-29,1\n2025-03-01,2", 1, "is not a time"),
@@ -205,4 +209,10 @@ fn a_reading_that_no_number_proves_is_named() {
 #[test]
 fn stages_from_zero_are_no_times_of_day() {
     assert_eq!(rates_over_time("0,1\n30,5\n100,5\n130,1").unwrap().points[3].0, "130s".parse().unwrap());
+}
+
+#[test]
+fn rows_between_two_stray_quotes_are_counted() {
+    let series = rates_over_time("time,rps,note\n0s,10,\"\nnoon,900,\"\n120s,20,calm").unwrap();
+    assert!(series.repairs.contains("lines that continue a quoted cell: 1"), "{}", series.repairs);
 }

@@ -134,7 +134,8 @@ impl<'de> Visitor<'de> for Points {
             return Err(E::invalid_value(de::Unexpected::Str(text), &self));
         }
         let explain = |error: csv::CsvError| format!("line {} of the CSV: {}: {}", error.line, error.cause, error.cure);
-        csv::rates_over_time(text).map_err(explain).and_then(Curve::of_file).map_err(E::custom)
+        let read = || csv::rates_over_time(text).map_err(explain).and_then(Curve::of_file);
+        csv::remembered(&text, read).map_err(E::custom)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Curve, A::Error> {

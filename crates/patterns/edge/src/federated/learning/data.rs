@@ -13,6 +13,8 @@ use faultlab_scenario::MAX_CLIENTS;
 /// A column with more different values than these is no category.
 const MOST_CLASSES: usize = 100;
 const MOST_CATEGORIES: usize = 30;
+/// More different words with digits, such as `US$20`, may be amounts.
+const FEW_CODES: usize = 10;
 /// How many remarks of one kind the summary has.
 const MOST_NAMED: usize = 5;
 /// From here on, whole numbers such as identifiers can differ and still be the same float.
@@ -57,6 +59,11 @@ impl Data {
     /// How many clients the file names.
     pub(in crate::federated) fn clients(&self) -> Option<usize> {
         Some(self.owners.as_ref()?.iter().max()? + 1)
+    }
+
+    /// The size of a model.
+    pub(in crate::federated) fn weights(&self) -> usize {
+        self.classes.len() * self.width
     }
 
     pub(super) fn row(&self, row: usize) -> &[f64] {
@@ -246,7 +253,7 @@ fn doubt(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Option<Stri
     let has_decimals = cell.rsplit_once(['.', ',']).is_some_and(|(_, end)| end.len() == 2 && end.parse::<u8>().is_ok());
     let meaning = match features {
         [_] if is_amount(cell) && has_times(csv, column) => "a time",
-        [_, _, ..] if has_decimals => "a word",
+        [_, _, ..] if has_decimals || features.len() > FEW_CODES && !is_range(cell) => "a word",
         _ => return None,
     };
     Some(format!("; `{}` is read as {meaning}", shown(cell)))

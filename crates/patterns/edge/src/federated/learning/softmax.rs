@@ -37,7 +37,7 @@ impl Task for Softmax {
     }
 
     fn weights(&self) -> usize {
-        self.data.classes.len() * self.data.width
+        self.data.weights()
     }
 
     fn rows(&self, client: usize) -> u32 {
