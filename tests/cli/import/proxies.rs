@@ -442,3 +442,62 @@ fn the_time_for_retries_of_nginx_is_reported_if_an_attempt_may_outlast_it() {
     let nginx = "upstream u { server a; server b; } server { location / { proxy_pass http://u; proxy_next_upstream_timeout %; } }";
     assert_cases(nginx, "1s => still retried\n90s => !still retried");
 }
+
+/// The scenario of a folder with these files.
+fn of_folder(files: &[(&str, &str)]) -> toml::Table {
+    let place = crate::support::Place::new();
+    files.iter().for_each(|(file, text)| place.write(file, text));
+    place.run(&["import", ".", "--no-check"]).out.parse().unwrap()
+}
+
+fn site(to: &str) -> String {
+    format!("server {{ listen 80; location / {{ proxy_pass http://{to}; }} }}")
+}
+
+#[test]
+fn the_fragments_of_nginx_join_the_file_that_includes_them() {
+    let main =
+        "events {}\nhttp { proxy_read_timeout 3s; upstream pool { server api; } include /etc/nginx/conf.d/*.conf; }";
+    for mount in ["./it:/etc/nginx", "./it/nginx.conf:/etc/nginx/nginx.conf"] {
+        let table = of_folder(&[
+            ("compose.yml", &format!("services: {{lb: {{image: nginx, volumes: ['{mount}']}}, api: {{image: a}}}}")),
+            ("it/nginx.conf", main),
+            ("it/conf.d/site.conf", &site("pool")),
+            ("it/snippets/unused.conf", "proxy_read_timeout 1s;"),
+        ]);
+        assert_at(&table, "config.services.lb.calls", "[{ to = 'api', timeout = '3s' }]");
+    }
+}
+
+#[test]
+fn the_fragments_of_two_containers_are_two_proxies() {
+    let compose = "services: {shop: {build: shop}, office: {build: office}, a: {image: a}, b: {image: a}}";
+    let table =
+        of_folder(&[("compose.yml", compose), ("shop/nginx.conf", &site("a")), ("office/nginx.conf", &site("b"))]);
+    assert_at(&table, "config.services.shop.calls", "[{ to = 'a', timeout = '60s' }]");
+    assert_at(&table, "config.services.office.calls", "[{ to = 'b', timeout = '60s' }]");
+}
+
+#[test]
+fn haproxy_reads_its_files_in_the_order_of_its_command() {
+    for (second, file) in [("/etc/haproxy/backends.cfg", "it/backends.cfg"), ("/etc/haproxy/conf.d", "it/conf.d/a.cfg")]
+    {
+        let lb =
+            format!("image: haproxy, volumes: ['./it:/etc/haproxy'], command: '-f /etc/haproxy/main.cfg -f {second}'");
+        let table = of_folder(&[
+            ("compose.yml", &format!("services: {{lb: {{{lb}}}, api: {{image: a}}}}")),
+            ("it/main.cfg", "defaults\n mode http\n timeout server 4s\n retries 0\nfrontend f\n default_backend b"),
+            (file, "backend b\n server a api:80"),
+        ]);
+        assert_eq!(table["config"]["services"]["lb"]["calls"][0]["timeout"].as_str(), Some("4s"), "{table}");
+    }
+}
+
+#[test]
+fn an_index_or_a_variable_may_lead_to_an_inner_location() {
+    let cases = "index a.html a.php; location = /a.php { internal; proxy_pass http://a; } => backend/a
+                 location / { try_files /none @$kind; } location @web { proxy_pass http://a; } => backend/a
+                 location / { try_files $uri $uri/; } location @web { proxy_pass http://a; } => !backend/a
+                 location /l { content_by_lua_block { f('}') -- it's¶} } location / { proxy_pass http://a; } => backend/a";
+    assert_cases("server { % }", cases);
+}

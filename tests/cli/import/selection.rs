@@ -15,7 +15,14 @@ fn a_route_gets_no_request_that_another_one_takes() {
         let rules = format!("rules: [{{backendRefs: [{{name: {to}}}]}}]");
         object("HTTPRoute", name, &format!("parentRefs: [{{name: public}}], hostnames: [{host}], {rules}"))
     };
+    let delegate = |path| {
+        let inner = format!("http: [{}, {}]", prefix(path, "b"), prefix("/api", "a"));
+        istio(["{match: [{uri: {prefix: /api}}], delegate: {name: inner}}".to_owned(), String::new()])
+            + &object("VirtualService", "inner", &inner)
+    };
     for (routes, asked) in [
+        (delegate("/api/b"), "{ a = 1, b = 1 }"),
+        (delegate("/old"), "{ a = 1 }"),
         (istio([prefix("/api", "a"), prefix("/api/b", "b")]), "{ a = 1 }"),
         (istio([prefix("/api/b", "b"), prefix("/api", "a")]), "{ a = 1, b = 1 }"),
         (route("second", "a.com", "a") + &route("first", "a.com", "b"), "{ b = 1 }"),
@@ -39,16 +46,12 @@ fn a_service_may_select_by_the_labels_that_controllers_add() {
 
 #[test]
 fn a_choice_that_is_not_simulated_is_reported() {
-    let ingress = |name| {
-        let path = format!("{{path: /, backend: {{service: {{name: {name}}}}}}}");
-        object("Ingress", name, &format!("rules: [{{host: a.com, http: {{paths: [{path}]}}}}]"))
-    };
     let ports = workload("a", "ports: [{name: a}]")
         + &workload("b", "ports: [{name: b}]").replace("labels: {app: b}", "labels: {app: a}")
         + &object("Service", "both", "selector: {app: a}, ports: [{targetPort: a}, {targetPort: b}]");
     let wildcard = object("VirtualService", "it", "hosts: ['*.local'], http: [{route: [{destination: {host: next}}]}]");
     for (others, reason) in [
-        (ingress("web") + &ingress("stock"), "an earlier rule has its host and path"),
+        (ingress("x", "web", &[]) + &ingress("x", "stock", &[]), "an earlier rule has its host and path"),
         (ports, "its ports lead to different pods"),
         (object("Gateway", "it", "gatewayClassName: istio-waypoint"), "A waypoint is simulated as a sidecar"),
         (workload("a", "readinessProbe: {tcpSocket: {port: 80}}"), "it only connects"),
@@ -165,4 +168,40 @@ fn a_default_backend_gets_nothing_beside_a_rule_for_all_paths() {
         "defaultBackend: {service: {name: b}}, rules: [{http: {paths: [{path: /, backend: {service: {name: a}}}]}}]";
     let files = workload("a", "") + &workload("b", "") + &object("Ingress", "it", spec);
     assert_at(&table_of(&[&files]), "workload.ask", "{ a = 1 }");
+}
+
+/// An Ingress of ingress-nginx with one rule.
+fn ingress(host: &str, service: &str, annotations: &[&str]) -> String {
+    let annotations = Vec::from_iter(annotations.iter().map(|it| format!("nginx.ingress.kubernetes.io/{it}")));
+    let name = format!("{service}-{host}, annotations: {{{}}}", annotations.join(", "));
+    let path = format!("{{path: /, backend: {{service: {{name: {service}}}}}}}");
+    object("Ingress", &name, &format!("ingressClassName: nginx, rules: [{{host: {host}, http: {{paths: [{path}]}}}}]"))
+}
+
+/// This follows `mergeAlternativeBackends` and `balancer.lua` of ingress-nginx.
+#[test]
+fn the_first_canary_of_a_service_shares_all_routes_to_it() {
+    let canary = ["canary: 'true'", "canary-weight: '30'"];
+    let mains =
+        ["a", "b", "c"].map(|name| workload(name, "")).concat() + &ingress("x", "a", &[]) + &ingress("y", "a", &[]);
+    let files = mains + &ingress("x", "b", &canary) + &ingress("y", "c", &canary);
+    assert_at(&table_of(&[&files]), "workload.ask", "{ a = 140, b = 60 }");
+    assert!(imported("file", &files).contains("only one canary"));
+}
+
+#[test]
+fn ingress_nginx_repeats_no_request_of_grpc_that_it_has_sent() {
+    let files = workload("a", "") + &ingress("x", "a", &["backend-protocol: GRPC", "proxy-next-upstream: http_500"]);
+    assert_at(&table_of(&[&files]), "workload.call.retry_on", "['refused']");
+}
+
+#[test]
+fn a_sidecar_sees_no_encrypted_request() {
+    let rule = "hosts: [b], http: [{route: [{destination: {host: b}}], retries: {attempts: 3}}]";
+    let files = |port| {
+        let caller = workload("a", &format!("env: [{{name: URL, value: 'https://b:{port}'}}]"));
+        caller + &workload("b", "").replace("80", port) + &object("VirtualService", "b", rule)
+    };
+    assert_at(&table_of(&[&files("8443")]), "config.services.a.calls", "[{ to = 'b', retries = 0 }]");
+    assert!(imported("file", &files("9000")).contains("A sidecar cannot repeat"));
 }

@@ -25,6 +25,9 @@ const CONFIGURATION: [&str; 9] =
 /// The folders in which proxies look for their configuration.
 const OF_PROXIES: [&str; 6] = ["etc/nginx", "etc/envoy", "etc/haproxy", "etc/caddy", "etc/traefik", "nginx/conf"];
 
+/// Where their files usually lie within such a folder.
+const SUBFOLDERS: [&str; 3] = ["", "conf.d/", "sites-enabled/"];
+
 /// A path from a folder, which is empty or ends in a separator.
 pub(super) fn joined(folder: &str, path: &str) -> String {
     if path.starts_with('/') { path.to_owned() } else { format!("{folder}{path}") }
@@ -228,26 +231,20 @@ impl Project {
             let path = joined(config.map_or(&folder, |(_, part)| &part.folder), path.trim_end_matches('/'));
             let is_of_proxy =
                 OF_PROXIES.iter().any(|folder| target.contains(folder)) || service.starts_with_file_in(&target);
-            let is_of_framework = matches!(target.trim_end_matches('/').rsplit('/').next(), Some("config" | "etc"));
+            let is_of_framework = matches!(file_name(target.trim_end_matches('/')), "config" | "etc");
             let is_file = is_configuration(&path) || is_configuration(&target);
-            let paths = if is_file {
-                vec![path]
-            } else {
-                let names = (is_of_proxy || is_of_framework)
-                    .then(|| text_of(&format!("{path}/")))
-                    .flatten()
-                    .unwrap_or_default();
-                let is_site = target.contains("sites-enabled");
-                names
-                    .lines()
-                    .filter(|name| is_site || is_configuration(name))
-                    .map(|name| format!("{path}/{name}"))
-                    .collect()
-            };
-            for path in paths {
+            let mut mounted = Vec::from_iter(is_file.then(|| (path.clone(), target.clone())));
+            for inner in
+                SUBFOLDERS.into_iter().filter(|it| !is_file && (is_of_proxy || is_of_framework && it.is_empty()))
+            {
+                let folder = format!("{}/{inner}", target.trim_end_matches('/'));
+                let names = text_of(&format!("{path}/{inner}")).unwrap_or_default();
+                let names = names.lines().filter(|name| folder.contains("sites-enabled") || is_configuration(name));
+                mounted.extend(names.map(|name| (format!("{path}/{inner}{name}"), format!("{folder}{name}"))));
+            }
+            for (path, target) in mounted {
                 match text_of(&path) {
                     Some(text) => {
-                        let target = if is_file { target.clone() } else { path.clone() };
                         let file = Mounted { file: self.shown(&path), lines_before: 0, target, text };
                         files.push((path, file));
                     }

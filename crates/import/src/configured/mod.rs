@@ -4,6 +4,7 @@
 
 mod address;
 mod go_zero;
+mod grouping;
 mod mounted;
 mod proxies;
 mod spring;
@@ -15,7 +16,8 @@ use crate::document::{Harmless, Ledger, Node};
 use crate::names::file_name;
 use crate::numbers::listing;
 use crate::{Kind, Refusal};
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::Sorting;
+use grouping::Home;
 use proxies::Proxies;
 use std::rc::Rc;
 
@@ -91,7 +93,7 @@ impl File {
         match kind {
             Kind::GoZero => file.documents.iter().try_for_each(|root| go_zero::name(root).map(drop))?,
             Kind::Spring => drop(spring::parse(&file.text)?),
-            _ => Proxies::default().add(kind, &file.source(), &|_| None, &mut Ledger::default())?,
+            _ => Proxies::default().add(&file, &file.source(), &|_| None, &mut Ledger::default())?,
         }
         for other in others {
             other.ignore("it is of another kind than the rest of its file");
@@ -136,40 +138,7 @@ impl Configured {
         let unmatched = inventory.components[containers..].iter().filter(|program| program.absent.is_none());
         let title = "No container has the name of these, so each is a service of its own";
         inventory.about.extend(listing(title, unmatched.map(|program| &program.name)).filter(|_| containers > 0));
-        let has_containers = !inventory.components.is_empty();
-        let replicas = inventory.replicas();
-        let addresses = inventory.addresses();
-        let only_proxy = || inventory.only(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
-        let mut proxies: OrderedMap<Option<usize>, Proxies> = OrderedMap::new();
-        for file in files.iter().filter(|file| file.is_of_proxy()) {
-            let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
-            let container = runner.or_else(only_proxy).map(|place| &inventory.components[place]);
-            let text = mounted::rendered(&file.text, container, &|host| replicas(host, runner).is_some());
-            proxies.entry(runner).or_default().add(
-                file.kind,
-                &Source { text: &text, ..file.source() },
-                &|host| replicas(host, runner),
-                ledger,
-            )?;
-        }
-        // Files that nothing mounts come last, and choose among the containers that are left.
-        for (runner, proxies) in proxies.into_iter().collect::<Vec<_>>().into_iter().rev() {
-            match proxies.finish(&|host| replicas(host, runner), &|host| addresses(host, runner)) {
-                Ok(proxies) => {
-                    for proxy in proxies {
-                        let runner = runner.or_else(|| inventory.runner_of_proxy(&proxy));
-                        if runner.is_none() && has_containers {
-                            inventory.about.push(format!("A configuration of {} {UNMATCHED}", proxy.image));
-                        }
-                        inventory.join(proxy, runner);
-                    }
-                }
-                Err(refusal) => {
-                    let Some(runner) = runner else { return Err(refusal) };
-                    inventory.about.push(unreadable(&refusal.of(&inventory.components[runner].name)));
-                }
-            }
-        }
+        add_proxies(&files, inventory, ledger)?;
         inventory.merge_replicas();
         inventory.merge_twins();
         inventory.find_backends();
@@ -177,6 +146,53 @@ impl Configured {
         inventory.components.retain(|component| !component.name.is_empty());
         Ok(())
     }
+}
+
+/// Adds the proxies of some files, each to the container that runs it.
+fn add_proxies(files: &[File], inventory: &mut Inventory, ledger: &mut Ledger) -> Result<(), Refusal> {
+    let has_containers = !inventory.components.is_empty();
+    let replicas = inventory.replicas();
+    let addresses = inventory.addresses();
+    let only_proxy = || inventory.only(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
+    let mut groups = Vec::new();
+    for (home, files) in grouping::by_proxy(files, inventory) {
+        let runner = home.runner;
+        let container = runner.or_else(only_proxy).map(|place| &inventory.components[place]);
+        let mut proxies = Proxies::default();
+        for file in files {
+            let text = mounted::rendered(&file.text, container, &|host| replicas(host, runner).is_some());
+            let source = Source { text: &text, ..file.source() };
+            proxies.add(file, &source, &|host| replicas(host, runner), ledger)?;
+        }
+        groups.push((home, proxies));
+    }
+    // Files that nothing mounts come last, and choose among the containers that are left.
+    groups.order_by_key(|(home, _)| home.runner.is_none());
+    for (Home { runner, builder, .. }, proxies) in groups {
+        match proxies.finish(&|host| replicas(host, runner), &|host| addresses(host, runner)) {
+            Ok(proxies) => {
+                for proxy in proxies {
+                    // The folder of a program may also have the file of a proxy before it.
+                    let leads_elsewhere = |place: &usize| {
+                        let own = &inventory.components[*place];
+                        let is_other = |host: &String| *host != own.name && replicas(host, None).is_some();
+                        proxy.is_proxy && !own.is_proxy && proxy.backends.iter().all(|it| is_other(&it.host))
+                    };
+                    let runner = runner.or_else(|| inventory.runner_of_proxy(&proxy));
+                    let runner = runner.or(builder.filter(leads_elsewhere));
+                    if runner.is_none() && has_containers {
+                        inventory.about.push(format!("A configuration of {} {UNMATCHED}", proxy.image));
+                    }
+                    inventory.join(proxy, runner);
+                }
+            }
+            Err(refusal) => {
+                let Some(runner) = runner else { return Err(refusal) };
+                inventory.about.push(unreadable(&refusal.of(&inventory.components[runner].name)));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The note of a second container with the files of a program.

@@ -8,7 +8,7 @@ use crate::kind::{self, Found};
 use crate::names::file_name;
 use crate::numbers::listing;
 use crate::words;
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::rc::Rc;
 
 impl Configured {
@@ -33,6 +33,8 @@ impl Configured {
                 let file = known.entry(key).or_insert_with(read).clone();
                 files.extend(file.map(|file| File { target: mounted.target.clone(), ..file }));
             }
+            // HAProxy reads its files in the order of the command, and `defaults` hold only for what follows.
+            files.order_by_key(|file| file.place_among_options(container));
             for file in &files {
                 if is_own(file, &files, container) {
                     owned.push(File { runner: Some(place), ..file.clone() });
@@ -77,17 +79,12 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
             let mains = || all.iter().filter(|other| other.kind == file.kind && other.is_main());
             let named = Vec::from_iter(mains().filter(|main| main.is_argument_of(container)));
             let usual = Vec::from_iter(mains().filter(|main| main.has_usual_name()));
-            let reads_all = named.is_empty() && file.kind == Kind::Haproxy && container.commands().any(names_folder);
             let started = if named.is_empty() { usual } else { named };
-            reads_all || started.is_empty() || started.iter().any(|it| it.target == file.target)
+            file.place_among_options(container).is_some()
+                || started.is_empty()
+                || started.iter().any(|it| it.target == file.target)
         }
     }
-}
-
-/// Whether the last command of a line has a folder behind `-f`. HAProxy reads all files in it.
-fn names_folder(line: &str) -> bool {
-    let words: Vec<&str> = line.rsplit([';', '&']).next().unwrap_or_default().split(' ').collect();
-    words.windows(2).any(|pair| pair[0] == "-f" && !pair[1].ends_with(".cfg"))
 }
 
 /// A template with the numbers, times and known hosts that its container sets, as in `${TIMEOUT}`. Other values could be secrets.
@@ -118,8 +115,20 @@ pub(super) fn rendered(template: &str, container: Option<&Component>, is_known: 
 }
 
 impl File {
+    /// Which `-f` of HAProxy's command names it or its folder. The file of a ConfigMap may be in any folder.
+    fn place_among_options(&self, container: &Component) -> Option<usize> {
+        let last_command = container.commands().last()?.rsplit([';', '&']).next()?;
+        let words = Vec::from_iter(last_command.split([' ', '"', '\'']).filter(|_| self.kind == Kind::Haproxy));
+        let mut paths = words.windows(2).filter(|pair| pair[0] == "-f").map(|pair| pair[1].trim_end_matches('/'));
+        let folder = self.target.rsplit_once('/').map(|(folder, _)| folder);
+        paths.position(|path| match path.ends_with(".cfg") {
+            true => file_name(path) == file_name(&self.target),
+            false => folder.is_none_or(|folder| folder.ends_with(path.trim_start_matches('.'))),
+        })
+    }
+
     /// Whether a proxy can start with it, as nginx cannot with a fragment.
-    fn is_main(&self) -> bool {
+    pub(super) fn is_main(&self) -> bool {
         self.kind != Kind::Nginx || self.text.lines().any(|line| line.trim_start().starts_with("events"))
     }
 

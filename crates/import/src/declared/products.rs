@@ -54,7 +54,8 @@ const PRODUCTS: [(Role, &str); 5] = [
 const THREADED: &str = "httpd varnish";
 
 /// Words in names of services that send requests on.
-const GATEWAYS: &str = "gateway apigateway ingressgateway proxy ingress zuul loadbalancer balancer lb router";
+const GATEWAYS: &str =
+    "gateway apigateway ingressgateway egressgateway proxy ingress zuul loadbalancer balancer lb router";
 
 /// Monitoring, tools for people, and what services ask only when they start. No other program has one of these names.
 const TOOLS: &str = "jaeger jaegertracing zipkin openzipkin prometheus grafana opentelemetry-collector otel-collector otelcol promtail \
@@ -251,7 +252,7 @@ pub(super) fn is_event_driven(image: &str) -> bool {
 }
 
 /// Whether a service works by itself, so that no request waits for it. `api-worker` does, and `jobs-api` does not.
-pub(super) fn is_worker(name: &str) -> bool {
+pub(crate) fn is_worker(name: &str) -> bool {
     has(name, WORKERS) && !has(name, SERVERS) || is_job(name) || last_is(name, "worker")
 }
 

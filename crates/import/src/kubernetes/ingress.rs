@@ -29,6 +29,21 @@ const OTHER: &str = "#other";
 /// The weight of a route. No file says how many requests take it, so all count alike.
 const ROUTE: u64 = 1_000_000;
 
+/// The requests that a rule takes. A default backend has neither a host nor a path.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Address<'o> {
+    host: Option<&'o str>,
+    path: Option<&'o str>,
+    is_exact: bool,
+}
+
+/// A rule of an Ingress, with the Service and the port behind it.
+struct Path<'o> {
+    address: Address<'o>,
+    host: String,
+    port: Option<&'o str>,
+}
+
 /// Adds the entries to an inventory that has the workloads.
 pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     let defaults = manifests.all("ConfigMap").find(|map| is_of_controller(map));
@@ -42,30 +57,32 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     };
     let mut entries = Vec::new();
     let mut places = OrderedMap::new();
+    // The entries of each port of a Service, which is an upstream to ingress-nginx.
+    let mut upstreams: OrderedMap<_, Vec<usize>> = OrderedMap::new();
     for object in manifests.all("Ingress").filter(|object| !is_canary(object)) {
-        let policy = policy(object, class(manifests, object), defaults, is_of_f5).unwrap_or_default();
-        for (address, host) in paths(object) {
-            let earlier = places.insert(address, entries.len()).map(|place| &entries[place]);
-            if address[0].is_some() && earlier.is_some_and(|earlier: &Entry| earlier.to[0].0 != host) {
+        let class = class(manifests, object);
+        let policy = policy(object, class, defaults, is_of_f5).unwrap_or_default();
+        for Path { address, host, port } in paths(object) {
+            let earlier = places.insert(address, (host.clone(), port));
+            if address.host.is_some() && earlier.is_some_and(|(earlier, _)| earlier != host) {
                 let reason =
                     "an earlier rule has its host and path; a controller chooses one, and here both get requests";
                 object.node.ignore_at("spec.rules", reason);
             }
-            let is_unused = address == [None; 2] && has_root_path(object);
+            if !is_of_other(class) {
+                upstreams.entry((host.clone(), port)).or_default().push(entries.len());
+            }
+            let is_unused = address == Address::default() && has_root_path(object);
             entries.push(Entry { to: vec![(host, u64::from(!is_unused))], policy });
         }
     }
-    // A canary of ingress-nginx takes a share of the requests for the same host and path.
+    // A canary finds an upstream by a host and a path, and then takes its share on all routes to that upstream.
     for object in manifests.all("Ingress").filter(is_canary) {
-        let number = |name| of_nginx(object, name)?.number();
-        let weight = number("canary-weight").unwrap_or(0);
-        for (address, host) in paths(object) {
-            let Some(entry) = places.get(&address).map(|place| &mut entries[*place]) else {
-                object.node.ignore("no other Ingress has the host and the path of this canary");
-                continue;
-            };
-            entry.to[0].1 = number("canary-weight-total").unwrap_or(100).saturating_sub(weight);
-            entry.to.push((host, weight));
+        for Path { address, host, .. } in paths(object) {
+            match places.get(&address).and_then(|upstream| upstreams.get(upstream)) {
+                Some(own) => own.iter().for_each(|place| add_canary(&mut entries[*place], object, &host)),
+                None => object.node.ignore("no other Ingress has the host and the path of this canary"),
+            }
         }
     }
     let flags = manifests.all("Ingress").map(|object| of_nginx(object, "service-upstream"));
@@ -86,6 +103,24 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
         let is_known = inventory.components.iter().any(|it| is_controller(it) && it.aliases.contains(&host));
         if !is_known && inventory.entries.iter().flat_map(|entry| &entry.to).all(|(known, _)| *known != host) {
             inventory.entries.push(Entry::to(host, Policy::default()));
+        }
+    }
+}
+
+fn add_canary(entry: &mut Entry, canary: &Object, host: &str) {
+    let number = |name| of_nginx(canary, name)?.number();
+    let weight = number("canary-weight").unwrap_or(0);
+    match &mut *entry.to {
+        // A default backend may get no requests.
+        [(_, 0)] => {}
+        [(_, rest)] => {
+            *rest = number("canary-weight-total").unwrap_or(100).saturating_sub(weight);
+            entry.to.push((host.to_owned(), weight));
+        }
+        [_, first, ..] if *first == (host.to_owned(), weight) => {}
+        _ => {
+            canary.node.ignore("ingress-nginx follows only one canary of a Service, here the first");
+            entry.to.push((host.to_owned(), 0));
         }
     }
 }
@@ -147,9 +182,21 @@ fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool
     if !class.contains("nginx") {
         ingress.node.ignore_at("spec.ingressClassName", "no file has its IngressClass, so ingress-nginx is a guess");
     }
-    let setting = |name: &str| of_nginx(ingress, name).or_else(|| defaults?.get(name));
+    // For gRPC and FastCGI nginx has other modules, which get only some of these settings.
+    let protocol = of_nginx(ingress, "backend-protocol").and_then(|it| it.text()).unwrap_or_default().to_uppercase();
+    let is_grpc = matches!(&*protocol, "GRPC" | "GRPCS");
+    let setting = |name: &str| {
+        let setting = of_nginx(ingress, name).or_else(|| defaults?.get(name))?;
+        if is_grpc && name.starts_with("proxy-next-upstream") || protocol == "FCGI" && name.starts_with("proxy-") {
+            setting.ignore("ingress-nginx does not apply it to a backend with gRPC or FastCGI");
+            return None;
+        }
+        Some(setting)
+    };
     let conditions = setting("proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
-    let retry_on = Failures::named(&conditions.or(Failures::of_nginx("error timeout"))?);
+    // A request of gRPC is a POST, which nginx does not repeat once it is sent.
+    let usual = if is_grpc { Some(vec!["refused"]) } else { Failures::of_nginx("error timeout") };
+    let retry_on = Failures::named(&conditions.or(usual)?);
     let written = setting("proxy-next-upstream-tries");
     let tries = written.and_then(|tries| tries.number());
     if tries == Some(0) {
@@ -197,14 +244,24 @@ fn has_root_path(ingress: &Object) -> bool {
     paths.any(|path| path.text_at("path") == Some("/") && path.text_at("pathType") != Some("Exact"))
 }
 
-/// Each public host and path of an Ingress, with the Service behind it.
-fn paths(ingress: &Object) -> Vec<([Option<&str>; 2], String)> {
+fn paths(ingress: &Object) -> Vec<Path<'_>> {
     let mut backends = Vec::new();
     for rule in ingress.node.items_at("spec.rules") {
-        let paths = rule.items_at("http.paths").iter();
-        backends.extend(paths.map(|path| ([rule.text_at("host"), path.text_at("path")], path.at("backend"))));
+        for path in rule.items_at("http.paths") {
+            let is_exact = path.text_at("pathType") == Some("Exact");
+            backends.push((
+                Address { host: rule.text_at("host"), path: path.text_at("path"), is_exact },
+                path.at("backend"),
+            ));
+        }
     }
-    backends.push(([None; 2], ingress.node.at("spec.defaultBackend").or(ingress.node.at("spec.backend"))));
-    let host = |backend: &Node| Some(ingress.host(backend.text_at("service.name").or(backend.text_at("serviceName"))?));
-    backends.into_iter().filter_map(|(address, backend)| Some((address, host(backend?)?))).collect()
+    backends.push((Address::default(), ingress.node.at("spec.defaultBackend").or(ingress.node.at("spec.backend"))));
+    let mut paths = Vec::new();
+    for (address, backend) in backends {
+        let first = |keys: &[&str]| keys.iter().find_map(|key| backend?.text_at(key));
+        let Some(name) = first(&["service.name", "serviceName"]) else { continue };
+        let port = first(&["service.port.number", "service.port.name", "servicePort"]);
+        paths.push(Path { address, host: ingress.host(name), port });
+    }
+    paths
 }

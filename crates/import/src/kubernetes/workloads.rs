@@ -5,7 +5,7 @@ use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all, report_headless};
 use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
-use crate::declared::{Component, Inventory, hosts};
+use crate::declared::{Component, Inventory, first_label, hosts, is_worker};
 use crate::document::Node;
 use crate::numbers::{list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -96,6 +96,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         }),
     );
     about.extend(without_failover(&inventory.components));
+    about.extend(encrypted_calls(&inventory.components));
     about.extend(meshes.has_waypoint().then(|| WAYPOINT.to_owned()));
     let jobs = manifests.all("CronJob").chain(manifests.all("Job")).inspect(|job| job.node.dismiss());
     let jobs: Vec<&str> = jobs.map(|job| &*job.name).collect();
@@ -118,6 +119,19 @@ fn without_failover(components: &[Component]) -> Option<String> {
     }
     let names: OrderedSet<&str> = selected.into_values().filter(|names| names.len() > 1).flatten().collect();
     listing("These share a Service but are separate services here, so no call fails over among them", names)
+}
+
+/// A note on the services that callers in a mesh reach by `https://`, although their ports do not show it.
+fn encrypted_calls(components: &[Component]) -> Option<String> {
+    let settings = components.iter().filter(|it| it.mesh.is_some()).flat_map(Component::environment);
+    let urls = settings.filter(|(_, value)| value.starts_with("https://"));
+    let called: OrderedSet<&str> = urls.flat_map(|(name, value)| hosts(name, value)).collect();
+    let internal = called.iter().filter(|host| host.contains(".svc") || host.matches('.').count() < 2);
+    let called: OrderedSet<&str> = internal.map(|host| first_label(host)).collect();
+    let is_called = |it: &&Component| !it.is_opaque && it.aliases.iter().any(|alias| called.contains(&**alias));
+    let title =
+        "A sidecar cannot repeat or time the requests of `https://`, yet here it does: correct the calls of these";
+    listing(title, components.iter().filter(is_called).map(|component| &component.name))
 }
 
 /// The kind, the namespace and the name of the workload that an autoscaler is for.
@@ -236,6 +250,11 @@ fn join(service: &mut Component, mut version: Component, name: &str) {
     let [own, other] = [&*service, &version].map(|it| it.origin.clone().unwrap_or_default());
     if version.operation != service.operation {
         service.notes.push(format!("The pods of {other} have the limits, probes and autoscaler of {own} here."));
+    }
+    for origin in [&own, &other].into_iter().filter(|origin| is_worker(origin)) {
+        service
+            .notes
+            .push(format!("Its Service also selects {origin}. If that does not listen, real calls of it fail."));
     }
     if version.mesh != service.mesh {
         service.notes.push(format!("The pods of {other} have a sidecar here only if those of {own} do."));

@@ -5,7 +5,7 @@ mod haproxy;
 mod nginx;
 mod upstream;
 
-use super::Source;
+use super::{File, Source};
 use crate::declared::{Backend, Component};
 use crate::document::{Ledger, Node};
 use crate::{Kind, Refusal};
@@ -49,13 +49,13 @@ pub(super) fn kind_of_yaml(root: &Node) -> Option<Kind> {
 impl Proxies {
     pub(super) fn add(
         &mut self,
-        kind: Kind,
+        file: &File,
         source: &Source,
         replicas: Replicas,
         ledger: &mut Ledger,
     ) -> Result<(), Refusal> {
-        match kind {
-            Kind::Nginx => self.nginx.add(source, ledger)?,
+        match file.kind {
+            Kind::Nginx => self.nginx.add(source, &file.target, ledger)?,
             Kind::Haproxy => self.haproxy.add(source, ledger)?,
             _ => self.envoys.push(envoy::read(source, replicas, ledger)?),
         }

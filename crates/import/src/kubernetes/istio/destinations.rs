@@ -176,10 +176,10 @@ fn balancer(section: &Node) -> Policy {
     Policy { balancer, slow_start: warmups.filter_map(|path| section.length_at(path)).next(), ..Policy::default() }
 }
 
-/// Whether the `appProtocol` of a port, or else its name, begins with one of these.
+/// Whether the `appProtocol` of a port, or else its name, is one of these before any hyphen.
 fn speaks(port: Option<&Node>, protocols: &[&str]) -> bool {
     let own = port.and_then(|port| port.text_at("appProtocol").or(port.text_at("name"))).unwrap_or_default();
-    protocols.iter().any(|protocol| own.to_lowercase().starts_with(protocol))
+    protocols.contains(&own.to_lowercase().split('-').next().unwrap_or_default())
 }
 
 /// None if a port may speak either.
@@ -187,14 +187,16 @@ pub(super) fn protocol(port: Option<&Node>) -> Option<Protocol> {
     if speaks(port, &["grpc"]) {
         return Some(Protocol::Grpc);
     }
-    (speaks(port, &["http"]) && !speaks(port, &["http2"])).then_some(Protocol::Http)
+    speaks(port, &["http", "https"]).then_some(Protocol::Http)
 }
 
 /// Whether a sidecar sees only connections to a port, and no requests.
 pub(crate) fn is_opaque(port: Option<&Node>) -> bool {
     let number = port.and_then(|port| port.at("port")?.peek());
-    matches!(number, Some("3306" | "5432" | "6379" | "27017"))
-        || speaks(port, &["tcp", "tls", "https", "mysql", "mongo", "redis", "postgres"])
+    // Unless a port is declared as HTTP, a sidecar looks at the first bytes.
+    let is_declared = speaks(port, &["http", "http2", "grpc", "kubernetes.io/h2c"]);
+    !is_declared && matches!(number, Some("443" | "8443" | "3306" | "5432" | "6379" | "27017"))
+        || speaks(port, &["tcp", "tls", "https", "mysql", "mongo", "mongodb", "redis", "postgres", "postgresql"])
 }
 
 fn limits(pool: &Node, port: Option<&Node>) -> Policy {

@@ -99,8 +99,7 @@ fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec
         let reach = Reach::of(conditions);
         is_shadowed = reach == Reach::All;
         let is_taken = |condition: &Rc<Node>| {
-            let path = condition.text_at("uri.prefix").or(condition.text_at("uri.exact"));
-            path.is_some_and(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
+            path_of(condition).is_some_and(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
         };
         let is_taken = !conditions.is_empty() && conditions.iter().all(is_taken);
         prefixes.extend(conditions.iter().filter_map(|condition| only_prefix(condition)));
@@ -113,11 +112,27 @@ fn rules<'m>(manifests: &'m Manifests, object: &'m Object, in_mesh: bool) -> Vec
             }
             rules.push(rule);
         } else if let Some(delegate) = delegate(manifests, object, node) {
-            let inner = self::rules(manifests, delegate, in_mesh).into_iter();
-            rules.extend(inner.map(|rule| Rule { reach: rule.reach.max(reach), ..rule }));
+            for mut rule in self::rules(manifests, delegate, in_mesh) {
+                if !may_be_within(rule.node.items_at("match"), conditions) {
+                    rule.pass_over("its path is outside that of the rule which delegates to it");
+                }
+                rules.push(Rule { reach: rule.reach.max(reach), ..rule });
+            }
         }
     }
     rules
+}
+
+fn path_of(condition: &Node) -> Option<&str> {
+    condition.text_at("uri.prefix").or(condition.text_at("uri.exact"))
+}
+
+/// Whether the paths of a delegate's rule may be among those that it is handed. Istio drops any other rule.
+fn may_be_within(inner: &[Rc<Node>], outer: &[Rc<Node>]) -> bool {
+    let fits = |inner: &Rc<Node>| {
+        outer.iter().any(|outer| path_of(inner).zip(path_of(outer)).is_none_or(|(path, start)| path.starts_with(start)))
+    };
+    outer.is_empty() || inner.iter().all(fits)
 }
 
 /// The beginning of the path, if a condition asks for nothing else.

@@ -126,6 +126,7 @@ fn proxy(sections: &[(&str, Section)], replicas: Replicas) -> Component {
         for (rule, weight) in conditions::weigh(frontend.node, &rules(frontend)) {
             let name = rule.text().and_then(|text| text.split(' ').next()).unwrap_or_default();
             match named.get(name) {
+                None if name.contains('%') => rule.ignore("an expression chooses its backend: add those calls"),
                 None => rule.ignore("no imported backend that is switched on has this name"),
                 Some(_) if servers >= MAX_ITEMS => rule.ignore("the proxy has too many routes or servers"),
                 Some(backend) => {
@@ -160,8 +161,8 @@ fn rules<'n>(frontend: &Section<'n>) -> Vec<&'n Node> {
     let before_allow = frontend.node.entries().iter().take_while(|(key, _)| &**key != "http-request-allow");
     let mut answers = before_allow.filter(|(key, _)| answers.contains(&&**key)).filter_map(|(_, rule)| rule.peek());
     let binds: Vec<&str> = all(frontend.node, "bind").filter_map(Node::peek).collect();
-    let is_plain =
-        !binds.is_empty() && binds.iter().all(|bind| !bind.contains(" ssl") && !bind.contains("accept-proxy"));
+    let may_have_tls = |bind: &&str| [" ssl", "accept-proxy", "$"].iter().any(|sign| bind.contains(sign));
+    let is_plain = !binds.is_empty() && !binds.iter().any(may_have_tls);
     let is_for_all = |rule: &str| {
         rule.split(' ').all(|word| !matches!(word, "if" | "unless"))
             || is_plain

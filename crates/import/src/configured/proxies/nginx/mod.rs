@@ -36,10 +36,11 @@ pub(super) fn is_one(text: &str) -> bool {
 }
 
 impl Files {
-    pub(super) fn add(&mut self, source: &Source, ledger: &mut Ledger) -> Result<(), Refusal> {
+    /// `path` is the one under which nginx sees the file, if that is known.
+    pub(super) fn add(&mut self, source: &Source, path: &str, ledger: &mut Ledger) -> Result<(), Refusal> {
         let root = syntax::parse(source.text)?;
         ledger.add(source.file, "nginx", &root, Harmless(include_str!("harmless.txt")));
-        self.0.push((source.file.replace('\\', "/"), root));
+        self.0.push((path.replace('\\', "/"), root));
         Ok(())
     }
 
@@ -48,8 +49,13 @@ impl Files {
     pub(super) fn proxies(self, addresses: Replicas) -> Result<Vec<Component>, Refusal> {
         let is_main = |root: &Node| root.get("http").or(root.get("stream")).is_some();
         let (mains, fragments): (Vec<_>, Vec<_>) = self.0.into_iter().partition(|(_, root)| is_main(root));
-        let mut includes =
-            Includes { fragments: &fragments, used: OrderedSet::new(), unmatched: Vec::new(), directives: 0 };
+        let mut includes = Includes {
+            fragments: &fragments,
+            used: OrderedSet::new(),
+            unmatched: Vec::new(),
+            has_wildcard: false,
+            directives: 0,
+        };
         let mut expand = |files: &[(String, Rc<Node>)]| -> Result<Vec<_>, _> {
             files.iter().map(|(file, root)| includes.expand(root, 0).map_err(|refusal| refusal.of(file))).collect()
         };
@@ -59,11 +65,15 @@ impl Files {
         let has_enabled = fragments.iter().any(|(file, _)| last_parts(file).0 == "sites-enabled");
         let loose = loose.filter(|(index, _)| {
             let (file, root) = &fragments[*index];
-            let is_spare = has_enabled && last_parts(file).0 == "sites-available";
-            if is_spare {
+            let is_site = root.get("server").or(root.get("upstream")).is_some();
+            if has_enabled && last_parts(file).0 == "sites-available" {
                 root.ignore("only the files in sites-enabled count");
+            } else if !mains.is_empty() && includes.unmatched.is_empty() && !(is_site && includes.has_wildcard) {
+                root.ignore("no `include` names this file");
+            } else {
+                return true;
             }
-            !is_spare
+            false
         });
         let mut loose: Vec<Field> = loose.flat_map(|(_, fields)| fields).collect();
         for include in &includes.unmatched {
@@ -89,6 +99,7 @@ struct Includes<'f> {
     fragments: &'f [(String, Rc<Node>)],
     used: OrderedSet<usize>,
     unmatched: Vec<Rc<Node>>,
+    has_wildcard: bool,
     directives: usize,
 }
 
@@ -131,6 +142,7 @@ impl Includes<'_> {
         let indexes = 0..self.fragments.len();
         let found: Vec<usize> = match name.split_once('*') {
             Some((start, end)) => {
+                self.has_wildcard = true;
                 let fits =
                     |(parent, file): (&str, &str)| parent == folder && file.starts_with(start) && file.ends_with(end);
                 indexes.filter(|index| fits(parts(index))).collect()

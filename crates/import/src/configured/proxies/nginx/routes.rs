@@ -6,9 +6,10 @@ use super::syntax::time;
 use super::{precedence, upstreams};
 use crate::declared::{Backend, Component};
 use crate::document::Node;
+use crate::names::file_name;
 use crate::policy::{Failures, Limit, Policy};
 use faultlab_core::engine::Span;
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
 /// The modules that pass requests on. Each has its own settings, as in `grpc_read_timeout`.
 const MODULES: [&str; 6] = ["proxy", "grpc", "fastcgi", "uwsgi", "scgi", "memcached"];
@@ -89,7 +90,7 @@ impl<'n> Reader<'n> {
                 ("error_page", _) if node.peek().is_some_and(|text| text.contains("50") && text.contains('=')) => {
                     node.ignore("this answer in place of a failure is not simulated");
                 }
-                (_, Some(_)) if !is_reached => node.ignore("no ordinary request gets here"),
+                (_, Some(_)) if !is_reached => node.ignore("no ordinary request seems to get here"),
                 (_, Some(module)) if self.backends.len() < MAX_ITEMS => self.pass(module, node, addresses),
                 _ => {}
             }
@@ -105,11 +106,15 @@ impl<'n> Reader<'n> {
         // Which paths a regular expression matches, or a variable gives, is not worked out.
         let leads_here = |target: &str| {
             let is_open = target.split_once('$').is_some_and(|(start, _)| path.starts_with(start));
-            target.starts_with(path) || is_open || path.starts_with('~') && !target.starts_with(['@', '='])
+            if path.starts_with('@') || target.starts_with('@') {
+                return is_open && target.starts_with('@');
+            }
+            // An `index` is a name in any folder.
+            let is_index = !target.starts_with('/') && file_name(path) == target;
+            target.starts_with(path) || is_open || is_index || path.starts_with('~') && !target.starts_with('=')
         };
         let onward = self.targets.range((ONWARD, "")..).take_while(|(key, _)| *key == ONWARD);
-        let may_get_here =
-            is_internal && !path.starts_with('@') && onward.take(100).any(|(_, target)| leads_here(target));
+        let may_get_here = is_internal && onward.take(100).any(|(_, target)| leads_here(target));
         let is_aside = !is_target(ONWARD)
             && (!may_get_here || ["error_page", "mirror", "auth_request"].into_iter().any(is_target));
         let returns = precedence::returns(block) || self.is_answered;
@@ -132,7 +137,8 @@ impl<'n> Reader<'n> {
             match &**key {
                 "server" | "location" | "if" => self.find_targets(node),
                 "listen" => self.listens.extend(text.split(' ').next()),
-                "try_files" | "index" => _ = self.targets.insert((ONWARD, last)),
+                "try_files" => _ = self.targets.insert((ONWARD, last)),
+                "index" => self.targets.extend(text.split(' ').map(|name| (ONWARD, name))),
                 "rewrite" if !matches!(last, "break" | "permanent" | "redirect") => {
                     self.targets.extend(text.split(' ').nth(1).map(|target| (ONWARD, target)));
                 }
@@ -225,12 +231,13 @@ impl<'n> Reader<'n> {
         }
     }
 
-    /// The first `limit_req` that counts all requests together, with its zone.
+    /// The strictest `limit_req` that counts all requests together, with its zone.
     fn limit(&self) -> Option<(&'n Node, Limit)> {
         if self.every("limit_req_dry_run").next().and_then(Node::text) == Some("on") {
             return None;
         }
-        self.scopes.iter().rev().find_map(|scope| scope.get("limit_req"))?.iter().find_map(|request| {
+        let requests = self.scopes.iter().rev().find_map(|scope| scope.get("limit_req"))?;
+        let mut limits = Vec::from_iter(requests.iter().filter_map(|request| {
             let name = request.at("zone")?.peek();
             let is_named = |zone: &&Node| zone.text_at("zone").and_then(|zone| zone.split(':').next()) == name;
             let zone = self.every("limit_req_zone").find(is_named)?;
@@ -250,7 +257,10 @@ impl<'n> Reader<'n> {
                 true => (zone, Limit { rate, burst, kind: Some("leaky-bucket") }),
                 false => (zone, Limit { rate, burst: burst.saturating_add(1), kind: None }),
             })
-        })
+        }));
+        limits.order_by_key(|(_, limit)| limit.rate);
+        limits.iter().skip(1).for_each(|(zone, _)| zone.ignore("only the lowest rate of a location is simulated"));
+        limits.first().copied()
     }
 }
 

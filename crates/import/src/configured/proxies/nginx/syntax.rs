@@ -85,8 +85,19 @@ impl<'t> Parser<'t> {
     /// Code in another language, up to the brace that closes it.
     fn lua(&mut self) -> &'t str {
         let mut depth = 1;
+        // What ends the string or the comment in which a character stands.
+        let mut awaited = None;
+        let mut previous = ' ';
         let end = self.rest.find(|character| {
-            depth += i64::from(character == '{') - i64::from(character == '}');
+            match (awaited, previous, character) {
+                (Some(end), ..) if character == end && previous != '\\' || character == '\n' => awaited = None,
+                (None, '-', '-') => awaited = Some('\n'),
+                (None, _, '"' | '\'') => awaited = Some(character),
+                (None, _, '{') => depth += 1,
+                (None, _, '}') => depth -= 1,
+                _ => {}
+            }
+            previous = if previous == '\\' { ' ' } else { character };
             depth == 0
         });
         self.take(end.map(|end| end + 1))
