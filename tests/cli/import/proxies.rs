@@ -456,16 +456,16 @@ fn site(to: &str) -> String {
 
 #[test]
 fn the_fragments_of_nginx_join_the_file_that_includes_them() {
-    let main =
-        "events {}\nhttp { proxy_read_timeout 3s; upstream pool { server api; } include /etc/nginx/conf.d/*.conf; }";
+    let main = "events {}\nhttp { upstream pool { server api; } include /etc/nginx/conf.d/*.conf; }";
     for mount in ["./it:/etc/nginx", "./it/nginx.conf:/etc/nginx/nginx.conf"] {
         let table = of_folder(&[
             ("compose.yml", &format!("services: {{lb: {{image: nginx, volumes: ['{mount}']}}, api: {{image: a}}}}")),
             ("it/nginx.conf", main),
-            ("it/conf.d/site.conf", &site("pool")),
+            ("it/conf.d/site.conf", &site("pool").replace("location", "include parts/slow.conf; location")),
+            ("it/parts/slow.conf", "proxy_read_timeout 9s;"),
             ("it/snippets/unused.conf", "proxy_read_timeout 1s;"),
         ]);
-        assert_at(&table, "config.services.lb.calls", "[{ to = 'api', timeout = '3s' }]");
+        assert_at(&table, "config.services.lb.calls", "[{ to = 'api', timeout = '9s' }]");
     }
 }
 

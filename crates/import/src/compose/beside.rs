@@ -26,7 +26,7 @@ const CONFIGURATION: [&str; 9] =
 const OF_PROXIES: [&str; 6] = ["etc/nginx", "etc/envoy", "etc/haproxy", "etc/caddy", "etc/traefik", "nginx/conf"];
 
 /// Where their files usually lie within such a folder.
-const SUBFOLDERS: [&str; 3] = ["", "conf.d/", "sites-enabled/"];
+const SUBFOLDERS: [&str; 4] = ["", "conf.d/", "sites-enabled/", "snippets/"];
 
 /// A path from a folder, which is empty or ends in a separator.
 pub(super) fn joined(folder: &str, path: &str) -> String {

@@ -4,7 +4,7 @@ use super::File;
 use crate::Kind;
 use crate::declared::Inventory;
 use crate::names::file_name;
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// What the files of one proxy have in common.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,27 +17,42 @@ pub(super) struct Home<'f> {
     folder: &'f str,
 }
 
+/// A file of nginx that others may belong to: a main one, or one that a container runs.
+struct Anchor<'f> {
+    folder: &'f str,
+    builder: Option<usize>,
+    home: Home<'f>,
+}
+
 pub(super) fn by_proxy<'f>(files: &'f [File], inventory: &Inventory) -> OrderedMap<Home<'f>, Vec<&'f File>> {
-    let own_home = |file: &'f File| {
+    let mut homes = Vec::new();
+    let mut anchors = Vec::new();
+    for file in files.iter().filter(|file| file.is_of_proxy()) {
         let runner = file.runner.or_else(|| inventory.runner_of_file(&file.name));
-        let builder = inventory.runner_built_from(&file.name).filter(|_| runner.is_none());
-        let has_own_folder = runner.or(builder).is_none() && file.kind == Kind::Nginx && file.is_main();
-        Home { runner, builder, folder: if has_own_folder { folder(file) } else { "" } }
-    };
-    let homes = Vec::from_iter(files.iter().filter(|file| file.is_of_proxy()).map(|file| (file, own_home(file))));
-    let includers =
-        Vec::from_iter(homes.iter().filter(|(file, _)| file.kind == Kind::Nginx && file.text.contains("include")));
-    let first_main =
-        homes.iter().find(|(file, home)| file.kind == Kind::Nginx && file.is_main() && home.runner.is_none());
+        let builder = inventory.runner_built_from(&file.name);
+        let is_anchor = file.kind == Kind::Nginx && (runner.is_some() || file.is_main());
+        let home = Home {
+            runner,
+            builder: builder.filter(|_| runner.is_none()),
+            folder: if is_anchor && runner.or(builder).is_none() { folder(file) } else { "" },
+        };
+        anchors.extend(is_anchor.then(|| Anchor { folder: folder(file), builder, home }));
+        homes.push((file, home, file.kind == Kind::Nginx && !is_anchor));
+    }
+    let included: OrderedSet<&str> = files.iter().filter(|file| file.kind == Kind::Nginx).flat_map(includes).collect();
     let mut groups: OrderedMap<Home, Vec<&File>> = OrderedMap::new();
-    for &(file, mut home) in &homes {
-        if file.kind == Kind::Nginx && !file.is_main() && home.runner.is_none() {
-            let outer = includers.iter().copied().filter(|(outer, _)| includes(outer, file));
-            let outer =
-                outer.max_by_key(|(outer, home)| (home.runner.is_some() || outer.is_main(), folder(outer).len()));
-            home = outer.or(first_main.filter(|_| home.builder.is_none())).map_or(home, |(_, home)| *home);
-        }
-        groups.entry(home).or_default().push(file);
+    for (file, home, is_loose) in homes {
+        let names = [file_name(&file.name), file_name(folder(file).trim_end_matches(['/', '\\']))];
+        let is_included = names.iter().any(|name| included.contains(name));
+        // A container has all its files, unless an `include` asks for more.
+        let fits = |anchor: &&Anchor| anchor.builder == home.builder && (is_included || anchor.home.runner.is_none());
+        let nearness = |anchor: &&Anchor| {
+            let is_around = folder(file).starts_with(anchor.folder);
+            (is_around.then_some(anchor.folder.len()), anchor.home.runner.is_none())
+        };
+        // Of equal ones, `max_by_key` takes the last.
+        let anchor = is_loose.then(|| anchors.iter().rev().filter(fits).max_by_key(nearness)).flatten();
+        groups.entry(anchor.map_or(home, |anchor| anchor.home)).or_default().push(file);
     }
     groups
 }
@@ -48,13 +63,8 @@ fn folder(file: &File) -> &str {
     &path[..path.len() - file_name(path).len()]
 }
 
-/// Whether a fragment lies in or below the folder of another file, whose `include` names the fragment or its folder.
-fn includes(outer: &File, fragment: &File) -> bool {
-    let Some(way) = folder(fragment).strip_prefix(folder(outer)) else { return false };
-    let inner = file_name(way.trim_end_matches(['/', '\\']));
-    let mut patterns = outer.text.split("include ").skip(1).filter_map(|rest| rest.split(';').next());
-    patterns.any(|pattern| {
-        file_name(pattern) == file_name(&fragment.name)
-            || pattern.rsplit('/').nth(1) == Some(inner) && !inner.is_empty()
-    })
+/// The name of the file in each `include`, or for a wildcard that of its folder.
+fn includes(file: &File) -> impl Iterator<Item = &str> {
+    let patterns = file.text.split("include ").skip(1).filter_map(|rest| rest.split(';').next());
+    patterns.filter_map(|pattern| pattern.rsplit('/').find(|part| !part.contains('*')))
 }

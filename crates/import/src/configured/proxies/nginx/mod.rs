@@ -66,9 +66,11 @@ impl Files {
         let loose = loose.filter(|(index, _)| {
             let (file, root) = &fragments[*index];
             let is_site = root.get("server").or(root.get("upstream")).is_some();
+            let may_lie_elsewhere =
+                mains.is_empty() || !includes.unmatched.is_empty() || is_site && includes.has_wildcard;
             if has_enabled && last_parts(file).0 == "sites-available" {
                 root.ignore("only the files in sites-enabled count");
-            } else if !mains.is_empty() && includes.unmatched.is_empty() && !(is_site && includes.has_wildcard) {
+            } else if last_parts(file).0 == "snippets" && fragments.len() > 1 || !may_lie_elsewhere {
                 root.ignore("no `include` names this file");
             } else {
                 return true;
