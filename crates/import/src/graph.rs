@@ -135,6 +135,8 @@ pub(super) struct Call {
     /// How many requests make it, in parts per million.
     pub(super) share: u64,
     pub(super) times: u64,
+    /// Whether those follow each other, so that each gets a stage of its own in the end.
+    pub(super) in_a_row: bool,
     /// Whether the request goes on without it if it fails.
     pub(super) optional: bool,
     /// How sure or how frequent it is. Where calls form a cycle, the one with the least weight is left out.
@@ -166,6 +168,7 @@ impl Call {
             to: Target::service(service),
             share: ALWAYS,
             times: 1,
+            in_a_row: false,
             optional: false,
             weight,
             way: Way::Waited,

@@ -507,6 +507,21 @@ fn machines_with_different_numbers_are_different_services() {
 }
 
 #[test]
+fn a_machine_has_a_service_at_each_port() {
+    let clients = "feign.client.config.a.url=http://box\nfeign.client.config.b.url=http://box:9000";
+    assert_brings(SHOP, &[(clients, r#"to = "box-80""#), (clients, r#"to = "box-9000""#)]);
+}
+
+#[test]
+fn a_default_in_place_of_an_empty_variable_is_reported() {
+    let compose = "services: {shop: {image: a, environment: {THREADS: ''}}}";
+    let own = format!("{SHOP}server.tomcat.threads.max=${{THREADS:7}}");
+    assert!(
+        scenario_of(&[("compose.yml", compose), ("application.properties", &own)]).contains("its default applies here")
+    );
+}
+
+#[test]
 fn a_key_is_read_word_by_word() {
     let cases = [
         ("loan-origination.url=http://loans", "['loans']"),

@@ -421,24 +421,35 @@ fn failures_that_the_series_cannot_place_are_named() {
     }
 }
 
-#[test]
-fn a_service_works_for_the_time_that_its_calls_leave() {
-    // Each edge has its calls, and how many of them took up to 25, 50, 100, 500 and 1,000 ms.
+/// The series of `web`, which calls `pay`. Each array has how many took up to 25, 50, 100, 500 and 1,000 ms.
+fn timed(requests: [u32; 5], calls: [u32; 5]) -> String {
     let edge = |ends: &str, counts: [u32; 5]| {
         let buckets = ["25", "50", "100", "500", "1000", "+Inf"].iter().zip(counts.iter().chain(&counts[4..]));
-        let name = "istio_request_duration_milliseconds_bucket";
         let lines: String =
-            buckets.map(|(bound, count)| format!("{name}{{{ends},le=\"{bound}\"}} {count}\n")).collect();
+            buckets.map(|(bound, count)| format!("{BUCKETS}{{{ends},le=\"{bound}\"}} {count}\n")).collect();
         format!("{lines}istio_requests_total{{{ends}}} {}\n", counts[4])
     };
+    edge(r#"destination_app="web""#, requests) + &edge(r#"source_app="web",destination_app="pay""#, calls)
+}
+
+#[test]
+fn repeated_calls_follow_each_other_if_they_fit_into_their_request() {
+    let requests = [0, 0, 100, 100, 100];
+    for (calls, written) in
+        [([300; 5], "['pay', 'pay', 'pay']"), ([0, 300, 300, 300, 300], "[{ to = 'pay', times = 3 }]")]
+    {
+        assert_at(&table_of(&[&timed(requests, calls)]), "config.services.web.calls", written);
+    }
+}
+
+#[test]
+fn a_service_works_for_the_time_that_its_calls_leave() {
     for (requests, calls, median) in [
         // 75 ms less 1.2 times 37.5 ms.
         ([0, 0, 100, 100, 100], [0, 120, 120, 120, 120], "30ms"),
         ([0, 95, 95, 95, 100], [0, 0, 0, 0, 5], "36.3ms"),
     ] {
-        let text =
-            edge(r#"destination_app="web""#, requests) + &edge(r#"source_app="web",destination_app="pay""#, calls);
-        let table = table_of(&[&text]);
+        let table = table_of(&[&timed(requests, calls)]);
         let time = &table["config"]["services"]["web"]["time"];
         assert_eq!(time.get("median").unwrap_or(time).as_str(), Some(median), "{table}");
     }

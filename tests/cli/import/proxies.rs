@@ -501,3 +501,27 @@ fn an_index_or_a_variable_may_lead_to_an_inner_location() {
                  location /l { content_by_lua_block { f('}') -- it's¶} } location / { proxy_pass http://a; } => backend/a";
     assert_cases("server { % }", cases);
 }
+
+#[test]
+fn servers_that_are_no_containers_are_a_service_of_their_own() {
+    let compose = "services: {lb: {image: nginx}, api: {image: a}}";
+    for (name, servers, service, instances) in [
+        ("pool", "server api; server 10.0.0.7;", "pool", ""),
+        ("pool", "server api; server a.corp; server b.corp;", "pool", "2"),
+        ("api", "server api; server old.example.com;", "external-api", ""),
+        ("api", "server a.corp; server b.corp;", "external-api", "2"),
+    ] {
+        let table = table_of(&[compose, &format!("upstream {name} {{ {servers} }}\n{}", site(name))]);
+        assert_at(&table, &format!("config.services.{service}.origin"), &format!("'backend/{service}'"));
+        assert_at(&table, &format!("config.services.{service}.instances"), instances);
+        assert_at(&table, "config.services.api.instances", "");
+    }
+}
+
+#[test]
+fn nginx_ignores_the_case_of_an_upstream_and_has_default_ports() {
+    let cases = "upstream Pool { server a; server b; } => instances = 2
+                 server { listen 81; location / { proxy_pass http://pool:8080; } } => pool-80 =|pool-8080 =
+                 server { listen 81; location / { proxy_pass http://pool:80; } } => !pool-80";
+    assert_cases(&format!("{} %", site("pool")), cases);
+}

@@ -205,3 +205,11 @@ fn a_sidecar_sees_no_encrypted_request() {
     assert_at(&table_of(&[&files("8443")]), "config.services.a.calls", "[{ to = 'b', retries = 0 }]");
     assert!(imported("file", &files("9000")).contains("A sidecar cannot repeat"));
 }
+
+#[test]
+fn the_controller_names_its_config_map() {
+    let map = object("ConfigMap", "edge", "").replace("spec: {", "data: {proxy-read-timeout: '5'");
+    let files =
+        workload("a", "") + &workload("lb", "args: ['--configmap=$(NS)/edge']") + &map + &ingress("x", "a", &[]);
+    assert_at(&table_of(&[&files]), "workload.call.timeout", "'5s'");
+}

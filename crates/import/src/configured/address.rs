@@ -38,7 +38,7 @@ impl<'t> Address<'t> {
     }
 
     /// Whether the host says which service this is.
-    pub(super) fn is_named(self) -> bool {
+    pub(crate) fn is_named(self) -> bool {
         let is_machine =
             matches!(self.host, "" | "localhost" | "host.docker.internal") || !self.host.contains(char::is_alphabetic);
         !is_machine && self.host.chars().all(|character| character.is_alphanumeric() || "-_.".contains(character))

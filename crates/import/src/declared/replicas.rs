@@ -1,7 +1,7 @@
 //! Containers such as `app1` and `app2` among which a proxy balances. Calls fail over only within a service, so they become its instances.
 
 use super::directory::Directory;
-use super::{Component, Inventory, products};
+use super::{Backend, Component, Inventory, products};
 use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
@@ -60,12 +60,12 @@ impl Inventory {
             if has_standby && backends().any(|it| it.weight > 0 && replicas(&it.host, Some(*proxy)) > Some(1)) {
                 let proxy = &mut self.components[*proxy];
                 proxy.backends.iter_mut().filter(|it| it.name == *name).for_each(|it| it.policy.balancer = None);
-                proxy.keep_apart(name);
+                proxy.keep_apart(name, &|_| true);
             } else if containers.iter().all(|one| one.is_replica_of(containers[0])) && !upstreams.values().any(is_apart)
             {
                 self.merge(&indexes, &directory);
             } else {
-                self.components[*proxy].keep_apart(name);
+                self.components[*proxy].keep_apart(name, &|_| true);
             }
         }
     }
@@ -118,13 +118,15 @@ impl Component {
         is_same && runs && self.operation == other.operation && !self.role().is_store()
     }
 
-    /// Takes back what a proxy says about an upstream as a whole, because each of its servers is a service.
-    fn keep_apart(&mut self, upstream: &str) {
-        for backend in self.backends.iter_mut().filter(|backend| backend.name == upstream) {
+    /// Takes back what a proxy says about an upstream as a whole, because some of its servers are services by themselves.
+    pub(super) fn keep_apart(&mut self, upstream: &str, is_apart: &dyn Fn(&Backend) -> bool) {
+        for backend in self.backends.iter_mut().filter(|backend| backend.name == upstream && is_apart(backend)) {
             backend.instances = None;
             backend.operation.weights.clear();
         }
-        self.notes
-            .push(format!("The servers of {upstream} are separate services here, so no call fails over among them."));
+        let note = format!("The servers of {upstream} are separate services here, so no call fails over among them.");
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
     }
 }

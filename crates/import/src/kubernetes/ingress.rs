@@ -1,8 +1,8 @@
 //! Where clients come in: Ingresses, the Routes of OpenShift, and Services with a load balancer.
 
 use super::injection::ISTIO;
-use super::pods::seconds;
-use super::{Manifests, Object, annotation};
+use super::pods::{self, seconds};
+use super::{Manifests, Object, annotation, workloads};
 use crate::declared::{Backend, Component, Entry, Inventory};
 use crate::document::Node;
 use crate::policy::{Failures, NO_TIMEOUT, Policy};
@@ -46,7 +46,7 @@ struct Path<'o> {
 
 /// Adds the entries to an inventory that has the workloads.
 pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
-    let defaults = manifests.all("ConfigMap").find(|map| is_of_controller(map));
+    let defaults = maps_of_controllers(manifests).first().copied();
     let defaults = defaults.and_then(|map| map.node.at("data"));
     // F5's controller has the class `nginx` too, but other annotations and defaults.
     let is_of_f5 = inventory.components.iter().any(|it| is_controller(it) && it.image.contains("nginx/nginx-ingress"));
@@ -125,9 +125,14 @@ fn add_canary(entry: &mut Entry, canary: &Object, host: &str) {
     }
 }
 
-/// Whether a ConfigMap has the settings of ingress-nginx. Its program asks the API for it.
-pub(super) fn is_of_controller(map: &Object) -> bool {
-    map.name.ends_with("nginx-controller") || map.name == "nginx-configuration"
+/// The ConfigMaps with the settings of ingress-nginx: those that `--configmap` names, or else those with the usual names.
+pub(super) fn maps_of_controllers(manifests: &Manifests) -> Vec<&Object> {
+    let containers = manifests.objects.iter().filter_map(workloads::template).flat_map(pods::containers);
+    let arguments = containers.flat_map(|container| container.items_at("args")).filter_map(|argument| argument.peek());
+    let named = Vec::from_iter(arguments.filter_map(|it| it.strip_prefix("--configmap=")?.rsplit('/').next()));
+    let is_usual = |name: &str| name.ends_with("nginx-controller") || name == "nginx-configuration";
+    let is_meant = |map: &&Object| if named.is_empty() { is_usual(&map.name) } else { named.contains(&&*map.name) };
+    manifests.all("ConfigMap").filter(is_meant).collect()
 }
 
 fn is_controller(component: &Component) -> bool {

@@ -69,8 +69,9 @@ impl<'m> Maps<'m> {
         for map in manifests.all("ConfigMap").filter(|map| OF_PLATFORMS.contains(&&*map.name)) {
             map.node.ignore_at("data", "these defaults of the cluster are not read, so the product's own apply");
         }
-        let objects =
-            manifests.all("ConfigMap").filter(|map| !ingress::is_of_controller(map)).chain(manifests.all("Secret"));
+        let of_controllers = ingress::maps_of_controllers(manifests);
+        let maps = manifests.all("ConfigMap").filter(|map| of_controllers.iter().all(|it| !std::ptr::eq(*it, *map)));
+        let objects = maps.chain(manifests.all("Secret"));
         Self(objects.map(|it| ([&*it.kind, &it.namespace, &it.name], Map::of(it))).collect())
     }
 

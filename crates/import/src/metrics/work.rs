@@ -15,14 +15,15 @@ const RARE: f64 = 0.005;
 /// Few requests make more calls of one service than these.
 pub(super) const MANY_CALLS: u64 = 20;
 
+/// More calls of one service are made at once, since each in a row takes a line of the scenario.
+const MOST_IN_A_ROW: u64 = 200;
+
 /// What a service does by itself, from all of its requests and the calls that they make.
 pub(super) fn work(requests: &Edge, made: &[(usize, &Edge)], is_gateway: bool) -> Work {
     let mut calls = Vec::new();
     let mut queued = Vec::new();
-    // How likely all needed calls succeed, and what each call adds to the median and to the tail.
+    // How likely all needed calls succeed.
     let mut good = 1.0;
-    let mut medians = Vec::new();
-    let mut tails = 0.0;
     for (to, edge) in made {
         let call = Call::counted(Target::service(*to), whole(edge.calls), whole(requests.calls));
         if edge.is_queued {
@@ -35,16 +36,24 @@ pub(super) fn work(requests: &Edge, made: &[(usize, &Edge)], is_gateway: bool) -
         if !optional {
             good *= 1.0 - share * (1.0 - libm::pow(1.0 - edge.failing(), call.times as f64));
         }
-        let (median, tail) = waiting_for(edge, requests);
-        medians.push(median);
-        tails += tail * tail;
         calls.push(Call { optional, ..call });
     }
     let whole_time = requests.quantile(0.5).zip(requests.quantile(0.99));
-    let in_a_row: f64 = medians.iter().sum();
-    // Calls that would take longer in a row than their request does are made at once.
-    let at_once = calls.len() > 1 && whole_time.is_some_and(|(median, _)| in_a_row > median);
-    let waiting = if at_once { medians.iter().copied().fold(0.0, f64::max) } else { in_a_row };
+    // Calls that would take longer in a row than their request does are made at once: first the repeated ones, and then all.
+    let waits = |in_a_row| {
+        let awaited = made.iter().filter(|(_, edge)| !edge.is_queued);
+        Vec::from_iter(awaited.map(|(_, edge)| waiting_for(edge, requests, in_a_row)))
+    };
+    let fit = |waits: &[(f64, f64)]| {
+        whole_time.is_none_or(|(median, _)| waits.iter().map(|(median, _)| median).sum::<f64>() <= median)
+    };
+    let repeats_in_a_row = whole_time.is_some() && fit(&waits(true));
+    let waits = waits(repeats_in_a_row);
+    let at_once = calls.len() > 1 && !fit(&waits);
+    let medians = waits.iter().map(|(median, _)| *median);
+    let waiting = if at_once { medians.fold(0.0, f64::max) } else { medians.sum() };
+    let tails: f64 = waits.iter().map(|(_, tail)| tail * tail).sum();
+    calls.iter_mut().for_each(|call| call.in_a_row = repeats_in_a_row && call.times <= MOST_IN_A_ROW);
     let time = whole_time.map(|(median, p99)| {
         let own = (median - waiting).max(median / 20.0);
         // Not all parts are slow at once, so their squares add up.
@@ -60,9 +69,14 @@ pub(super) fn work(requests: &Edge, made: &[(usize, &Edge)], is_gateway: bool) -
 }
 
 /// What the calls of one service add to the median of the requests that make them, and to the distance from there to the p99.
-fn waiting_for(calls: &Edge, requests: &Edge) -> (f64, f64) {
+fn waiting_for(calls: &Edge, requests: &Edge, in_a_row: bool) -> (f64, f64) {
     let each = calls.calls / requests.calls;
     let quantile = |part| calls.quantile(part).unwrap_or(0.0);
+    if each > MOST_IN_A_ROW as f64 || each >= 1.0 && !in_a_row {
+        // A request waits for the slowest of the calls that it makes at once.
+        let slowest = |part| quantile(libm::pow(part, 1.0 / each));
+        return (slowest(0.5), slowest(0.99) - slowest(0.5));
+    }
     if each >= 1.0 {
         return (each * quantile(0.5), libm::sqrt(each) * (quantile(0.99) - quantile(0.5)));
     }
@@ -130,7 +144,9 @@ fn spread_evenly(call: &Call) -> Vec<Call> {
     let mean = call.share.saturating_mul(call.times).saturating_add(ALWAYS / 200);
     let always = Call { share: ALWAYS, times: mean / ALWAYS, ..*call };
     let rest = Call { share: (mean % ALWAYS).saturating_sub(ALWAYS / 200), times: 1, ..*call };
-    [always, rest].into_iter().filter(|call| call.times > 0 && call.share > ALWAYS / 200).collect()
+    let (always, count) = if call.in_a_row { (Call { times: 1, ..always }, always.times) } else { (always, 1) };
+    let calls = std::iter::repeat_n(always, count as usize).chain([rest]);
+    calls.filter(|call| call.times > 0 && call.share > ALWAYS / 200).collect()
 }
 
 /// In a run, a request that fails by itself makes no call, so the others must make more. Returns a note if they cannot make them all.

@@ -5,6 +5,8 @@ mod haproxy;
 mod nginx;
 mod upstream;
 
+pub(crate) use upstream::container_at;
+
 use super::{File, Source};
 use crate::declared::{Backend, Component};
 use crate::document::{Ledger, Node};

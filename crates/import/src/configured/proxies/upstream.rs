@@ -79,11 +79,11 @@ impl Upstream {
             let weight = if index < active { server.weight.min(u32::MAX.into()) } else { 0 };
             *hosts.entry(container_at(server.address).unwrap_or_else(|| name.to_owned())).or_default() += weight;
         }
-        let mut ports = servers.iter().map(|server| Address::of(server.address).port);
-        let port = ports.next().flatten().filter(|first| ports.all(|port| port == Some(*first)));
         let with_port =
             |server: &Server| [Some(server.address), server.port].into_iter().flatten().collect::<Vec<_>>().join(":");
-        let addresses = servers.iter().map(with_port).collect();
+        let addresses: Rc<[String]> = servers.iter().map(with_port).collect();
+        let mut ports = addresses.iter().map(|address| Address::of(address).port);
+        let port = ports.next().flatten().filter(|first| ports.all(|port| port == Some(*first)));
         let instances = (servers.len() - repetitions(&servers)) as u64;
         let servers = servers.len() as u64;
         Self { name: name.to_owned(), hosts, port, servers, instances, addresses, operation, policy, ..Self::default() }
@@ -214,7 +214,7 @@ pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u64> {
 }
 
 /// The name or the alias that a container at an address would have.
-fn container_at(address: &str) -> Option<String> {
+pub(crate) fn container_at(address: &str) -> Option<String> {
     let number = || Address::of(address).host.parse::<Ipv4Addr>().ok().filter(Ipv4Addr::is_private);
     host(address).map(str::to_owned).or_else(|| alias_on_machine(address)).or_else(|| Some(number()?.to_string()))
 }

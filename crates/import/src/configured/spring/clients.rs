@@ -79,20 +79,22 @@ fn stem(name: &str) -> String {
     suffixes.fold(&*name, |name, suffix| name.strip_suffix(suffix).unwrap_or(name)).to_owned()
 }
 
+/// The name of a service, with the addresses and the port that tell namesakes apart.
+type Server = (String, Rc<[String]>, Option<u16>);
+
 /// The calls of an application, and which names stand for each.
 struct Calls<'c> {
     caller: &'c mut Component,
     peers: &'c Peers,
     by_stem: OrderedMap<String, usize>,
-    /// With the addresses that tell namesakes apart.
-    by_name: OrderedMap<(String, Rc<[String]>), usize>,
+    by_server: OrderedMap<Server, usize>,
 }
 
 /// Adds the calls of other services to an application that has its stores.
 pub(super) fn add(caller: &mut Component, root: &Setting, peers: &Peers) {
     let stores = caller.backends.len();
     let by_stem = caller.backends.iter().enumerate().map(|(index, store)| (stem(&store.name), index)).collect();
-    let mut calls = Calls { caller, peers, by_stem, by_name: OrderedMap::new() };
+    let mut calls = Calls { caller, peers, by_stem, by_server: OrderedMap::new() };
     let sections = root.children().into_iter().filter(|section| !SKIPPED.split(' ').any(|name| name == section.name()));
     sections.chain([root.at("spring.http")]).for_each(|section| calls.find_addresses(&section));
 
@@ -160,10 +162,15 @@ impl Calls<'_> {
 
     /// Returns the index of the call, which may be known already.
     fn add(&mut self, url: &str, name: &str) -> Option<usize> {
-        let backend =
+        let mut backend =
             self.peers.backend(url, name, &self.caller.name).filter(|backend| backend.name != self.caller.name)?;
-        let key = (backend.name.clone(), Rc::clone(&backend.servers));
-        let index = *self.by_name.entry(key).or_insert(self.caller.backends.len());
+        // A host that is no known service may have another one at each port.
+        let is_machine = Address::of(url).is_named() && self.peers.only(&relaxed(&backend.name)).is_none();
+        if is_machine && url.starts_with("http") {
+            backend.port = backend.port.or(Some(if url.starts_with("https") { 443 } else { 80 }));
+        }
+        let key = (backend.name.clone(), Rc::clone(&backend.servers), backend.port.filter(|_| is_machine));
+        let index = *self.by_server.entry(key).or_insert(self.caller.backends.len());
         self.by_stem.insert(stem(name), index);
         self.by_stem.insert(stem(backend.name.split('.').next().unwrap_or_default()), index);
         if index == self.caller.backends.len() {

@@ -19,6 +19,8 @@ const LIMITS: &str = "timeout max threads resilience4j";
 #[derive(Default)]
 pub(super) struct Environment {
     values: OrderedMap<String, String>,
+    /// The variables without a value. The container may have them empty, or not at all.
+    empty: OrderedSet<String>,
     /// The settings whose values here are not followed. They have no line that could be reported.
     pub(super) ignored: RefCell<OrderedSet<String>>,
     /// The limits that nothing has read so far, with their names as they are written.
@@ -57,6 +59,7 @@ impl Environment {
         // Compose leaves out a variable that it should pass on and does not have.
         if value.is_empty() {
             self.values.remove(&key);
+            self.empty.insert(key);
         } else if !key.is_empty() {
             self.values.insert(key, value.to_owned());
         }
@@ -211,6 +214,10 @@ impl<'s> Setting<'s> {
         *placeholders += 1;
         let (name, default) = inner.split_once(':').unwrap_or((inner, "$"));
         let value = Self::root(self.root, self.environment).at(name).value(is_read, placeholders);
+        if is_read && value.is_none() && !matches!(default, "" | "$") && self.environment.empty.contains(&relaxed(name))
+        {
+            self.ignore("its default applies here, but Spring takes none if the variable is set and empty");
+        }
         let value = value.unwrap_or_else(|| self.filled(default, is_read, placeholders));
         format!("{before}{value}{}", self.filled(after, is_read, placeholders))
     }

@@ -19,7 +19,8 @@ const ONWARD: &str = "try_files";
 
 #[derive(Default)]
 struct Reader<'n> {
-    upstreams: OrderedMap<&'n str, Upstream>,
+    /// By their names in lower case, since nginx ignores the case.
+    upstreams: OrderedMap<String, Upstream>,
     /// The directives of the blocks around the present place, the outermost first.
     scopes: Vec<OrderedMap<&'n str, Vec<&'n Node>>>,
     /// Directives with their last argument, which may be a location, as in `error_page 502 @sorry`.
@@ -36,7 +37,8 @@ pub(super) fn proxy(http: &Node, stream: Option<&Node>, addresses: Replicas) -> 
     let mut reader = Reader::default();
     for context in [http].into_iter().chain(stream) {
         let named = all(context, "upstream").filter_map(|block| Some((block.text_at("args")?, block)));
-        reader.upstreams = named.map(|(name, block)| (name, upstreams::read(name, block, addresses))).collect();
+        reader.upstreams =
+            named.map(|(name, block)| (name.to_lowercase(), upstreams::read(name, block, addresses))).collect();
         reader.is_answered = false;
         reader.find_targets(context);
         reader.visit(context, addresses);
@@ -161,7 +163,7 @@ impl<'n> Reader<'n> {
         if host.is_empty() || host.contains('$') && host.contains(char::is_lowercase) {
             return pass.ignore("a variable chooses its server: add that call");
         }
-        let mut upstream = self.upstreams.get(address).cloned().unwrap_or_else(|| {
+        let mut upstream = self.upstreams.get(&address.to_lowercase()).cloned().unwrap_or_else(|| {
             let mut variables = pass.peek().unwrap_or_default().split('$').skip(1);
             let is_resolved_anew = variables.any(|it| !it.trim_start_matches('{').starts_with(char::is_uppercase));
             upstreams::of_address(pass, address, addresses, is_resolved_anew)

@@ -53,8 +53,9 @@ pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas, is_r
         Some(host) => host.trim_matches(['$', '{', '}']).to_lowercase(),
         None => format!("backend-{}", address.rsplit('/').next().unwrap_or_default()),
     };
-    let servers: Vec<Server> =
-        resolved(Server { source, address, port: None, weight: 1, priority: 0 }, addresses).collect();
+    let has_tls = source.peek().is_some_and(|target| target.starts_with("https:") || target.starts_with("grpcs:"));
+    let port = (!address.contains([':', '$'])).then_some(if has_tls { "443" } else { "80" });
+    let servers: Vec<Server> = resolved(Server { source, address, port, weight: 1, priority: 0 }, addresses).collect();
     let eject = (servers.len() > 1 && !is_resolved_anew).then(|| ejection(&servers)).flatten();
     Upstream::new(&name, servers, Policy { eject, ..Policy::default() }, None)
 }
