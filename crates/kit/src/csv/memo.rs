@@ -1,4 +1,4 @@
-//! What was made of the last files. A scenario is read again for each of its variants, and a long table takes a second.
+//! What was made of the last files. A table is needed several times for each variant of a scenario, and a long one takes a second.
 
 use faultlab_core::engine::digest::Digest;
 use std::any::Any;
@@ -6,8 +6,8 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::hash::Hash;
 
-/// Variants may have a file each.
-const CAPACITY: usize = 16;
+/// Variants may have a file each, such as one for each day of a week. A result takes up to 70 MB.
+const CAPACITY: usize = 8;
 
 thread_local! {
     static RESULTS: RefCell<VecDeque<(u128, Box<dyn Any>)>> = RefCell::default();

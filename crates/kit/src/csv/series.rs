@@ -276,6 +276,12 @@ impl Csv<'_> {
             let cause = "can be before the rows above, or after a clock has begun anew";
             return Err(self.error(row, column, cause, "count on, as in 13:00 or 25, or sort the rows"));
         }
+        if let Some(row) = times::leap_of_a_year(&times)
+            && self.has_timestamps(column)
+            && !times::has_century(self.rows[row].cell(column))
+        {
+            return Err(self.error(row, column, "can begin or end with its year", "write years with four digits"));
+        }
         // A spreadsheet saves a date without a format as the days since 1900. These are the years 2009 to 2036.
         let serial_dates = Span::from_secs(40_000)..Span::from_secs(50_000);
         let has_no_unit = units::length_in_name(self.header.cell(column)).is_none() && self.has_numbers(column);
@@ -324,6 +330,19 @@ impl Csv<'_> {
         if units::is_name_of_counts(name) && self.has_numbers(column) {
             let cause = format!("{} can count each second or a longer time", self.describe(column));
             return Err(CsvError::new(self.header.line, cause, "name it as in `requests per minute`"));
+        }
+        let bucket = units::period(self.header.cell(time)).filter(|bucket| *bucket != SECOND);
+        if bucket.is_some_and(|bucket| bucket != self.period(column, time))
+            && units::period(name).is_none()
+            && self.has_numbers(column)
+        {
+            let cause =
+                format!("{} can count each second, or the time in {}", self.describe(column), self.describe(time));
+            return Err(CsvError::new(
+                self.header.line,
+                cause,
+                "name it as in `requests per second` or `requests per 30 minutes`",
+            ));
         }
         if units::has_unknown_scale(name) && self.has_numbers(column) {
             let cause = format!("{} can count single requests or multiples", self.describe(column));

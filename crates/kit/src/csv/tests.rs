@@ -109,6 +109,8 @@ fn rates_over_time_are_not_guessed() {
         ("0,1\n30,1\n100,1\n130,1\n200,1\n230,1\n300,1", 3, "or a time of day"),
         ("93000,1\n94500,1\n100000,1\n101500,1", 3, "or a time of day"),
         (",time,rps\n0,Mon 06:00,5\n1,Mon 07:00,6", 2, "is not a time"),
+        ("26/03/30 23:00,1\n26/03/31 00:00,2", 2, "can begin or end with its year"),
+        ("@timestamp per 30 minutes,Hits\n10:00:00,1\n10:30:00,2", 1, "can count each second, or the time in"),
         ("46082.5,1\n46082.75,2", 1, "seconds or a spreadsheet's date"),
         ("10:00 CST,1\n11:00 UTC,2", 1, "no known time zone"),
         ("2025-02-29,1\n2025-03-01,2", 1, "is not a time"),

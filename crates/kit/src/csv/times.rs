@@ -80,9 +80,7 @@ impl Csv<'_> {
         };
         // POSIX lets two digits stand for 1969 to 2068, which tears dates of birth apart.
         let is_torn = |((row, _), instant): &(&(usize, Timestamp), &i128)| {
-            let has_century = units::tokens(self.rows[*row].cell(column))
-                .any(|token| token.len() >= 4 && token.starts_with(char::is_numeric));
-            **instant > YEAR_2040 && *instant - earliest > YEAR_2040 / 2 && !has_century
+            **instant > YEAR_2040 && *instant - earliest > YEAR_2040 / 2 && !has_century(self.rows[*row].cell(column))
         };
         if let Some(((row, _), _)) = stamps.iter().zip(&instants).find(is_torn) {
             return Err(self.error(
@@ -172,6 +170,16 @@ pub(super) fn jump_of_clock<'c>(cells: impl ExactSizeIterator<Item = &'c str>) -
     let step = |pair: &[i32]| elapsed(pair[1]) - elapsed(pair[0]);
     let is_even = numbers.len() > 3 && numbers.windows(2).all(|pair| step(pair) == step(&numbers));
     numbers.windows(2).position(|pair| is_even && pair[1] - pair[0] != numbers[1] - numbers[0]).map(|row| row + 1)
+}
+
+pub(super) fn has_century(date: &str) -> bool {
+    units::tokens(date).any(|token| token.len() >= 4 && token.starts_with(char::is_numeric))
+}
+
+/// The first row that is about a year after the one above, as `26/03/31` is after `26/03/30` if the year comes last.
+pub(super) fn leap_of_a_year(times: &[Span]) -> Option<usize> {
+    let days = |row: usize| i128::from(times[row].as_nanos().abs_diff(times[row - 1].as_nanos())) / DAY;
+    (1..times.len()).find(|row| (364..=366).contains(&days(*row)))
 }
 
 /// The rows that are earlier than the one above.

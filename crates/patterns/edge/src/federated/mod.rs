@@ -23,7 +23,6 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_kit::Fixed;
-use faultlab_kit::csv;
 use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
@@ -134,12 +133,11 @@ fn count_clients(config: &Config, load: &Load) -> Result<u32, SettingProblem> {
         let help = "save the table as CSV, under a name that ends in .csv";
         return Err(SettingProblem::workload("data", "`data` is not the name of a CSV file", help));
     }
-    let key = (text, &load.label, &load.client, &load.ignore, load.test_every);
-    let sizes = csv::remembered(&key, || Data::of(load).map(|data| (data.clients(), data.weights())));
-    let (clients, weights) = sizes.map_err(|error| {
+    let data = Data::of(load).map_err(|error| {
         SettingProblem::workload("data", format!("line {} of the CSV: {}", error.line, error.cause), error.cure)
     })?;
-    let clients = clients.unwrap_or(config.clients as usize);
+    let clients = data.clients().unwrap_or(config.clients as usize);
+    let weights = data.weights();
     if clients * weights > MAX_WEIGHTS_OF_ALL {
         let cause = format!("{clients} clients with a model of {weights} weights each need too much memory");
         let cure = format!("have at most {} clients, or fewer columns", MAX_WEIGHTS_OF_ALL / weights);

@@ -6,9 +6,10 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::printable::printable;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_kit::Real;
-use faultlab_kit::csv::{Csv, CsvError, is_amount};
+use faultlab_kit::csv::{Csv, CsvError, is_amount, remembered};
 use faultlab_kit::real::normal;
 use faultlab_scenario::MAX_CLIENTS;
+use std::sync::Arc;
 
 /// A column with more different values than these is no category.
 const MOST_CLASSES: usize = 100;
@@ -49,11 +50,10 @@ impl Load {
 }
 
 impl Data {
-    pub(in crate::federated) fn of(load: &Load) -> Result<Self, CsvError> {
-        match &load.data {
-            Some(text) => Self::read(text, load),
-            None => Ok(Self::clusters(load)),
-        }
+    pub(in crate::federated) fn of(load: &Load) -> Result<Arc<Self>, CsvError> {
+        let Some(text) = &load.data else { return Ok(Arc::new(Self::clusters(load))) };
+        let key = (text, &load.label, &load.client, &load.ignore, load.test_every, load.scale as u8);
+        remembered(&key, || Self::read(text, load).map(Arc::new))
     }
 
     /// How many clients the file names.

@@ -2,10 +2,11 @@
 
 use super::{Data, Score, Task, split};
 use crate::federated::Load;
+use std::sync::Arc;
 
 /// A data set that is dealt to clients.
 pub(in crate::federated) struct Softmax {
-    data: Data,
+    data: Arc<Data>,
     /// The training rows of each client.
     shards: Vec<Vec<usize>>,
     test: Vec<usize>,
@@ -13,7 +14,7 @@ pub(in crate::federated) struct Softmax {
 
 impl Softmax {
     /// Deals the data to so many clients, unless it names its owners.
-    pub(in crate::federated) fn new(data: Data, clients: u32, load: &Load) -> Self {
+    pub(in crate::federated) fn new(data: Arc<Data>, clients: u32, load: &Load) -> Self {
         let (test, training): (Vec<_>, Vec<_>) = (0..data.labels.len()).partition(|row| load.is_test(*row));
         Self { shards: split::deal(&data, &training, clients as usize, load), data, test }
     }
