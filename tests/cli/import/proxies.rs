@@ -525,3 +525,26 @@ fn nginx_ignores_the_case_of_an_upstream_and_has_default_ports() {
                  server { listen 81; location / { proxy_pass http://pool:80; } } => !pool-80";
     assert_cases(&format!("{} %", site("pool")), cases);
 }
+
+#[test]
+fn a_mounted_folder_brings_what_its_files_include() {
+    let place = crate::support::Place::new();
+    place.write("compose.yml", "services: {lb: {image: nginx, volumes: ['./it:/etc/nginx/conf.d']}, api: {image: a}}");
+    place.write("it/site.conf", site("api").replace("location", "include conf.d/common/*.inc; location"));
+    place.write("it/old/site.conf", site("old"));
+    let import = || place.run(&["import", "compose.yml", "--no-check"]).out;
+    assert!(import().contains("import the files that it names"));
+    place.write("it/common/slow.inc", "proxy_read_timeout 4s;");
+    assert_at(&import().parse().unwrap(), "config.services.lb.calls", "[{ to = 'api', timeout = '4s' }]");
+}
+
+#[test]
+fn spring_looks_into_the_folders_within_config() {
+    let table = of_folder(&[
+        ("compose.yml", "services: {shop: {image: a, volumes: ['./config:/app/config']}}"),
+        ("config/application.properties", "server.tomcat.threads.max=2"),
+        ("config/web/application.properties", "server.tomcat.threads.max=3"),
+    ]);
+    assert_at(&table, "config.services.shop.workers", "3");
+    assert_at(&table, "config.services.web", "");
+}

@@ -213,3 +213,25 @@ fn the_controller_names_its_config_map() {
         workload("a", "") + &workload("lb", "args: ['--configmap=$(NS)/edge']") + &map + &ingress("x", "a", &[]);
     assert_at(&table_of(&[&files]), "workload.call.timeout", "'5s'");
 }
+
+#[test]
+fn a_pod_has_only_the_addresses_that_its_program_sees() {
+    let map = object("ConfigMap", "c", "").replace("spec: {", "data: {a.yml: 'url: http://a', b.yml: 'url: http://b'");
+    let logs = "containers: [{name: logs, image: elastic/filebeat, env: [{name: HOST, value: b}]}, ";
+    let init = |mounts| format!("initContainers: [{{volumeMounts: [{mounts}]}}], containers: [");
+    for (items, mounts, others, calls) in [
+        ("", "{name: v}", "containers: [", "['a', 'b']"),
+        ("", "{name: v, subPath: b.yml}", "containers: [", "['b']"),
+        ("{key: a.yml, path: in/it}", "{name: v, subPath: in}", logs, "['a']"),
+        ("", "{name: empty}", &init("{name: v}"), ""),
+        ("", "{name: empty}", &init("{name: v, subPath: a.yml}, {name: empty}"), "['a']"),
+    ] {
+        let volumes = format!(
+            "volumes: [{{name: empty, emptyDir: {{}}}}, {{name: v, configMap: {{name: c, items: [{items}]}}}}]"
+        );
+        let own = workload("it", &format!("volumeMounts: [{mounts}]"))
+            .replace("containers: [", &format!("{volumes}, {others}"));
+        let table = table_of(&[&(own + &workload("a", "") + &workload("b", "") + &map)]);
+        assert_at(&table, "config.services.it.calls", calls);
+    }
+}

@@ -1,9 +1,9 @@
 //! The files that a compose file refers to: those that it includes or extends, its `env_file`s, and the configuration that it mounts.
 
-use super::service::{Declared, Mount, Part, last_of_each, texts};
+use super::service::{Part, last_of_each, texts};
 use super::variables::Variables;
 use super::{HARMLESS, MAIN_FILES, Project, Scope, services_of};
-use crate::declared::{self, Mounted, SharedSettings};
+use crate::declared::{self, SharedSettings};
 use crate::document::{Ledger, Node, yaml};
 use crate::names::file_name;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -17,16 +17,6 @@ const MAX_INCLUDED: usize = 200;
 
 /// How many steps of `extends` are followed.
 const MAX_BASES: usize = 8;
-
-/// The ends of the names of mounted files that are searched for addresses.
-const CONFIGURATION: [&str; 9] =
-    ["_params", ".conf", ".cfg", ".template", "Caddyfile", ".yaml", ".yml", ".toml", ".properties"];
-
-/// The folders in which proxies look for their configuration.
-const OF_PROXIES: [&str; 6] = ["etc/nginx", "etc/envoy", "etc/haproxy", "etc/caddy", "etc/traefik", "nginx/conf"];
-
-/// Where their files usually lie within such a folder.
-const SUBFOLDERS: [&str; 4] = ["", "conf.d/", "sites-enabled/", "snippets/"];
 
 /// A path from a folder, which is empty or ends in a separator.
 pub(super) fn joined(folder: &str, path: &str) -> String {
@@ -57,7 +47,7 @@ impl Project {
     }
 
     /// The name of a file for messages.
-    fn shown(&self, path: &str) -> String {
+    pub(super) fn shown(&self, path: &str) -> String {
         direct(&joined(self.first_folder(), path))
     }
 
@@ -201,58 +191,6 @@ impl Project {
         }
         self.services = services;
         self.missing = missing;
-    }
-
-    /// The files of configuration that a service mounts, such as `nginx.conf`, with their names.
-    fn configuration(
-        &self,
-        service: &Declared,
-        text_of: &mut dyn FnMut(&str) -> Option<Rc<str>>,
-        missing: &mut OrderedSet<String>,
-    ) -> Vec<(String, Mounted)> {
-        let is_configuration = |path: &str| CONFIGURATION.iter().any(|end| path.ends_with(end));
-        let mut files = Vec::new();
-        for Mount { source, folder, target, is_config } in service.mounts() {
-            let config = self.configs.get(&source).filter(|_| is_config);
-            if let Some((file, content)) = config.and_then(|(file, part)| Some((file, part.node.at("content")?))) {
-                let text = service.variables.fill(content.text().unwrap_or_default()).into();
-                files.push((
-                    source,
-                    Mounted { file: file.clone(), lines_before: content.line.saturating_sub(1), target, text },
-                ));
-                continue;
-            }
-            // An absolute path belongs to the machine, and a bare name is a volume.
-            let path = match config {
-                Some((_, part)) => part.node.text_at("file").map(|file| service.variables.fill(file)),
-                None => Some(source).filter(|source| source.starts_with('.')),
-            };
-            let Some(path) = path.filter(|path| !path.starts_with('/')) else { continue };
-            let path = joined(config.map_or(&folder, |(_, part)| &part.folder), path.trim_end_matches('/'));
-            let is_of_proxy =
-                OF_PROXIES.iter().any(|folder| target.contains(folder)) || service.starts_with_file_in(&target);
-            let is_of_framework = matches!(file_name(target.trim_end_matches('/')), "config" | "etc");
-            let is_file = is_configuration(&path) || is_configuration(&target);
-            let mut mounted = Vec::from_iter(is_file.then(|| (path.clone(), target.clone())));
-            for inner in
-                SUBFOLDERS.into_iter().filter(|it| !is_file && (is_of_proxy || is_of_framework && it.is_empty()))
-            {
-                let folder = format!("{}/{inner}", target.trim_end_matches('/'));
-                let names = text_of(&format!("{path}/{inner}")).unwrap_or_default();
-                let names = names.lines().filter(|name| folder.contains("sites-enabled") || is_configuration(name));
-                mounted.extend(names.map(|name| (format!("{path}/{inner}{name}"), format!("{folder}{name}"))));
-            }
-            for (path, target) in mounted {
-                match text_of(&path) {
-                    Some(text) => {
-                        let file = Mounted { file: self.shown(&path), lines_before: 0, target, text };
-                        files.push((path, file));
-                    }
-                    None => missing.extend((is_of_proxy && is_file).then_some(path)),
-                }
-            }
-        }
-        files
     }
 }
 

@@ -1,6 +1,7 @@
 //! Compose files of Docker: which services there are, what starts before what, and their settings, some of them in files beside it.
 
 mod beside;
+mod mounts;
 mod service;
 mod variables;
 

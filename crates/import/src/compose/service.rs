@@ -97,18 +97,26 @@ impl Declared {
     fn settings(&self) -> Settings {
         let lines = ["command", "entrypoint"].into_iter().filter_map(|key| self.last(&[key]));
         let lines = lines.inspect(|line| {
-            texts(line).into_iter().filter(|it| it.contains("max_connections")).for_each(|it| report_tuning(it, line))
+            let words = texts(line).into_iter().flat_map(str::split_whitespace);
+            let options = words.filter(|word| word.starts_with("--") || word.starts_with("max_connections"));
+            options.for_each(|option| report_tuning(option.split('=').next().unwrap_or_default(), line));
         });
         let lines = lines.map(|line| (String::new(), self.variables.fill(&texts(line).join(" "))));
         self.pairs("environment").into_iter().chain(lines).collect()
     }
 
+    pub(super) fn command(&self) -> String {
+        self.last(&["command"]).map_or(String::new(), |command| texts(command).join(" "))
+    }
+
     /// Whether its command has a file in this folder behind `-c` or `-f`, as those of proxies do.
     pub(super) fn starts_with_file_in(&self, folder: &str) -> bool {
-        let line = self.last(&["command"]).map_or(String::new(), |command| texts(command).join(" "));
-        ["-c", "-f", "--config-path"]
-            .iter()
-            .any(|option| line.contains(&format!("{option} {}/", folder.trim_end_matches('/'))))
+        let line = self.command();
+        let is_there = |option: &&str| {
+            let start = format!("{option} {}", folder.trim_end_matches('/'));
+            line.contains(&format!("{start}/")) || line.ends_with(&start)
+        };
+        ["-c", "-f", "--config-path"].iter().any(is_there)
     }
 
     /// Whether its labels make Traefik send requests to it.

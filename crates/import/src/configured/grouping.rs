@@ -39,7 +39,10 @@ pub(super) fn by_proxy<'f>(files: &'f [File], inventory: &Inventory) -> OrderedM
         anchors.extend(is_anchor.then(|| Anchor { folder: folder(file), builder, home }));
         homes.push((file, home, file.kind == Kind::Nginx && !is_anchor));
     }
-    let included: OrderedSet<&str> = files.iter().filter(|file| file.kind == Kind::Nginx).flat_map(includes).collect();
+    let patterns = files.iter().filter(|file| file.kind == Kind::Nginx).flat_map(|file| includes(&file.text));
+    // The name of a file, or for a wildcard that of its folder.
+    let included: OrderedSet<&str> =
+        patterns.filter_map(|it| it.rsplit('/').find(|step| !step.contains('*'))).collect();
     let mut groups: OrderedMap<Home, Vec<&File>> = OrderedMap::new();
     for (file, home, is_loose) in homes {
         let names = [file_name(&file.name), file_name(folder(file).trim_end_matches(['/', '\\']))];
@@ -63,8 +66,9 @@ fn folder(file: &File) -> &str {
     &path[..path.len() - file_name(path).len()]
 }
 
-/// The name of the file in each `include`, or for a wildcard that of its folder.
-fn includes(file: &File) -> impl Iterator<Item = &str> {
-    let patterns = file.text.split("include ").skip(1).filter_map(|rest| rest.split(';').next());
-    patterns.filter_map(|pattern| pattern.rsplit('/').find(|part| !part.contains('*')))
+/// The paths in the `include`s of a file of nginx.
+pub(crate) fn includes(text: &str) -> impl Iterator<Item = &str> {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+    let rests = lines.flat_map(|line| line.split("include").skip(1)).filter(|rest| rest.starts_with([' ', '\t']));
+    rests.filter_map(|rest| Some(rest.split_once(';')?.0.trim()))
 }

@@ -10,6 +10,7 @@ mod proxies;
 mod spring;
 
 pub(super) use address::{Address, port_alias};
+pub(super) use grouping::includes;
 pub(super) use proxies::container_at;
 
 use crate::declared::{Component, Inventory};

@@ -302,5 +302,9 @@ pub(crate) fn is_gateway(name: &str) -> bool {
 
 /// Whether an image is that of a store, a tool or a server of flags, and so not the project's own program.
 pub(crate) fn is_product(image: &str) -> bool {
-    role("", image).is_store() || tool("", image, false) == Some(Tool::Certainly) || serves_flags(image)
+    role("", image).is_store() || is_tool_image(image) || serves_flags(image)
+}
+
+pub(crate) fn is_tool_image(image: &str) -> bool {
+    tool("", image, false) == Some(Tool::Certainly)
 }

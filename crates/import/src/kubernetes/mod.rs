@@ -3,7 +3,7 @@
 //! | module | what it reads |
 //! |---|---|
 //! | `workloads`, `services` | Deployments and their like, and the Services that select them |
-//! | `pods`, `settings`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
+//! | `pods`, `settings`, `volumes`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
 //! | `ingress`, `gateway_api`, `istio`, `linkerd` | how it is reached; `matching` has what their routes share |
 //!
 //! `harmless.txt` lists the fields that cannot affect calls.
@@ -19,6 +19,7 @@ mod matching;
 mod pods;
 mod services;
 mod settings;
+mod volumes;
 mod workloads;
 
 use super::declared::Inventory;

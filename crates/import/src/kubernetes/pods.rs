@@ -2,6 +2,7 @@
 
 use super::injection;
 use crate::document::Node;
+use crate::names::file_name;
 use crate::operation::{Operation, Probe, Shutdown};
 use crate::words::has;
 use faultlab_core::engine::Span;
@@ -10,8 +11,9 @@ use std::rc::Rc;
 /// How long the pattern lets an instance start.
 const DEFAULT_STARTUP: Span = Span::from_secs(10);
 
-/// Words in the names of containers that only help another.
-const HELPERS: &str = "exporter metrics proxy sidecar agent fluent fluentd fluentbit reload reloader sync gitsync";
+/// Words in the names of containers that ship logs, report metrics or fetch files for another.
+const BACKGROUND: &str = "exporter metrics fluent fluentd fluentbit filebeat promtail shipper log logs logging reload reloader \
+    sync gitsync";
 
 /// The containers that no mesh has added.
 pub(super) fn containers(pod: &Node) -> impl Iterator<Item = &Node> {
@@ -28,7 +30,7 @@ pub(super) fn main_container<'p>(pod: &'p Node, workload: &str, ports: &[&str]) 
     let is_helper = |container: &Node| {
         let name = container.text_at("name").unwrap_or_default();
         let only_reports = matches!(container.items_at("ports"), [port] if port.text_at("name") == Some("metrics"));
-        only_reports || has(name, HELPERS)
+        only_reports || has(name, BACKGROUND) || has(name, "proxy sidecar agent")
     };
     let has_program = containers(pod).any(|container| !is_proxy(container) && !is_helper(container));
     let lacks = |container: &&Node| {
@@ -44,6 +46,13 @@ pub(super) fn main_container<'p>(pod: &'p Node, workload: &str, ports: &[&str]) 
         )
     };
     containers(pod).min_by_key(lacks).unwrap_or(pod)
+}
+
+/// Whether no request waits for a container beside the main one.
+pub(super) fn works_in_background(container: &Node) -> bool {
+    let image = container.text_at("image").unwrap_or_default();
+    let names = [container.text_at("name").unwrap_or_default(), file_name(image).split(':').next().unwrap_or_default()];
+    crate::declared::is_tool_image(image) || names.iter().any(|name| has(name, BACKGROUND))
 }
 
 pub(super) fn is_proxy(container: &Node) -> bool {

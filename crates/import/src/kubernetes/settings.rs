@@ -1,9 +1,10 @@
 //! The settings of a pod: its variables, its command line, and the ConfigMaps and Secrets that it reads. They are only searched for addresses.
 
-use super::{Manifests, Object, ingress, pods};
+use super::{Manifests, Object, ingress, pods, volumes};
 use crate::configured::report_tuning;
 use crate::declared::{Component, Mounted, SharedSettings};
 use crate::document::Node;
+use crate::names::file_name;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -19,6 +20,8 @@ struct Map {
     shared: Rc<SharedSettings>,
     /// The values that are files.
     files: Vec<Mounted>,
+    /// The settings of each key, for pods that mount only some.
+    keys: Vec<(String, Rc<SharedSettings>)>,
 }
 
 impl Map {
@@ -26,6 +29,7 @@ impl Map {
         let mut shared =
             SharedSettings { name: format!("{} {}", object.kind, object.name), ..SharedSettings::default() };
         let mut files = Vec::new();
+        let mut keys = Vec::new();
         for section in ["data", "stringData"] {
             let decoded = |text: &str| match (&*object.kind, section) {
                 ("Secret", "data") => {
@@ -36,6 +40,7 @@ impl Map {
             };
             for (key, node) in object.node.at(section).map_or(&[][..], Node::entries) {
                 let Some(value) = node.parsed(decoded) else { continue };
+                let first = shared.settings.len();
                 if value.trim().contains('\n')
                     || [".conf", ".properties", ".yml", ".yaml"].iter().any(|end| key.ends_with(end))
                 {
@@ -51,9 +56,25 @@ impl Map {
                     report_tuning(key, node);
                     shared.settings.push((key.to_string(), value));
                 }
+                let name = format!("{key} of {}", shared.name);
+                keys.push((
+                    key.to_string(),
+                    Rc::new(SharedSettings { name, settings: shared.settings[first..].to_vec() }),
+                ));
             }
         }
-        Self { shared: Rc::new(shared), files }
+        Self { shared: Rc::new(shared), files, keys }
+    }
+
+    fn mount(&self, mount: &volumes::Mount, component: &mut Component) {
+        let file = |file: &Mounted| Some(Mounted { target: mount.path_of(&file.target)?, ..file.clone() });
+        component.mounted.extend(self.files.iter().filter_map(file));
+        let seen = Vec::from_iter(self.keys.iter().filter(|(key, _)| mount.path_of(key).is_some()).map(|(_, own)| own));
+        for settings in if seen.len() == self.keys.len() { vec![&self.shared] } else { seen } {
+            if component.shared.iter().all(|known| !Rc::ptr_eq(known, settings)) {
+                component.shared.push(Rc::clone(settings));
+            }
+        }
     }
 
     fn value(&self, key: &str) -> Option<&str> {
@@ -79,6 +100,7 @@ impl<'m> Maps<'m> {
     pub(super) fn read(
         &self,
         pod: &'m Node,
+        main: &Node,
         Object { namespace, name, .. }: &'m Object,
         component: &mut Component,
         missing: &mut OrderedSet<String>,
@@ -92,7 +114,11 @@ impl<'m> Maps<'m> {
             }
             found
         };
-        for container in pods::containers(pod) {
+        let mut containers = Vec::from_iter(pods::containers(pod));
+        for helper in containers.extract_if(.., |it| !std::ptr::eq(*it, main) && pods::works_in_background(it)) {
+            helper.ignore_at("image", "this container seems to work in the background, so its addresses are no calls");
+        }
+        for container in &containers {
             let mut loaded = Vec::new();
             for source in container.items_at("envFrom") {
                 loaded.extend(find("ConfigMap", source.at("configMapRef"), true));
@@ -127,25 +153,17 @@ impl<'m> Maps<'m> {
             component.shared.extend(loaded.iter().map(|map| Rc::clone(&map.shared)));
         }
         let is_program = !crate::declared::is_proxy_image(&component.image);
-        let sidecars = pods::containers(pod).filter(|container| is_program && pods::is_proxy(container));
-        let sidecars = sidecars
-            .inspect(|it| it.ignore("a proxy in the pod of a program is not simulated, nor is its configuration"));
-        let of_sidecars: Vec<_> =
-            sidecars.flat_map(|it| it.items_at("volumeMounts")).map(|it| it.text_at("name")).collect();
-        let volumes = pod.items_at("spec.volumes");
-        for volume in volumes.iter().chain(volumes.iter().flat_map(|volume| volume.items_at("projected.sources"))) {
-            for (kind, reference) in [("ConfigMap", volume.at("configMap")), ("Secret", volume.at("secret"))] {
-                let is_needed = kind == "ConfigMap" && volume.get("name").is_some();
-                let Some((map, reference)) = find(kind, reference, is_needed).zip(reference) else { continue };
-                let keys: Vec<&str> =
-                    reference.items_at("items").iter().filter_map(|item| item.text_at("key")).collect();
-                let files = map.files.iter().filter(|file| keys.is_empty() || keys.contains(&&*file.target));
-                if !of_sidecars.contains(&volume.text_at("name")) {
-                    component.mounted.extend(files.cloned());
-                }
-                component.shared.push(Rc::clone(&map.shared));
-            }
+        for proxy in containers.extract_if(.., |container| is_program && pods::is_proxy(container)) {
+            proxy.ignore("a proxy in the pod of a program is not simulated, nor is its configuration");
         }
+        for mount in volumes::mounts(pod, &containers) {
+            find(mount.kind, Some(mount.reference), mount.is_needed).inspect(|map| map.mount(&mount, component));
+        }
+        // Two containers may mount one file.
+        let mut files = OrderedSet::new();
+        component
+            .mounted
+            .retain(|it| files.insert((it.file.clone(), it.lines_before, file_name(&it.target).to_owned())));
         // Spring Cloud Kubernetes asks the API for the ConfigMap with the name of the application.
         let own = self.0.get(&["ConfigMap", namespace, name]).filter(|_| component.mounted.is_empty());
         let of_spring =

@@ -57,7 +57,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         let targets = ports.clone().flatten().filter_map(|port| port.text_at("targetPort").or(port.text_at("port")));
         let main = pods::main_container(pod, &owner.name, &Vec::from_iter(targets));
         let mut component = component(owner, pod, main, autoscaler.copied());
-        maps.read(pod, object, &mut component, &mut missing);
+        maps.read(pod, main, object, &mut component, &mut missing);
         dapr::add_stores(manifests, pod, &mut component);
         let assumed = || meshes.assumed(pod, &object.namespace).inspect(|mesh| assumed_mesh = Some(*mesh));
         component.mesh = meshes.stated(pod, &object.namespace).or_else(assumed);

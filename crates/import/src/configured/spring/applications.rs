@@ -22,6 +22,8 @@ pub(super) struct Parsed<'f> {
     name: Option<String>,
     /// The names under which it asks a config server, if they are not its own.
     asks_for: Vec<String>,
+    /// The names of the files in its `spring.config.import`.
+    imports: Vec<String>,
 }
 
 /// Where a file comes from. A later place counts more.
@@ -64,7 +66,10 @@ impl<'f> Parsed<'f> {
         let name = documents.iter().find_map(name).filter(|name| !name.is_empty() && !name.contains(['$', '@']));
         let asked = |tree| Setting::root(tree, &Environment::default()).at("spring.cloud.config.name").words();
         let asks_for = documents.iter().flat_map(asked).filter(|name| !name.contains('$')).collect();
-        Ok(Self { file, documents, folder, stem, name, asks_for })
+        let imports = |tree| Setting::root(tree, &Environment::default()).at("spring.config.import").words();
+        let last_part = |url: String| url.rsplit([':', '/']).next().unwrap_or_default().to_owned();
+        let imports = documents.iter().flat_map(imports).map(last_part).collect();
+        Ok(Self { file, documents, folder, stem, name, asks_for, imports })
     }
 
     /// Whether it is for tests, or a copy that a build has made.
@@ -134,7 +139,10 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     let (shared, packaged): (Vec<_>, Vec<_>) = standard.iter().copied().partition(is_shared);
     let mut all = Vec::new();
     packaged.into_iter().for_each(|file| add_packaged(&mut all, file));
-    served.into_iter().for_each(|file| add_served(&mut all, file));
+    // A file that another imports is no application.
+    let imported: Vec<&String> = standard.iter().chain(&mounted).flat_map(|file| &file.imports).collect();
+    let is_imported = |file: &Parsed| imported.iter().any(|name| *name == file_name(&file.file.name));
+    served.into_iter().filter(|file| !is_imported(file)).for_each(|file| add_served(&mut all, file));
     for index in 0..all.len() {
         let first = all[index].layers[0].parsed;
         let module = first.module().last().filter(|_| first.is_standard()).unwrap_or(&first.stem);

@@ -165,7 +165,7 @@ fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
     }
 }
 
-/// Reports what chooses instances or settings, in sections that are otherwise harmless.
+/// Reports what chooses instances, settings or timeouts, in sections that are otherwise harmless.
 fn report_choices(root: &Setting) {
     let of_registry = [
         "eureka.instance.lease-expiration-duration-in-seconds",
@@ -191,6 +191,11 @@ fn report_choices(root: &Setting) {
     ];
     for path in of_settings {
         root.at("spring.cloud").at(path).ignore("only files with the name of the application count here");
+    }
+    for mapper in ["mybatis", "mybatis-plus"] {
+        root.at(mapper)
+            .at("configuration.default-statement-timeout")
+            .ignore("only the timeout in the URL is simulated");
     }
     for group in ["readiness", "liveness"] {
         let checks = root.at(&format!("management.endpoint.health.group.{group}.include"));

@@ -18,6 +18,9 @@ const BLOCKS: [&str; 8] = ["events", "http", "stream", "upstream", "server", "lo
 /// Parts of the names of files that come with nginx or Certbot, and say nothing about calls.
 const STOCK: [&str; 6] = ["mime.types", "_params", "fastcgi.conf", "fastcgi-php.conf", "/modules", "options-ssl"];
 
+/// The folders for which the sites stand that no `include` names.
+const OF_SITES: [&str; 4] = ["conf.d", "http.d", "sites-enabled", "servers"];
+
 const MAX_DIRECTIVES: usize = 1_000_000;
 
 #[derive(Debug, Default)]
@@ -78,9 +81,10 @@ impl Files {
             false
         });
         let mut loose: Vec<Field> = loose.flat_map(|(_, fields)| fields).collect();
+        let has_sites = loose.iter().any(|(key, _)| &**key == "server");
         for include in &includes.unmatched {
-            if loose.iter().all(|(key, _)| &**key != "server") || include.peek().is_some_and(|path| !path.contains('*'))
-            {
+            let (folder, name) = last_parts(include.peek().unwrap_or_default());
+            if !(has_sites && name.contains('*') && OF_SITES.contains(&folder)) {
                 include.ignore("import the files that it names as well");
             }
         }

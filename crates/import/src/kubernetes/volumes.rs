@@ -1,0 +1,62 @@
+//! Which keys of a ConfigMap or a Secret the containers of a pod see, and under which paths.
+
+use crate::document::Node;
+
+/// A ConfigMap or a Secret in a volume, as one container mounts it.
+pub(super) struct Mount<'p> {
+    pub(super) kind: &'static str,
+    pub(super) reference: &'p Node,
+    /// Whether the pod cannot start without it, and it may well hold addresses.
+    pub(super) is_needed: bool,
+    sub_path: Option<&'p str>,
+    /// Empty if the files are copied to a place that is not known.
+    folder: &'p str,
+}
+
+impl Mount<'_> {
+    /// The path of a key in the container, if it is there.
+    pub(super) fn path_of(&self, key: &str) -> Option<String> {
+        let path = match self.reference.items_at("items") {
+            [] => key,
+            items => items.iter().find(|item| item.text_at("key") == Some(key))?.text_at("path").unwrap_or(key),
+        };
+        let rest = match self.sub_path {
+            Some(sub_path) if sub_path == path => "",
+            Some(sub_path) => path.strip_prefix(sub_path)?.strip_prefix('/')?,
+            None => path,
+        };
+        Some(match (self.folder, rest) {
+            ("", _) => path.to_owned(),
+            (file, "") => file.to_owned(),
+            (folder, rest) => format!("{}/{rest}", folder.trim_end_matches('/')),
+        })
+    }
+}
+
+/// What these containers mount. They also get the files of an init container that shares an empty folder with them, since it may
+/// fill in templates there.
+pub(super) fn mounts<'p>(pod: &'p Node, containers: &[&'p Node]) -> Vec<Mount<'p>> {
+    let volume =
+        |mount: &Node| pod.items_at("spec.volumes").iter().find(|it| it.text_at("name") == mount.text_at("name"));
+    let own = Vec::from_iter(containers.iter().flat_map(|container| container.items_at("volumeMounts")));
+    let is_shared = |mount: &Node| {
+        own.iter().any(|own| own.text_at("name") == mount.text_at("name"))
+            && volume(mount).is_some_and(|volume| volume.get("emptyDir").is_some())
+    };
+    let of_init = pod.items_at("spec.initContainers").iter().map(|container| container.items_at("volumeMounts"));
+    let copied = of_init.filter(|mounts| mounts.iter().any(|mount| is_shared(mount))).flatten();
+    let own = own.iter().map(|mount| (*mount, mount.text_at("mountPath").unwrap_or_default()));
+    let mut all = Vec::new();
+    for (mount, folder) in own.chain(copied.map(|mount| (mount, ""))) {
+        let Some(volume) = volume(mount) else { continue };
+        let sub_path =
+            mount.text_at("subPath").map(|path| path.trim_start_matches("./")).filter(|path| !path.is_empty());
+        for source in std::iter::once(volume).chain(volume.items_at("projected.sources")) {
+            for (kind, key) in [("ConfigMap", "configMap"), ("Secret", "secret")] {
+                let is_needed = kind == "ConfigMap" && source.get("name").is_some();
+                all.extend(source.at(key).map(|reference| Mount { kind, reference, is_needed, sub_path, folder }));
+            }
+        }
+    }
+    all
+}
