@@ -202,6 +202,25 @@ impl Policy {
         }
     }
 
+    /// Keeps the part of an upstream's limits that belongs to some of its servers. They have `part` of the weight `whole`.
+    pub(super) fn keep_part_of_limits(&mut self, servers: u64, part: u64, whole: u64) {
+        let share = |all: u64| (u128::from(all) * u128::from(part)).div_ceil(whole.max(1).into()).max(1) as u64;
+        let each = self.at_once_each;
+        let own = |all: u64| each.map_or(share(all), |each| each.saturating_mul(servers).min(all));
+        match &mut self.pool {
+            Some(pool) => {
+                pool.size = own(pool.size);
+                self.at_once = self.at_once.map(share);
+            }
+            None => self.at_once = self.at_once.map(own),
+        }
+        self.at_once_each = each.filter(|_| servers > 1);
+        if let Some(limit) = &mut self.limit {
+            limit.rate = crate::numbers::rate(share(limit.rate.as_millihertz())).parse().unwrap_or(limit.rate);
+            limit.burst = share(limit.burst);
+        }
+    }
+
     /// Whether a file or a product says how long the caller waits.
     pub(super) fn has_timeout(&self) -> bool {
         self.profile.is_some() || self.timeout.is_some() || self.total_timeout.is_some()

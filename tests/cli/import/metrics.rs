@@ -464,3 +464,13 @@ fn a_workload_is_one_service_at_both_ends_of_calls() {
     let table = table_of(&[&answer(&series.map(|labels| (labels.to_owned(), r#""value":[1,"2.5"]"#.to_owned())))]);
     assert_at(&table, "config.services.cart.calls", "['db']");
 }
+
+#[test]
+fn a_call_through_the_ingress_gateway_is_named() {
+    let series = [
+        r#""source_app":"istio-ingressgateway","destination_app":"web""#,
+        r#""source_app":"web","destination_app":"istio-ingressgateway""#,
+    ];
+    let text = answer(&series.map(|labels| (labels.to_owned(), r#""value":[1,"2.5"]"#.to_owned())));
+    assert!(super::imported("a.json", &text).contains("Some services call an ingress gateway"));
+}

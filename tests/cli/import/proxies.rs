@@ -548,3 +548,25 @@ fn spring_looks_into_the_folders_within_config() {
     assert_at(&table, "config.services.shop.workers", "3");
     assert_at(&table, "config.services.web", "");
 }
+
+#[test]
+fn servers_that_stay_apart_share_the_limits_of_their_upstream() {
+    let compose = "services: {lb: {image: haproxy}, blue: {image: 'a:1'}, green: {image: 'a:2'}}";
+    let haproxy = "listen it\n server a blue:80 maxconn 10 weight 9\n server b green:80 maxconn 10 weight 1";
+    assert_has(&[("compose.yml", compose), ("haproxy.cfg", haproxy)], "size = 10,|!size = 20|!at_once_each");
+    let nginx = "limit_req_zone a zone=z:1m rate=50r/s; upstream it { server blue weight=4; server green; }
+                 server { location / { limit_req zone=z; proxy_pass http://it; } location /b { proxy_pass http://b; } }";
+    assert_has(
+        &[("compose.yml", &compose.replace("haproxy", "nginx")), ("nginx.conf", nginx)],
+        "rate = 40/s|rate = 10/s",
+    );
+}
+
+#[test]
+fn weights_belong_to_servers_and_not_to_lines() {
+    let upstreams = "upstream a { server x weight=9; server y; } upstream b { server y weight=9; server x; }";
+    assert_has(
+        &[("file", &format!("{upstreams} {} {}", site("a"), site("b").replace("80", "81")))],
+        "does not get the weights",
+    );
+}

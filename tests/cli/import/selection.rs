@@ -52,6 +52,20 @@ fn a_choice_that_is_not_simulated_is_reported() {
     let wildcard = object("VirtualService", "it", "hosts: ['*.local'], http: [{route: [{destination: {host: next}}]}]");
     for (others, reason) in [
         (ingress("x", "web", &[]) + &ingress("x", "stock", &[]), "an earlier rule has its host and path"),
+        (ingress("x", "web", &["service-upstream: 'true'"]), "only the address of the Service"),
+        (workload("a", "lifecycle: {preStop: {exec: {command: [sh, -c, sleep, '9']}}}"), "how long the pod serves"),
+        (workload("a", "lifecycle: {preStop: {exec: {command: ['sleep 9']}}}"), "how long the pod serves"),
+        (
+            workload("a", "")
+                .replace("containers:", "initContainers: [{command: [sh, -c, 'a || sleep 60']}], containers:"),
+            "how long one sleeps",
+        ),
+        (
+            object("DestinationRule", "it", "host: '*.local'")
+                + &object("Service", "a, namespace: b", "")
+                + &object("Role", "a, namespace: c", ""),
+            "replaces the rules of other namespaces",
+        ),
         (ports, "its ports lead to different pods"),
         (object("Gateway", "it", "gatewayClassName: istio-waypoint"), "A waypoint is simulated as a sidecar"),
         (workload("a", "readinessProbe: {tcpSocket: {port: 80}}"), "it only connects"),
@@ -74,7 +88,7 @@ fn a_choice_that_is_not_simulated_is_reported() {
         (wildcard, "a host with a wildcard is not simulated"),
     ] {
         let scenario = imported("file", &shop(&others));
-        assert!(scenario.contains(reason), "{scenario}");
+        assert!(scenario.replace("\n# ", " ").contains(reason), "{scenario}");
     }
 }
 

@@ -30,7 +30,7 @@ spec:
           livenessProbe: { httpGet: { port: 80 } }
           lifecycle: { preStop: { sleep: { seconds: 5 } } }
         # Only their names say which of the two containers answers requests.
-        - { name: logs, image: logs, ports: [{ containerPort: 9000 }] }
+        - { name: helper, image: helper, ports: [{ containerPort: 9000 }] }
 ---
 apiVersion: v1
 kind: Service

@@ -119,7 +119,10 @@ pub(super) fn without_host(component: &Component) -> Vec<(String, bool)> {
 /// The words of a setting that stand where a host does. An empty name is for command lines and the lines of files.
 pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
     let key = name.rsplit('/').next().unwrap_or_default();
-    let is_list = asks(&key.to_uppercase()) && !value.contains(['/', '=', '@']);
+    // `firstBrokerLoginFlow: first broker login` is no list of brokers.
+    let is_prose =
+        value.trim().contains(' ') && !value.trim_end_matches(',').contains([':', ',']) && !ends_in_address(key);
+    let is_list = asks(&key.to_uppercase()) && !value.contains(['/', '=', '@']) && !is_prose;
     let is_part = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.');
     let mut found = Vec::new();
     let mut previous = "";
@@ -181,6 +184,11 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = (String, String)> {
     })
 }
 
+fn ends_in_address(name: &str) -> bool {
+    let name = name.to_uppercase();
+    ADDRESSES.iter().any(|word| name.trim_end_matches(['S', 'E']).ends_with(word.trim_end_matches('E')))
+}
+
 /// Whether the name of a setting asks for an address.
 fn asks(name: &str) -> bool {
     let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
@@ -199,9 +207,13 @@ mod tests {
         assert_eq!(hosts("DSN", "postgres://shop:1234@db:5432/orders"), ["db"]);
         assert_eq!(hosts("CONNECTION", "Host=db;Username=postgres"), ["db"]);
         assert_eq!(hosts("REDIS_HOST", "cache"), ["cache"]);
-        for (name, value) in
-            [("DB_USER", "postgres"), ("CORS_URL", "http://web"), ("OTEL_ENDPOINT", "http://jaeger:4317")]
-        {
+        assert_eq!(hosts("KAFKA_BROKERS", "one two"), ["one", "two"]);
+        for (name, value) in [
+            ("DB_USER", "postgres"),
+            ("/firstBrokerFlow", "first broker"),
+            ("CORS_URL", "http://web"),
+            ("OTEL_ENDPOINT", "http://jaeger:4317"),
+        ] {
             assert!(hosts(name, value).is_empty(), "{name}");
         }
     }

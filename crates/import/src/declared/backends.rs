@@ -4,7 +4,7 @@ use super::addresses::is_outside;
 use super::directory::{self, Directory};
 use super::products::{self, Role};
 use super::{Backend, Component, Inventory, published_alias};
-use crate::configured::{Address, container_at, port_alias};
+use crate::configured::{Address, port_alias};
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -170,42 +170,23 @@ impl Component {
     /// The servers of an upstream that are no containers become a service of their own, even if others are, or if a container
     /// has the name of the upstream.
     fn tell_outside_servers_apart(&mut self, directory: &Directory) {
-        let namespace = self.namespace.clone();
-        let is_declared = |host: &str| !directory.find(host, &namespace).is_empty();
-        let listed = self.backends.iter().filter(|backend| self.is_proxy && !backend.servers.is_empty());
-        // A server with only a number has the name of its upstream as its host.
-        let is_container = |backend: &Backend| {
-            is_declared(&backend.host)
-                && backend.servers.iter().any(|it| container_at(it).as_ref() == Some(&backend.host))
-        };
-        let with_containers: OrderedSet<String> =
-            listed.filter(|it| is_container(it)).map(|it| it.name.clone()).collect();
-        let mut mixed = OrderedSet::new();
-        for backend in
-            self.backends.iter_mut().filter(|it| self.is_proxy && !it.servers.is_empty() && !is_container(it))
-        {
-            let upstream = backend.name.clone();
-            let is_mixed = with_containers.contains(&upstream);
-            if is_mixed {
-                let is_own = |server: &String| container_at(server).is_none_or(|host| !is_declared(&host));
-                let count = backend.servers.iter().filter(|server| is_own(server)).count() as u64;
-                backend.instances = Some(count).filter(|count| *count > 1);
-                let weights = std::mem::take(&mut backend.operation.weights).into_iter().zip(&*backend.servers);
-                let weights = weights.filter(|(_, server)| count > 1 && is_own(server));
-                backend.operation.weights = weights.map(|(weight, _)| weight).collect();
-            }
+        let listed = self.backends.iter().enumerate().filter(|(_, it)| self.is_proxy && !it.servers.is_empty());
+        let (inside, outside): (Vec<_>, Vec<_>) =
+            listed.partition(|(_, it)| it.container(directory, &self.namespace).is_some());
+        let with_containers: OrderedSet<String> = inside.iter().map(|(_, backend)| backend.name.clone()).collect();
+        let outside = Vec::from_iter(outside.iter().map(|(index, backend)| (*index, backend.name.clone())));
+        let mixed = outside.iter().map(|(_, upstream)| upstream).filter(|it| with_containers.contains(*it));
+        OrderedSet::from_iter(mixed).into_iter().for_each(|upstream| self.keep_apart(upstream, directory));
+        for (index, upstream) in outside {
+            let backend = &mut self.backends[index];
             // `api.shop` may well be the container `api` in another deployment.
             let has_domain = Address::of(&backend.host).is_named() && backend.host.contains('.');
             let is_elsewhere =
                 is_outside(&backend.host) || has_domain && !directory::is_alike(&backend.host, &upstream);
-            if (is_mixed || is_elsewhere) && !directory.alike(&upstream).is_empty() {
+            if (with_containers.contains(&upstream) || is_elsewhere) && !directory.alike(&upstream).is_empty() {
                 backend.name = format!("external-{upstream}");
                 backend.host.clone_from(&backend.name);
             }
-            mixed.extend(is_mixed.then_some(upstream));
-        }
-        for upstream in mixed {
-            self.keep_apart(&upstream, &is_container);
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::directory::Directory;
 use super::{Backend, Component, Inventory, products};
+use crate::configured::container_at;
 use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
@@ -60,12 +61,12 @@ impl Inventory {
             if has_standby && backends().any(|it| it.weight > 0 && replicas(&it.host, Some(*proxy)) > Some(1)) {
                 let proxy = &mut self.components[*proxy];
                 proxy.backends.iter_mut().filter(|it| it.name == *name).for_each(|it| it.policy.balancer = None);
-                proxy.keep_apart(name, &|_| true);
+                proxy.keep_apart(name, &directory);
             } else if containers.iter().all(|one| one.is_replica_of(containers[0])) && !upstreams.values().any(is_apart)
             {
                 self.merge(&indexes, &directory);
             } else {
-                self.components[*proxy].keep_apart(name, &|_| true);
+                self.components[*proxy].keep_apart(name, &directory);
             }
         }
     }
@@ -118,15 +119,41 @@ impl Component {
         is_same && runs && self.operation == other.operation && !self.role().is_store()
     }
 
-    /// Takes back what a proxy says about an upstream as a whole, because some of its servers are services by themselves.
-    pub(super) fn keep_apart(&mut self, upstream: &str, is_apart: &dyn Fn(&Backend) -> bool) {
-        for backend in self.backends.iter_mut().filter(|backend| backend.name == upstream && is_apart(backend)) {
-            backend.instances = None;
-            backend.operation.weights.clear();
+    /// Gives each container of an upstream only its own part of what a proxy says about the whole. The other servers are one more part.
+    pub(super) fn keep_apart(&mut self, upstream: &str, directory: &Directory) {
+        let note = format!(
+            "The servers of {upstream} are separate services here, so no call fails over among them, and each has a fixed part of any limit."
+        );
+        if self.notes.contains(&note) {
+            return;
         }
-        let note = format!("The servers of {upstream} are separate services here, so no call fails over among them.");
-        if !self.notes.contains(&note) {
-            self.notes.push(note);
+        self.notes.push(note);
+        let mut backends = Vec::from_iter(self.backends.iter_mut().filter(|backend| backend.name == upstream));
+        let mut weights: OrderedMap<Option<usize>, u64> = OrderedMap::new();
+        backends
+            .iter()
+            .for_each(|it| *weights.entry(it.container(directory, &self.namespace)).or_default() += it.weight);
+        for backend in &mut backends {
+            let container = backend.container(directory, &self.namespace);
+            let is_own = |server: &String| container_of(server, directory, &self.namespace) == container;
+            let servers = backend.servers.iter().filter(|server| is_own(server)).count() as u64;
+            backend.policy.keep_part_of_limits(servers.max(1), weights[&container], weights.values().sum());
+            backend.instances = Some(servers).filter(|servers| container.is_none() && *servers > 1);
+            let all = std::mem::take(&mut backend.operation.weights).into_iter().zip(&*backend.servers);
+            let own = all.filter(|(_, server)| backend.instances.is_some() && is_own(server));
+            backend.operation.weights = own.map(|(weight, _)| weight).collect();
         }
     }
+}
+
+impl Backend {
+    /// The container that it is. A server with only a number has the name of its upstream as its host, which a container may have too.
+    pub(super) fn container(&self, directory: &Directory, namespace: &str) -> Option<usize> {
+        let named = directory.find(&self.host, namespace).first().copied();
+        named.filter(|_| self.servers.iter().any(|server| container_of(server, directory, namespace) == named))
+    }
+}
+
+fn container_of(server: &str, directory: &Directory, namespace: &str) -> Option<usize> {
+    directory.find(&container_at(server)?, namespace).first().copied()
 }

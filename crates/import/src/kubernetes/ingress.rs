@@ -207,7 +207,13 @@ fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool
     if tries == Some(0) {
         written?.ignore("0 stands for no limit, and here the default of 3 applies");
     }
-    let balancer = setting("load-balance").and_then(|name| name.one_of(&["round_robin", "ewma"]));
+    let mut balancer = setting("load-balance").and_then(|name| name.one_of(&["round_robin", "ewma"]));
+    if let Some(flag) = setting("service-upstream").filter(|flag| flag.text() == Some("true")) {
+        flag.ignore(
+            "nginx then knows only the address of the Service, which spreads connections; here requests take turns",
+        );
+        balancer = None;
+    }
     Some(Policy {
         timeout: Some(seconds(setting("proxy-read-timeout").and_then(|timeout| timeout.number()).unwrap_or(60))),
         retries: Some(retry_on.map_or(0, |_| tries.filter(|tries| *tries > 0).unwrap_or(3) - 1)),

@@ -104,11 +104,15 @@ fn startup(pod: &Node, container: &Node) -> Span {
     if let Some(period) = period.filter(|it| it.number().is_some_and(|count| seconds(count) > DEFAULT_STARTUP)) {
         period.ignore("a pod that misses its first probe starts this much later: correct `startup`");
     }
-    let script =
-        |container| outside_loops(&["command", "args"].map(|key| words(Node::items_at(container, key))).concat());
+    let script = |container| {
+        outside_loops(&words(["command", "args"].into_iter().flat_map(|key| Node::items_at(container, key))))
+    };
     let mut before = Span::ZERO;
     for init in pod.items_at("spec.initContainers").iter().filter(|it| it.at("restartPolicy").is_none()) {
-        for sleep in sleeps(&script(init)) {
+        let script = script(init);
+        let first_condition = script.iter().position(|word| matches!(*word, "||" | "if" | "case"));
+        let (certain, conditional) = script.split_at(first_condition.unwrap_or(script.len()));
+        for sleep in sleeps(certain).chain(sleeps(conditional).map(|_| None)) {
             match sleep {
                 Some(time) => before = (before + time).min(seconds(u64::MAX)),
                 None => pod.ignore_at("spec.initContainers", "how long one sleeps is not known: correct `startup`"),
@@ -179,10 +183,17 @@ fn pre_stop(container: &Node) -> Option<Span> {
     slept
 }
 
-/// The words of a command, or of the script in it.
-fn words(command: &[Rc<Node>]) -> Vec<&str> {
-    let texts = command.iter().filter_map(|item| item.text());
-    texts.flat_map(|text| text.split([' ', ';', '&', '\n'])).filter(|word| !word.is_empty()).collect()
+/// The words of a command that run. A shell takes only one argument as its script, and no program is called `sleep 5`.
+fn words<'n>(command: impl IntoIterator<Item = &'n Rc<Node>>) -> Vec<&'n str> {
+    let mut texts = Vec::from_iter(command.into_iter().filter_map(|item| item.text()));
+    match *texts {
+        [shell, option, _, ..] if shell.ends_with("sh") && option.starts_with('-') && option.ends_with('c') => {
+            texts.truncate(3)
+        }
+        [program, ..] if program.starts_with("sleep ") => texts.clear(),
+        _ => {}
+    }
+    texts.iter().flat_map(|text| text.split([' ', ';', '&', '\n'])).filter(|word| !word.is_empty()).collect()
 }
 
 /// The words of a script without its loops.

@@ -39,6 +39,10 @@ impl Map {
                 _ => Some(text.to_owned()),
             };
             for (key, node) in object.node.at(section).map_or(&[][..], Node::entries) {
+                if section == "data" && object.node.at("stringData").is_some_and(|it| it.get(key).is_some()) {
+                    node.dismiss();
+                    continue;
+                }
                 let Some(value) = node.parsed(decoded) else { continue };
                 let first = shared.settings.len();
                 if value.trim().contains('\n')

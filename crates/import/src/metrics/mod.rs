@@ -64,6 +64,9 @@ const PARTIAL: &str = "An answer has `warnings` or `isPartial`, so series may be
 const SUMMED: &str = "Some calls have series both with and without a pod, and these are added up. If the ones are sums of the others, \
     rates are twice too high: ask for one `job`.";
 
+const THROUGH_GATEWAY: &str = "Some services call an ingress gateway, and all that it sends on counts as requests of clients here. \
+    Replace these calls by those behind the gateway, and take them out of `ask` and the rate.";
+
 const OUTSIDE: &str = "count calls that reached no pod of the mesh";
 const CLUSTERS: &str = "The series are from several clusters, and are added up. Ask for one, as in `{cluster=\"eu\"}`.";
 
@@ -200,8 +203,12 @@ impl Metrics {
         }
         // Requests of gateways and load generators are those of clients.
         let caller = &reading.from.service;
-        let is_outside =
-            caller.is_empty() || caller.ends_with("ingressgateway") || crate::declared::is_load_generator(caller);
+        let is_entrance = |name: &str| name.ends_with("ingressgateway");
+        let is_outside = caller.is_empty() || is_entrance(caller) || crate::declared::is_load_generator(caller);
+        if !is_outside && caller != MESHED && is_entrance(&reading.to.service) && value > 0.0 {
+            self.notes.insert(THROUGH_GATEWAY);
+            self.lacks_check = true;
+        }
         let from = if is_outside { Party::default() } else { reading.from.clone() };
         let edge = &mut self.edges.entry((from, reading.to.clone())).or_default()[reading.end];
         edge.record(&reading.measure, value);

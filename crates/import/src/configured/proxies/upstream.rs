@@ -66,6 +66,8 @@ impl Upstream {
         match servers[..active].iter().find(|server| server.weight != servers[0].weight) {
             Some(_) if policy.balancer.is_none() => {
                 policy.balancer = Some("weighted-round-robin");
+                // Another upstream may list the same servers in another order.
+                servers.order_by_key(|server| (server.address.len(), server.address, server.port));
                 operation.weights = servers.iter().map(|server| server.weight).collect();
             }
             Some(uneven) => {
@@ -207,9 +209,7 @@ pub(super) fn limits_of<'n>(settings: impl Iterator<Item = Option<&'n Node>>) ->
 pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u64> {
     let max = limits.iter().map(|(limit, _)| *limit).max().filter(|_| limits.len() > 1)?;
     let lower = limits.iter().filter(|(limit, _)| *limit < max);
-    lower.for_each(|(_, source)| {
-        source.ignore("each server may have as many as the greatest limit here, within their sum")
-    });
+    lower.for_each(|(_, source)| source.ignore("each server may have as many as the greatest limit here"));
     Some(max)
 }
 

@@ -94,6 +94,14 @@ fn by_host(manifests: &Manifests) -> OrderedMap<String, Vec<&Object>> {
         } else if is_of_callers(object, &object.host(written)) {
             object.node.ignore("a rule only for the callers of one namespace is not simulated");
         } else {
+            let is_for_cluster = matches!(&*object.host(written), "*" | "*.local" | "*.cluster.local" | "*.svc");
+            let has_others =
+                || manifests.all("Service").any(|it| it.namespace != object.namespace && it.namespace != ROOT);
+            if is_for_cluster && object.namespace != ROOT && has_others() {
+                let reason =
+                    "it replaces the rules of other namespaces for the callers in its own, and here it does not";
+                object.node.ignore_at("spec.host", reason);
+            }
             rules.entry(object.host(written)).or_default().push(object);
         }
     }

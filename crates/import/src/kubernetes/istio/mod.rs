@@ -10,7 +10,7 @@ use super::{Manifests, Object, services};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::{Node, SHADOWED};
 use crate::policy::{Backoff, Failures, Policy, Protocol};
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use std::rc::Rc;
 
 /// The gateway that stands for all sidecars.
@@ -28,7 +28,9 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         });
     }
     let mut routed = OrderedSet::new();
-    for object in manifests.all("VirtualService") {
+    let mut services = Vec::from_iter(manifests.all("VirtualService"));
+    services.order_by_key(|object| object.node.text_at("metadata.creationTimestamp").unwrap_or("later"));
+    for object in services {
         let gateways: Vec<&str> = object.node.items_at("spec.gateways").iter().filter_map(|name| name.text()).collect();
         if gateways.iter().any(|gateway| *gateway != MESH) {
             inventory.add_entries(matching::of_clients(rules(manifests, object, false)));
@@ -45,9 +47,10 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         for host in own {
             node.items_at("match").iter().for_each(|it| matching::report_port(it, manifests.service(&host)));
             if !routed.insert(host.clone()) {
-                object
-                    .node
-                    .ignore_at("spec.hosts", "sidecars follow only one VirtualService of a host, here the first");
+                object.node.ignore_at(
+                    "spec.hosts",
+                    "sidecars follow only one VirtualService of a host, here the oldest or the first",
+                );
             }
             let source = Rc::clone(&object.node);
             inventory.routes.push(Route {
