@@ -202,7 +202,7 @@ impl Policy {
         }
     }
 
-    /// Keeps the part of an upstream's limits that belongs to some of its servers. They have `part` of the weight `whole`.
+    /// Keeps the part of an upstream's limits and retries that belongs to some of its servers. They have `part` of the weight `whole`.
     pub(super) fn keep_part_of_limits(&mut self, servers: u64, part: u64, whole: u64) {
         let share = |all: u64| (u128::from(all) * u128::from(part)).div_ceil(whole.max(1).into()).max(1) as u64;
         let each = self.at_once_each;
@@ -213,6 +213,9 @@ impl Policy {
                 self.at_once = self.at_once.map(share);
             }
             None => self.at_once = self.at_once.map(own),
+        }
+        if self.retry_elsewhere == Some(true) {
+            self.retries = self.retries.map(|retries| retries.min(servers - 1));
         }
         self.at_once_each = each.filter(|_| servers > 1);
         if let Some(limit) = &mut self.limit {

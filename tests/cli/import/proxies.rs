@@ -558,7 +558,7 @@ fn servers_that_stay_apart_share_the_limits_of_their_upstream() {
                  server { location / { limit_req zone=z; proxy_pass http://it; } location /b { proxy_pass http://b; } }";
     assert_has(
         &[("compose.yml", &compose.replace("haproxy", "nginx")), ("nginx.conf", nginx)],
-        "rate = 40/s|rate = 10/s",
+        "rate = 40/s|rate = 10/s|!retries = 1",
     );
 }
 
@@ -569,4 +569,19 @@ fn weights_belong_to_servers_and_not_to_lines() {
         &[("file", &format!("{upstreams} {} {}", site("a"), site("b").replace("80", "81")))],
         "does not get the weights",
     );
+}
+
+/// This follows `getRouteFromRoutes` and `featureEnabled` of Envoy.
+#[test]
+fn envoy_draws_once_for_all_fractions_of_a_request() {
+    let route = |path: &str, percent: u32, cluster: &str| {
+        let fraction = format!("runtimeFraction: {{defaultValue: {{numerator: {percent}}}}}");
+        format!("{{match: {{prefix: {path}, {fraction}}}, route: {{cluster: {cluster}}}}}")
+    };
+    for (routes, shares) in [
+        ([route("/", 30, "a"), route("/b", 100, "b"), route("/", 100, "c")], "a = 30, b = 35, c = 35"),
+        ([route("/", 33, "a"), route("/", 50, "b"), route("/", 100, "c")], "a = 33, b = 17, c = 50"),
+    ] {
+        assert_has(&[("file", &envoy(&routes.join(", "), "}, {name: b}, {name: c"))], shares);
+    }
 }

@@ -249,3 +249,23 @@ fn a_pod_has_only_the_addresses_that_its_program_sees() {
         assert_at(&table, "config.services.it.calls", calls);
     }
 }
+
+#[test]
+fn a_workload_without_a_namespace_replaces_none_that_has_one() {
+    let stated = workload("a", "").replace("{name: a}", "{name: a, namespace: auth}");
+    let scenario = imported("file", &(workload("a", "") + &stated));
+    assert!(scenario.contains("guessed to be in default") && !scenario.contains("replaces it"), "{scenario}");
+}
+
+#[test]
+fn a_service_without_pods_hides_its_namesake_in_another_namespace() {
+    let files = [
+        workload("web", "args: ['postgres://db', 'http://$(PAY_SERVICE_HOST)']"),
+        workload("pay", ""),
+        object("Service", "db", "type: ExternalName, externalName: a.example.com"),
+    ];
+    let own = files.concat().replace("}, spec: {r", ", namespace: shop}, spec: {r");
+    let other = workload("db", "").replace("{name: db}", "{name: db, namespace: auth}");
+    let namespace = object("Namespace", "shop", "");
+    assert_at(&table_of(&[&(own + &other + &namespace)]), "config.services.web.calls", "['external-db', 'pay']");
+}

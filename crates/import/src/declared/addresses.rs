@@ -168,8 +168,7 @@ fn is_health_check(before: &str, after: &str) -> bool {
 /// The lines of a file of configuration as settings, named by their paths: `/zipkin/url`. Comments are left out.
 pub(crate) fn lines(text: &str) -> impl Iterator<Item = (String, String)> {
     let mut sections: Vec<(usize, &str)> = Vec::new();
-    let lines = text.lines().filter(|line| !line.trim().is_empty() && !line.trim().starts_with('#'));
-    lines.map(move |line| {
+    without_comments(text).filter(|line| !line.trim().is_empty()).map(move |line| {
         let indent = line.len() - line.trim_start().len();
         let line = line.trim();
         sections.retain(|(outer, _)| *outer < indent);
@@ -189,6 +188,24 @@ fn ends_in_address(name: &str) -> bool {
     ADDRESSES.iter().any(|word| name.trim_end_matches(['S', 'E']).ends_with(word.trim_end_matches('E')))
 }
 
+/// The lines of a text in any of the usual notations. A sign begins a comment only where no URL or wildcard has it.
+fn without_comments(text: &str) -> impl Iterator<Item = &str> {
+    // A route such as `/*` begins no comment, and the file then has no end of one.
+    let blocks = Vec::from_iter([("<!--", "-->"), ("/*", " */")].into_iter().filter(|(_, end)| text.contains(end)));
+    let mut awaited = None;
+    text.lines().filter_map(move |mut line| {
+        let opened = blocks.iter().find(|(start, _)| line.trim_start().starts_with(start));
+        awaited = awaited.or(opened.map(|(_, end)| end.trim()));
+        if let Some(end) = awaited {
+            line = line.split_once(end)?.1;
+            awaited = None;
+        }
+        let end = [" #", "\t#", " // ", "<!--"].iter().filter_map(|sign| line.find(sign)).min();
+        let is_comment = ["#", ";", "//"].iter().any(|sign| line.trim_start().starts_with(sign));
+        (!is_comment).then(|| &line[..end.unwrap_or(line.len())])
+    })
+}
+
 /// Whether the name of a setting asks for an address.
 fn asks(name: &str) -> bool {
     let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
@@ -201,6 +218,13 @@ fn asks(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn comments_hold_no_addresses() {
+        let text =
+            "a: http://a/#x # http://b\n;b=http://b\n// http://b\n<!-- x\nhttp://b -->\n/*\n * http://b\n */\nc=//c";
+        assert_eq!(Vec::from_iter(lines(text).map(|(_, value)| value)), ["http://a/#x", "//c"]);
+    }
 
     #[test]
     fn a_word_is_a_host_only_where_a_host_stands() {

@@ -24,7 +24,8 @@ mod workloads;
 
 use super::declared::Inventory;
 use super::document::{Harmless, Ledger, Node};
-use faultlab_core::engine::ordered::OrderedMap;
+use super::words;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
 /// Namespaces of the cluster's own programs.
@@ -100,7 +101,7 @@ impl Manifests {
 
     /// Adds what the objects declare.
     pub(super) fn declare(mut self, inventory: &mut Inventory) {
-        self.fill_in_namespaces();
+        inventory.about.extend(self.fill_in_namespaces());
         self.keep_one_of_each();
         let meshes = injection::Meshes::of(&self);
         // Of two routes for one host, the first counts.
@@ -112,13 +113,24 @@ impl Manifests {
         ingress::declare(&self, inventory);
     }
 
-    /// An object without a namespace gets that of the command that applies it. That is taken to be the most frequent one of the others.
-    fn fill_in_namespaces(&mut self) {
+    /// An object without a namespace gets that of the command that applies it. That is taken to be the most frequent one of the others,
+    /// unless a workload would then replace another. Returns a note if the guess may matter.
+    fn fill_in_namespaces(&mut self) -> Option<String> {
         let mut counts: OrderedMap<&str, usize> = OrderedMap::new();
         let named = self.objects.iter().map(|it| if it.kind == "Namespace" { &*it.name } else { &it.namespace });
-        let named = named.filter(|name| !name.is_empty() && !PLATFORM.contains(name));
+        let named = named.filter(|name| !name.is_empty() && !PLATFORM.contains(name) && !words::has(name, "ingress"));
         named.for_each(|namespace| *counts.entry(namespace).or_default() += 1);
-        let usual = counts.iter().max_by_key(|(_, count)| **count).map_or("default", |(name, _)| name).to_owned();
+        let usual = counts.iter().max_by_key(|(_, count)| **count).map_or("default", |(name, _)| name);
+        let whole = |it: &&Object| workloads::has_image(it) || it.node.at("spec.externalName").is_some();
+        let homeless = self.objects.iter().filter(|it| it.namespace.is_empty()).filter(whole);
+        let homeless: OrderedSet<_> = homeless.map(|it| (&it.kind, &it.name)).collect();
+        let mut there = self.objects.iter().filter(|it| it.namespace == usual);
+        let collides = there.any(|it| homeless.contains(&(&it.kind, &it.name)) && (it.kind == "Service" || whole(&it)));
+        let usual = if collides { "default" } else { usual }.to_owned();
+        let has_others = self.objects.iter().filter(whole).any(|it| counts.contains_key(&*it.namespace));
+        let note = (has_others && !homeless.is_empty()).then(|| {
+            format!("Objects without a namespace are guessed to be in {usual}. If they are not, state theirs.")
+        });
         for object in &mut self.objects {
             if object.kind == "Namespace" {
                 object.namespace.clear();
@@ -126,6 +138,7 @@ impl Manifests {
                 object.namespace.clone_from(&usual);
             }
         }
+        note
     }
 
     /// A later object replaces one with the same name, as with `kubectl apply`. A patch lacks what makes an object whole, and replaces none.

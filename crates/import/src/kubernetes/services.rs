@@ -1,7 +1,7 @@
 //! Services: the names under which pods are reached.
 
 use super::{Manifests, Object};
-use crate::declared::Component;
+use crate::declared::{Component, hosts, store};
 use crate::document::Node;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -120,7 +120,7 @@ impl<'m> Services<'m> {
     }
 
     /// Makes each ExternalName an alias of its target, and reports the Services that lead to no workload.
-    pub(super) fn finish(self, manifests: &Manifests, components: &mut [Component]) {
+    pub(super) fn finish(self, manifests: &Manifests, components: &mut Vec<Component>) {
         for selector in self.0.values().flatten().filter(|selector| !selector.has_pods) {
             selector
                 .service
@@ -138,6 +138,7 @@ impl<'m> Services<'m> {
                 component.absent = Some("their Service selects other pods");
             }
         }
+        let mut elsewhere = Vec::new();
         for service in manifests.all("Service").filter(|service| service.node.pairs_at("spec.selector").is_empty()) {
             let target = service.host(service.node.text_at("spec.externalName").unwrap_or_default());
             let is_target = |it: &&mut Component| {
@@ -146,12 +147,43 @@ impl<'m> Services<'m> {
             };
             let targets: Vec<&mut Component> = components.iter_mut().filter(is_target).collect();
             if targets.is_empty() {
-                service.node.ignore("it leads to no imported workload");
+                elsewhere.push(service);
             }
             for component in targets {
                 component.aliases.push(service.host(&service.name));
                 component.external_names.push((service.name.clone(), target.clone()));
             }
         }
+        add_called(&elsewhere, components);
+    }
+}
+
+/// Gives a component to each of these Services without pods whose address a workload has, such as that of a managed database.
+fn add_called(services: &[&Object], components: &mut Vec<Component>) {
+    let mut called = OrderedSet::new();
+    for caller in components.iter().filter(|_| !services.is_empty()) {
+        for host in caller.environment().flat_map(|(name, value)| hosts(name, value)) {
+            let mut labels = host.split('.').map(str::to_owned);
+            called.insert([labels.next(), labels.next().or(Some(caller.namespace.clone()))]);
+        }
+    }
+    for service in services {
+        let is_called = called.contains(&[&service.name, &service.namespace].map(|label| Some(label.clone())));
+        if !is_called || service.name == "kubernetes" {
+            service.node.ignore("it leads to no imported workload");
+            continue;
+        }
+        let names = [Some(&*service.name), service.node.text_at("spec.externalName")];
+        components.push(Component {
+            name: format!("external-{}", service.name),
+            namespace: service.namespace.clone(),
+            states_namespace: true,
+            origin: Some(format!("Service/{}", service.name)),
+            aliases: vec![service.name.clone(), service.host(&service.name)],
+            image: names.into_iter().flatten().find_map(store).unwrap_or_default().to_owned(),
+            listens: true,
+            notes: vec!["Its Service leads to no imported workload, so its size is a guess.".to_owned()],
+            ..Component::default()
+        });
     }
 }

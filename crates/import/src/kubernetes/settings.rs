@@ -46,7 +46,9 @@ impl Map {
                 let Some(value) = node.parsed(decoded) else { continue };
                 let first = shared.settings.len();
                 if value.trim().contains('\n')
-                    || [".conf", ".properties", ".yml", ".yaml"].iter().any(|end| key.ends_with(end))
+                    || [".conf", ".properties", ".yml", ".yaml", ".toml", ".ini", ".xml", ".js"]
+                        .iter()
+                        .any(|end| key.ends_with(end))
                 {
                     shared.settings.extend(crate::declared::lines(&value));
                     let lines_before = node.line.saturating_sub(1);
@@ -184,7 +186,9 @@ fn expanded(text: &str, variables: &OrderedMap<&str, String>, loaded: &[&Map]) -
         let (name, rest) = part.split_once(')').unwrap_or(("", part));
         let value =
             variables.get(name).map(String::as_str).or_else(|| loaded.iter().rev().find_map(|map| map.value(name)));
-        match value.filter(|value| out.len() + value.len() <= LONGEST_VALUE) {
+        // Kubernetes gives each pod the addresses of the Services in its namespace.
+        let service = name.strip_suffix("_SERVICE_HOST").map(|service| service.to_lowercase().replace('_', "-"));
+        match value.or(service.as_deref()).filter(|value| out.len() + value.len() <= LONGEST_VALUE) {
             Some(value) => out.extend([value, rest]),
             None => out.extend(["$(", part]),
         }

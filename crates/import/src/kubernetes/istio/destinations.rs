@@ -15,6 +15,9 @@ use std::rc::Rc;
 /// The namespace whose rules apply everywhere.
 const ROOT: &str = "istio-system";
 
+const INBOUND: &str = "A `connectionPool` limits each caller here. Istio also applies it at each called pod, to all callers together: \
+                       if these have more pods, set the `workers` and `queue` of the called service.";
+
 /// A version of a service that a route names.
 pub(crate) struct Subset {
     /// The host of the Service.
@@ -79,6 +82,8 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         }
         add(host.clone(), None);
     }
+    let mut policies = inventory.routes.iter().filter(|route| route.mesh == Some(ISTIO)).map(|route| route.policy);
+    inventory.about.extend(policies.any(|it| it.at_once.is_some() || it.pool.is_some()).then(|| INBOUND.to_owned()));
     subsets
 }
 

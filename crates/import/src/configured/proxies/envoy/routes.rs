@@ -61,13 +61,15 @@ pub(super) fn taken(routes: &[Rc<Node>]) -> Vec<(&Node, u64)> {
     let routes: Vec<(&Node, Match)> = routes.iter().map(|route| (&**route, Match::of(route))).collect();
     let ordinary = routes.iter().filter(|(route, wanted)| !wanted.has_condition && route.at("route").is_some());
     let ordinary: OrderedSet<_> = ordinary.map(|(_, wanted)| wanted.path).collect();
-    // What earlier routes have left of the requests for a path.
-    let mut left_of = OrderedMap::new();
-    let mut prefixes: Vec<&str> = Vec::new();
-    let mut taken = Vec::new();
-    for (route, wanted) in routes {
-        let left = left_of.entry(wanted.path).or_insert(ROUTE);
-        if *left == 0 || prefixes.iter().any(|prefix| wanted.begins_with(prefix)) {
+    // Envoy draws one number for a request, and each route compares its fraction with that. So what earlier routes have taken of
+    // the requests for a path is the greatest of their fractions.
+    let mut taken_of = OrderedMap::new();
+    // The routes that take a fraction of all paths with a prefix, by their places.
+    let mut prefixes: Vec<(usize, &str, u64)> = Vec::new();
+    let mut weights = vec![0; routes.len()];
+    for (place, (route, wanted)) in routes.iter().enumerate() {
+        let covering = || prefixes.iter().filter(|(_, prefix, _)| wanted.begins_with(prefix));
+        if covering().any(|(.., fraction)| *fraction == ROUTE) {
             route.ignore(SHADOWED);
             continue;
         }
@@ -75,16 +77,25 @@ pub(super) fn taken(routes: &[Rc<Node>]) -> Vec<(&Node, u64)> {
             route.ignore("only requests with its header, parameter or cookie take this route, and none is simulated");
             continue;
         }
-        let weight = *left * wanted.fraction.unwrap_or(ROUTE) / ROUTE;
+        let taken = taken_of.entry(wanted.path).or_insert(0);
+        for &(earlier, _, fraction) in covering() {
+            weights[earlier] += fraction.saturating_sub(*taken);
+            *taken = fraction.max(*taken);
+        }
+        let fraction = wanted.fraction.unwrap_or(ROUTE);
+        weights[place] = fraction.saturating_sub(*taken);
+        if weights[place] == 0 && fraction > 0 {
+            route.ignore(SHADOWED);
+        } else if wanted.fraction.is_some() && route.at("route").is_none() {
+            route.ignore("the requests that it answers itself are left out here");
+        }
         if !wanted.has_condition {
-            *left -= weight;
+            *taken = fraction.max(*taken);
+            prefixes.extend((wanted.path.0 == "prefix").then_some((place, wanted.path.1, fraction)));
         }
-        if let (0, ("prefix", prefix)) = (*left, wanted.path) {
-            prefixes.push(prefix);
-        }
-        taken.extend(route.at("route").filter(|_| weight > 0).map(|action| (action, weight)));
     }
-    taken
+    let used = routes.iter().zip(weights).filter(|(_, weight)| *weight > 0);
+    used.filter_map(|((route, _), weight)| Some((route.at("route")?, weight))).collect()
 }
 
 pub(super) fn policy(host: &Node, action: &Node) -> Policy {
