@@ -301,8 +301,9 @@ fn header(records: &[Record]) -> Result<usize, CsvError> {
     let (width, _) = usual_width(sample);
     let used = (0..width).filter(|column| sample.iter().any(|record| !record.cell(*column).is_empty())).count();
     let is_header = |record: &Record| {
-        // The first name may be missing, as that of an index is.
-        let named = record.filled() + usize::from(record.cell(0).is_empty());
+        // The name of an index is missing. It is the first, or the second after pandas' `groupby`.
+        let has_index = record.cell(0).is_empty() || record.cell(1).is_empty() && record.filled() > 2;
+        let named = record.filled() + usize::from(has_index);
         record.filled() > 1 && 4 * named > 3 * used
     };
     let Some(place) = sample.iter().position(is_header) else {

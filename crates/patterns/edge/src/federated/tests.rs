@@ -105,6 +105,8 @@ fn what_is_skipped_or_merged_is_named() {
         ("x,label\n1,a\n# 2,b\n3,b", "skipped as comments: 1"),
         ("x,label\n1,1.1\n3,1.10\n4,2", "`1.10` counts as `1.1`"),
         ("version,label\n1.2.10,a\n1.3.10,b", "`1.2.10` is read as a time"),
+        ("month,label\n05.2024,a\n11.2023,b", "`05.2024` is read as a number, and not as a date"),
+        ("site,,x,label\np,7,1,a\np,3,2,b", "column 2 has no name, and is left out"),
         ("gene,label\nAA,a\nAa,b", "`Aa` counts as `AA`"),
         (",x,label\n2026-03-01,1,a\n2026-03-02,2,b", "column 1 has no name, and is left out"),
         ("x,label\n1,1541815603606036480\n2,1541815603606036481", "2 classes"),

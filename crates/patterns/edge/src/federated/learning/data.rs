@@ -109,7 +109,14 @@ impl Data {
         for name in &load.ignore {
             ignored.push(csv.column(name).map_err(|error| explain(error, "ignore"))?);
         }
-        let indexes = csv.names().enumerate().take_while(|(column, name)| is_index(csv, *column, name));
+        let leading = csv.names().enumerate().take_while(|(column, name)| is_index(csv, *column, name)).count();
+        // After `groupby`, pandas writes the numbers of the rows behind the key.
+        let is_inner_index = |column, name: &str| {
+            (name.is_empty() || name.starts_with("Unnamed: ") || name.starts_with("level_"))
+                && numbers_rows(csv, column)
+        };
+        let indexes =
+            csv.names().enumerate().filter(|(column, name)| *column < leading || is_inner_index(*column, name));
         let indexes: Vec<(usize, &str)> = indexes.filter(|(column, _)| !ignored.contains(column)).collect();
         ignored.extend(indexes.iter().map(|(column, _)| *column));
         let mut columns = Vec::new();
@@ -185,7 +192,8 @@ fn left_out(csv: &Csv, column: usize, name: &str) -> Option<String> {
     }
     let counts_from =
         |first| csv.texts(column).zip(first..).all(|(cell, row): (_, u64)| cell == Some(&row.to_string()));
-    (!counts_from(0) && !counts_from(1)).then(|| format!("; column {} has no name, and is left out", column + 1))
+    (column > 0 || !counts_from(0) && !counts_from(1))
+        .then(|| format!("; column {} has no name, and is left out", column + 1))
 }
 
 /// Adds the setting that names the column.
@@ -253,10 +261,28 @@ fn doubt(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Option<Stri
     let has_decimals = cell.rsplit_once(['.', ',']).is_some_and(|(_, end)| end.len() == 2 && end.parse::<u8>().is_ok());
     let meaning = match features {
         [_] if is_amount(cell) && has_times(csv, column) => "a time",
+        [_] if csv.texts(column).flatten().all(may_be_date) => "a number, and not as a date",
+        [_] if csv.names().nth(column) == Some("") => "a feature, although its column has no name",
         [_, _, ..] if has_decimals || features.len() > FEW_CODES && !is_range(cell) => "a word",
         _ => return None,
     };
     Some(format!("; `{}` is read as {meaning}", shown(cell)))
+}
+
+/// Whether a number may be a month such as `05.2024`, or a day such as `20240531` or `31052024`.
+fn may_be_date(cell: &str) -> bool {
+    let is_year = |year: Option<&str>| year.is_some_and(|year| matches!(year.parse(), Ok(1900..2100_u16)));
+    let is_month = |month: Option<&str>| month.is_some_and(|month| matches!(month.parse(), Ok(1..=12_u8)));
+    match cell.split_once('.') {
+        Some((one, other)) => {
+            is_month(Some(one)) && is_year(Some(other)) || is_year(Some(one)) && is_month(Some(other))
+        }
+        None => {
+            let has_year_first = is_year(cell.get(..4)) && is_month(cell.get(4..6));
+            let has_year_last = is_year(cell.get(4..)) && (is_month(cell.get(2..4)) || is_month(cell.get(..2)));
+            matches!(cell.len(), 6 | 8) && (has_year_first || has_year_last)
+        }
+    }
 }
 
 /// How a cell was read that is more than a plain number. `3G` may be a code.
