@@ -18,6 +18,9 @@ const OF_PROXIES: [&str; 6] = ["etc/nginx", "etc/envoy", "etc/haproxy", "etc/cad
 /// How often files may ask for further files or folders. Links can make a folder contain itself.
 const MAX_DEPTH: usize = 6;
 
+/// With so many files, no further `include` is followed. The reader of nginx reports those that find nothing.
+const MAX_FILES: usize = 1_000;
+
 type TextOf<'t> = &'t mut dyn FnMut(&str) -> Option<Rc<str>>;
 
 /// A file or a folder: its path from the first compose file, and that in the container.
@@ -143,7 +146,7 @@ impl Search<'_> {
                     .any(|it| self.wanted.contains(*it))
             };
             for entry in Vec::from_iter(self.others.extract_if(.., is_wanted)) {
-                if !self.read_file(&entry) {
+                if self.files.len() < MAX_FILES && !self.read_file(&entry) {
                     self.read_folder_of_proxy(entry);
                 }
             }

@@ -5,6 +5,7 @@ use super::{Backend, Component, Inventory, products};
 use crate::configured::container_at;
 use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use std::rc::Rc;
 
 impl Inventory {
     /// Tells how many instances the host has that a container names.
@@ -133,11 +134,18 @@ impl Component {
         backends
             .iter()
             .for_each(|it| *weights.entry(it.container(directory, &self.namespace)).or_default() += it.weight);
+        // All routes to an upstream have the same servers.
+        let all = backends.first().map(|first| Rc::clone(&first.servers)).unwrap_or_default();
+        let owners: OrderedMap<&String, _> =
+            all.iter().map(|it| (it, container_of(it, directory, &self.namespace))).collect();
+        let mut counts: OrderedMap<Option<usize>, u64> = OrderedMap::new();
+        all.iter().for_each(|server| *counts.entry(owners[server]).or_default() += 1);
+        let whole = weights.values().sum();
         for backend in &mut backends {
             let container = backend.container(directory, &self.namespace);
-            let is_own = |server: &String| container_of(server, directory, &self.namespace) == container;
-            let servers = backend.servers.iter().filter(|server| is_own(server)).count() as u64;
-            backend.policy.keep_part_of_limits(servers.max(1), weights[&container], weights.values().sum());
+            let is_own = |server: &String| owners.get(server) == Some(&container);
+            let servers = counts.get(&container).copied().unwrap_or(1);
+            backend.policy.keep_part_of_limits(servers, weights[&container], whole);
             backend.instances = Some(servers).filter(|servers| container.is_none() && *servers > 1);
             let all = std::mem::take(&mut backend.operation.weights).into_iter().zip(&*backend.servers);
             let own = all.filter(|(_, server)| backend.instances.is_some() && is_own(server));
@@ -150,7 +158,8 @@ impl Backend {
     /// The container that it is. A server with only a number has the name of its upstream as its host, which a container may have too.
     pub(super) fn container(&self, directory: &Directory, namespace: &str) -> Option<usize> {
         let named = directory.find(&self.host, namespace).first().copied();
-        named.filter(|_| self.servers.iter().any(|server| container_of(server, directory, namespace) == named))
+        let is_listed = || self.servers.iter().any(|server| container_of(server, directory, namespace) == named);
+        named.filter(|_| self.host != self.name || is_listed())
     }
 }
 

@@ -1,6 +1,7 @@
 //! Which keys of a ConfigMap or a Secret the containers of a pod see, and under which paths.
 
 use crate::document::Node;
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// A ConfigMap or a Secret in a volume, as one container mounts it.
 pub(super) struct Mount<'p> {
@@ -8,6 +9,8 @@ pub(super) struct Mount<'p> {
     pub(super) reference: &'p Node,
     /// Whether the pod cannot start without it, and it may well hold addresses.
     pub(super) is_needed: bool,
+    /// The paths of the keys, unless all are there under their names.
+    items: OrderedMap<&'p str, &'p str>,
     sub_path: Option<&'p str>,
     /// Empty if the files are copied to a place that is not known.
     folder: &'p str,
@@ -16,10 +19,7 @@ pub(super) struct Mount<'p> {
 impl Mount<'_> {
     /// The path of a key in the container, if it is there.
     pub(super) fn path_of(&self, key: &str) -> Option<String> {
-        let path = match self.reference.items_at("items") {
-            [] => key,
-            items => items.iter().find(|item| item.text_at("key") == Some(key))?.text_at("path").unwrap_or(key),
-        };
+        let path = if self.items.is_empty() { key } else { self.items.get(key)? };
         let rest = match self.sub_path {
             Some(sub_path) if sub_path == path => "",
             Some(sub_path) => path.strip_prefix(sub_path)?.strip_prefix('/')?,
@@ -54,7 +54,10 @@ pub(super) fn mounts<'p>(pod: &'p Node, containers: &[&'p Node]) -> Vec<Mount<'p
         for source in std::iter::once(volume).chain(volume.items_at("projected.sources")) {
             for (kind, key) in [("ConfigMap", "configMap"), ("Secret", "secret")] {
                 let is_needed = kind == "ConfigMap" && source.get("name").is_some();
-                all.extend(source.at(key).map(|reference| Mount { kind, reference, is_needed, sub_path, folder }));
+                let Some(reference) = source.at(key) else { continue };
+                let items = reference.items_at("items").iter();
+                let items = items.filter_map(|item| item.text_at("key").zip(item.text_at("path"))).collect();
+                all.push(Mount { kind, reference, is_needed, items, sub_path, folder });
             }
         }
     }
