@@ -205,6 +205,13 @@ impl<'t> Csv<'t> {
         let numbers = || self.values(column).map(|cell| numbers::split_unit(cell).0);
         let chosen = self.separator(column);
         let is_usual = self.customary == Some(chosen) && numbers().all(|number| number.contains('.'));
+        let is_unusual = self.customary == Some(Separator::Point) || self.proved == Some(Separator::Unknown);
+        if chosen == Separator::Comma
+            && is_unusual
+            && let Some(number) = numbers().find(|it| it.contains(','))
+        {
+            return Some(format!("; {} is read as {}, and not as a list", quoted(number), chosen.read(number).ok()?));
+        }
         if is_usual || Separator::proved_by(numbers()).is_some() {
             return None;
         }

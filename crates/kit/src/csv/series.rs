@@ -35,6 +35,7 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     csv.refuse_unit_of_time_above(text, time)?;
     let times = csv.timeline(time)?;
     csv.refuse_several_series(&times)?;
+    let as_seconds = csv.seconds_of_a_day(time, &times);
     let rows = times.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     let counts = [
@@ -53,9 +54,16 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
     let mut repairs = csv.repairs(text, &counts);
     repairs.extend(
-        [csv.conversion(rate, time), csv.guess(time), csv.guess(rate), csv.ignored(text, [time, rate])]
-            .into_iter()
-            .flatten(),
+        [
+            as_seconds,
+            csv.conversion(rate, time),
+            csv.mixed_units(rate, time),
+            csv.guess(time),
+            csv.guess(rate),
+            csv.ignored(text, [time, rate]),
+        ]
+        .into_iter()
+        .flatten(),
     );
     Ok(Series { points, column: csv.describe(rate), repairs })
 }
@@ -322,6 +330,24 @@ impl Csv<'_> {
         let requests = units::thousandths(self.header.cell(column)) as f64 / 1e3;
         let is_converted = (period, requests) != (Span::from_secs(1), 1.0) && self.has_numbers(column);
         is_converted.then(|| format!("; by the column's name, 1 stands for {requests} in {period}"))
+    }
+
+    /// A remark on plain numbers that stand beside rates for another period.
+    fn mixed_units(&self, column: usize, time: usize) -> Option<String> {
+        let period = self.period(column, time);
+        let plain = self.values(column).find(|cell| numbers::is_number(cell) && *cell != "0")?;
+        let is_other = |unit: &str| units::period(unit).is_some_and(|own| own != period);
+        let other = self.values(column).filter_map(numbers::unit).find(|unit| is_other(unit))?;
+        let period = Span::from_nanos(period.try_into().ok()?);
+        Some(format!("; {} counts in {period}, and not in {}", quoted(plain), quoted(other)))
+    }
+
+    /// A remark on many times without a unit that end by 24, as the hours and the fractions of a day do.
+    fn seconds_of_a_day(&self, column: usize, times: &[Span]) -> Option<String> {
+        let is_plain =
+            units::length_in_name(self.header.cell(column)).is_none() && self.cells(column).all(numbers::is_number);
+        let is_short = times.len() >= 6 && times.iter().all(|time| *time <= Span::from_secs(24));
+        (is_plain && is_short).then(|| "; the times are read as seconds, and not as hours or days".to_owned())
     }
 
     fn rates(&self, column: usize, time: usize) -> Result<Vec<Option<Rate>>, CsvError> {

@@ -218,3 +218,15 @@ fn rows_between_two_stray_quotes_are_counted() {
     let series = rates_over_time("time,rps,note\n0s,10,\"\nnoon,900,\"\n120s,20,calm").unwrap();
     assert!(series.repairs.contains("lines that continue a quoted cell: 1"), "{}", series.repairs);
 }
+
+#[test]
+fn a_doubtful_reading_is_named() {
+    for (text, remark) in [
+        ("time,rps\n0,1\n4,1\n8,1\n12,1\n16,1\n20,1", "as seconds, and not as hours"),
+        ("0,600/min\n9,900", "`900` counts in 1s, and not in `/min`"),
+    ] {
+        assert!(rates_over_time(text).unwrap().repairs.contains(remark), "{text}");
+    }
+    let answers = Csv::parse("id,choices\n1,2\n2,\"1,3\"").unwrap();
+    assert_eq!(answers.guess(1).unwrap(), "; `1,3` is read as 1.3, and not as a list");
+}

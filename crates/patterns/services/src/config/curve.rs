@@ -46,8 +46,10 @@ impl Curve {
         let (end, _) = curve.points[curve.points.len() - 1];
         let highest = curve.points.iter().find(|(_, rate)| *rate == curve.peak);
         let rates = count(curve.points.len() as u64, "rate");
+        let (start, _) = curve.points[0];
+        let first = if start.is_zero() { String::new() } else { format!(" the first holds until {start},") };
         let as_read = highest.map(|(time, peak)| {
-            format!("{rates} from {column}, the last at {end}; the highest is {peak} at {time}{repairs}").into()
+            format!("{rates} from {column},{first} the last at {end}; the highest is {peak} at {time}{repairs}").into()
         });
         Ok(Self { as_read, ..curve })
     }
