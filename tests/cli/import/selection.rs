@@ -269,3 +269,13 @@ fn a_service_without_pods_hides_its_namesake_in_another_namespace() {
     let namespace = object("Namespace", "shop", "");
     assert_at(&table_of(&[&(own + &other + &namespace)]), "config.services.web.calls", "['external-db', 'pay']");
 }
+
+#[test]
+fn the_service_that_a_caller_names_counts() {
+    let second = |spec: &str| workload("b", "") + &object("Service", "other", &format!("selector: {{app: b}}, {spec}"));
+    let pod = workload("a", "args: ['redis://b-0.other']") + &second("clusterIP: None");
+    assert!(imported("file", &pod).contains("a caller names single pods"));
+    let mesh = object("DestinationRule", "it", "host: a");
+    let tcp = workload("a", "args: ['other:7000']") + &second("ports: [{name: tcp, port: 7000}]") + &mesh;
+    assert_at(&table_of(&[&tcp]), "config.services.a.calls", "[{ to = 'b', retries = 0 }]");
+}

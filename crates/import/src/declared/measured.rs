@@ -170,7 +170,7 @@ impl Inventory {
         }
         if !undeclared.is_empty() && !self.components.is_empty() {
             graph.about.push(format!(
-                "No file declares these, so they have the instances that were seen, or one: {}.",
+                "No file declares a server for these, so they have the instances that were seen, or one: {}.",
                 list(&undeclared)
             ));
         }

@@ -54,7 +54,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         let names = if is_hook(object) { Vec::new() } else { services.selecting(&object.namespace, pod, &labels) };
         let hosts: Vec<String> = names.iter().map(|name| object.host(name)).collect();
         let ports = hosts.iter().map(|host| manifests.service(host).and_then(services::main_port));
-        let targets = ports.clone().flatten().filter_map(|port| port.text_at("targetPort").or(port.text_at("port")));
+        let targets = ports.flatten().filter_map(|port| port.text_at("targetPort").or(port.text_at("port")));
         let main = pods::main_container(pod, &owner.name, &Vec::from_iter(targets));
         let mut component = component(owner, pod, main, autoscaler.copied());
         maps.read(pod, main, object, &mut component, &mut missing);
@@ -66,10 +66,6 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         component.app = ["app.kubernetes.io/name", "app"].into_iter().find_map(label);
         component.listens |= !names.is_empty();
         component.aliases.extend(names.iter().chain(&hosts).cloned());
-        component.is_opaque = meshes.any() == Some(ISTIO) && !hosts.is_empty() && ports.clone().all(is_opaque);
-        if component.instances > Some(1) {
-            report_headless(manifests, &hosts);
-        }
         let versions = subsets.iter().filter(|subset| hosts.contains(&subset.service));
         let is_version = versions.clone().next().is_some();
         component.aliases.extend(versions.filter(|it| has_all(&labels, &it.labels)).map(|subset| subset.alias.clone()));
@@ -87,7 +83,21 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         }
         inventory.components.push(component);
     }
-    services.finish(manifests, &mut inventory.components);
+    let called = services::called(manifests, &inventory.components);
+    for component in &mut inventory.components {
+        let used = services::in_use(manifests, &called, component);
+        if component.instances > Some(1) {
+            report_headless(&used, &called);
+        }
+        let is_opaque = |service: &&Object| meshes.any() == Some(ISTIO) && is_opaque(services::main_port(service));
+        component.is_opaque = !used.is_empty() && used.iter().all(is_opaque);
+        if !component.is_opaque && used.iter().any(|it| is_opaque(it) && called.contains_key(&it.host(&it.name))) {
+            component
+                .notes
+                .push("Only some of its Services are for HTTP, yet here Istio retries the calls of all.".to_owned());
+        }
+    }
+    services.finish(manifests, &called, &mut inventory.components);
     inventory.mesh = meshes.any();
     let about = &mut inventory.about;
     about.extend(
@@ -100,7 +110,10 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
     about.extend(meshes.has_waypoint().then(|| WAYPOINT.to_owned()));
     let jobs = manifests.all("CronJob").chain(manifests.all("Job")).inspect(|job| job.node.dismiss());
     let jobs: Vec<&str> = jobs.map(|job| &*job.name).collect();
-    about.extend((!jobs.is_empty()).then(|| format!("Left out, jobs for which no request waits: {}.", list(&jobs))));
+    about.extend(
+        (!jobs.is_empty())
+            .then(|| format!("Not used, the manifests of jobs, for which no request waits: {}.", list(&jobs))),
+    );
     if !missing.is_empty() {
         let names = list(&Vec::from_iter(missing));
         about.push(format!(
