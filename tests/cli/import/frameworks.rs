@@ -521,6 +521,23 @@ fn a_default_in_place_of_an_empty_variable_is_reported() {
     );
 }
 
+/// The expected waits are those of Resilience4j 2.2 under Spring Boot 3.3.
+#[test]
+fn a_backoff_is_worked_out_where_its_wait_is_set() {
+    let base = "ex: {waitDuration: 1s, enableExponentialBackoff: true, exponentialBackoffMultiplier: 2, exponentialMaxWaitDuration: 3s}";
+    for (own, first, most) in [
+        ("enableExponentialBackoff: true, exponentialBackoffMultiplier: 2", "500ms", "500ms"),
+        ("baseConfig: ex, enableExponentialBackoff: false", "1s", "3s"),
+        ("baseConfig: ex, exponentialMaxWaitDuration: 10s", "1s", "3s"),
+        ("baseConfig: ex, waitDuration: 100ms", "100ms", "3s"),
+    ] {
+        let text =
+            format!("pay.url: http://pay\nresilience4j.retry: {{configs: {{{base}}}, instances: {{pay: {{{own}}}}}}}");
+        let scenario = imported("application.yml", &text);
+        assert!(scenario.contains(&format!(r#"first = "{first}", most = "{most}""#)), "{own}: {scenario}");
+    }
+}
+
 #[test]
 fn a_key_is_read_word_by_word() {
     let cases = [

@@ -32,7 +32,7 @@ impl Variables {
     pub(super) fn read(text: &str, outer: Option<Rc<Self>>) -> Self {
         let (added, were_cut) = outer.as_ref().map(|it| (it.added.clone(), it.were_cut.clone())).unwrap_or_default();
         let mut variables = Self { values: OrderedMap::new(), outer, added, were_cut };
-        lines(text).for_each(|(name, value)| _ = variables.set(name, value));
+        lines(text).into_iter().for_each(|(name, value)| _ = variables.set(name, value));
         variables
     }
 
@@ -40,7 +40,7 @@ impl Variables {
     pub(super) fn settings(self: &Rc<Self>, text: &str, earlier: Settings) -> Settings {
         let mut own = Self::read("", Some(Rc::clone(self)));
         own.values.extend(earlier);
-        lines(text).map(|(name, value)| (name.to_owned(), own.set(name, value))).collect()
+        lines(text).into_iter().map(|(name, value)| (name.to_owned(), own.set(name, value))).collect()
     }
 
     fn set(&mut self, name: &str, written: &str) -> String {
@@ -124,12 +124,28 @@ fn is_name(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || letter == '_'
 }
 
-/// The lines that set something: the name, and what stands behind it.
-fn lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
+/// The lines that set something: the name, and what stands behind its `=` or `:`. A value in quotes may have more lines.
+fn lines(text: &str) -> Vec<(&str, &str)> {
     let fits = |letter: char| is_name(letter) || matches!(letter, '.' | '-');
-    let set = text.trim_start_matches('\u{feff}').lines().filter_map(|line| line.split_once('='));
-    let named = set.map(|(name, value)| (name.trim().trim_start_matches("export ").trim_start(), value));
-    named.filter(move |(name, _)| !name.is_empty() && name.chars().all(fits))
+    let mut found = Vec::new();
+    let mut rest = text.trim_start_matches('\u{feff}');
+    while let Some(line) = rest.split_inclusive('\n').next() {
+        let mut end = line.len();
+        if let Some((name, value)) = line.split_once(['=', ':']) {
+            let name = name.trim();
+            let name =
+                name.strip_prefix("export").filter(|it| it.starts_with([' ', '\t'])).unwrap_or(name).trim_start();
+            if !name.is_empty() && name.chars().all(fits) {
+                let start = line.len() - value.trim_start().len();
+                let quote = value.trim_start().chars().next().filter(|it| matches!(it, '"' | '\''));
+                let closed = quote.and_then(|quote| rest[start + 1..].find(quote));
+                end = end.max(closed.map_or(0, |at| start + at + 2));
+                found.push((name, &rest[start..end]));
+            }
+        }
+        rest = &rest[end..];
+    }
+    found
 }
 
 /// Where the brace closes that was opened before the text.
@@ -149,6 +165,13 @@ fn closing(text: &str) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// The values are those of `docker compose config`.
+    #[test]
+    fn a_file_has_several_forms_of_lines() {
+        let variables = Variables::read("A: 6\nexport\tB=3\nC=\"x\nA=4\n\"\nD=http://d:1\nE : e=1\n", None);
+        assert_eq!(variables.fill("$A $B $C $D $E"), "6 3 x\nA=4\n http://d:1 e=1");
+    }
 
     /// The forms of the Compose Specification, which are those of a POSIX shell. The expected values are what `sh` prints.
     #[test]

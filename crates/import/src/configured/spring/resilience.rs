@@ -8,6 +8,8 @@ use crate::declared::Backend;
 use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy, Window};
 use faultlab_core::engine::Span;
 
+const DEFAULT_WAIT: Span = Span::from_millis(500);
+
 const UNKNOWN_CLASS: &str = "it names an exception whose cause only the code knows";
 
 pub(super) const UNMATCHED: &str = "its name matches no call; only the code says what it guards";
@@ -196,7 +198,28 @@ impl<'s> Instance<'s> {
 
     fn retry(&self) -> Policy {
         let attempts = self.at("max-attempts").positive().or_else(|| self.at("max-retry-attempts").positive());
-        let first = self.at("wait-duration").duration().unwrap_or(Span::from_millis(500));
+        // Resilience4j works out the waits where `waitDuration` is set. Settings above that place change nothing.
+        let level = self.configs.iter().position(|config| config.at("wait-duration").is_set());
+        let (above, counted) = self.configs.split_at(level.unwrap_or(self.configs.len()));
+        for config in above {
+            for key in [
+                "enable-exponential-backoff",
+                "exponential-backoff-multiplier",
+                "exponential-max-wait-duration",
+                "enable-randomized-wait",
+            ] {
+                config.at(key).ignore("Resilience4j follows it only beside a `waitDuration`");
+            }
+        }
+        let backoff = match counted {
+            [] => Backoff { first: DEFAULT_WAIT, most: Some(DEFAULT_WAIT), jitter: false },
+            configs => Self { module: self.module, configs: configs.to_vec() }.backoff(),
+        };
+        Policy { retries: Some(attempts.unwrap_or(3) - 1), backoff: Some(backoff), ..Policy::default() }
+    }
+
+    fn backoff(&self) -> Backoff {
+        let first = self.at("wait-duration").duration().unwrap_or(DEFAULT_WAIT);
         let mut most = first;
         let exponential = self.at("enable-exponential-backoff");
         if exponential.is_on() {
@@ -209,11 +232,7 @@ impl<'s> Instance<'s> {
         if randomized.is_on() {
             randomized.ignore("simulated jitter only shortens a wait");
         }
-        Policy {
-            retries: Some(attempts.unwrap_or(3) - 1),
-            backoff: Some(Backoff { first, most: Some(most), jitter: randomized.is_on() }),
-            ..Policy::default()
-        }
+        Backoff { first, most: Some(most), jitter: randomized.is_on() }
     }
 
     fn limit(&self) -> Option<Limit> {
