@@ -185,7 +185,8 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = (String, String)> {
 
 fn ends_in_address(name: &str) -> bool {
     let name = name.to_uppercase();
-    ADDRESSES.iter().any(|word| name.trim_end_matches(['S', 'E']).ends_with(word.trim_end_matches('E')))
+    let singular = name.strip_suffix('S').unwrap_or(&name);
+    name.ends_with("ADDRESSES") || ADDRESSES.iter().any(|word| singular.ends_with(word))
 }
 
 /// The lines of a text in any of the usual notations. A sign begins a comment only where no URL or wildcard has it.

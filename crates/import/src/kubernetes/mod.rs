@@ -2,13 +2,14 @@
 //!
 //! | module | what it reads |
 //! |---|---|
-//! | `workloads`, `services` | Deployments and their like, and the Services that select them |
+//! | `workloads`, `services`, `called` | Deployments and their like, the Services that select them, and those that they name |
 //! | `pods`, `settings`, `volumes`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
 //! | `ingress`, `gateway_api`, `istio`, `linkerd` | how it is reached; `matching` has what their routes share |
 //!
 //! `harmless.txt` lists the fields that cannot affect calls.
 
 mod autoscalers;
+mod called;
 mod dapr;
 mod gateway_api;
 mod ingress;

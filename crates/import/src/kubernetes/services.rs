@@ -1,11 +1,11 @@
 //! Services: the names under which pods are reached.
 
+use super::called::{self, Called};
 use super::{Manifests, Object};
-use crate::declared::{Component, hosts, store};
+use crate::declared::Component;
 use crate::document::Node;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use std::rc::Rc;
 
 /// The ends of the names of workloads that are versions of one service.
 const VERSIONS: [&str; 8] = ["blue", "green", "stable", "canary", "old", "v1", "v2", "v3"];
@@ -68,32 +68,6 @@ fn has_port(pod: &Node, port: Option<&Node>) -> bool {
     target.is_none_or(|target| !target.starts_with(char::is_alphabetic)) || names.any(|name| name == target)
 }
 
-/// The Services through which a workload gets calls: those whose addresses others have, or else all.
-pub(super) fn in_use<'m>(
-    manifests: &'m Manifests,
-    called: &OrderedMap<String, Called>,
-    workload: &Component,
-) -> Vec<&'m Object> {
-    let hosts = Vec::from_iter(workload.aliases.iter().filter(|alias| alias.ends_with(".svc")));
-    let is_any_called = hosts.iter().any(|host| called.contains_key(*host));
-    let used = hosts.into_iter().filter(|host| !is_any_called || called.contains_key(*host));
-    used.filter_map(|host| manifests.service(host)).collect()
-}
-
-/// Reports the headless ones among the Services of a workload with several pods, since they balance no calls.
-pub(super) fn report_headless(services: &[&Object], called: &OrderedMap<String, Called>) {
-    let is_headless = |service: &&&Object| service.node.text_at("spec.clusterIP") == Some("None");
-    let are_all_headless = services.iter().all(|service| is_headless(&service));
-    for service in services.iter().filter(is_headless) {
-        let reason = match called.get(&service.host(&service.name)) {
-            Some(Called { is_one_pod: true }) => "a caller names single pods of it, and here its calls go to all",
-            None if !are_all_headless => continue,
-            _ => "callers of a headless Service choose a pod themselves, and may all take the same",
-        };
-        service.node.ignore_at("spec.clusterIP", reason);
-    }
-}
-
 struct Selector<'m> {
     service: &'m Object,
     labels: Vec<Label>,
@@ -138,12 +112,7 @@ impl<'m> Services<'m> {
     }
 
     /// Makes each ExternalName an alias of its target, and reports the Services that lead to no workload.
-    pub(super) fn finish(
-        self,
-        manifests: &Manifests,
-        called: &OrderedMap<String, Called>,
-        components: &mut Vec<Component>,
-    ) {
+    pub(super) fn finish(self, manifests: &Manifests, called: &Called, components: &mut Vec<Component>) {
         for selector in self.0.values().flatten().filter(|selector| !selector.has_pods) {
             selector
                 .service
@@ -177,58 +146,6 @@ impl<'m> Services<'m> {
                 component.external_names.push((service.name.clone(), target.clone()));
             }
         }
-        add_called(&elsewhere, called, components);
-    }
-}
-
-/// A Service whose address a workload has that it does not select.
-pub(super) struct Called {
-    /// Whether an address names one of its pods, as `redis-0.redis` does.
-    is_one_pod: bool,
-}
-
-/// By their hosts.
-pub(super) fn called(manifests: &Manifests, components: &[Component]) -> OrderedMap<String, Called> {
-    let mut called = OrderedMap::new();
-    // Many workloads may share one ConfigMap.
-    let mut seen = OrderedSet::new();
-    for caller in components {
-        let shared = caller.shared.iter().filter(|shared| seen.insert(Rc::as_ptr(shared)));
-        let settings = shared.flat_map(|shared| &shared.settings).chain(&caller.settings);
-        for host in settings.flat_map(|(name, value)| hosts(name, value)) {
-            let labels = Vec::from_iter(host.split('.'));
-            let at = |first: usize| {
-                let namespace = labels.get(first + 1).copied().unwrap_or(&caller.namespace);
-                manifests.get("Service", namespace, labels.get(first)?)
-            };
-            let Some(service) = at(0).or_else(|| at(1)) else { continue };
-            let host = service.host(&service.name);
-            if !caller.aliases.contains(&host) {
-                called.entry(host).or_insert(Called { is_one_pod: false }).is_one_pod |= at(0).is_none();
-            }
-        }
-    }
-    called
-}
-
-/// Gives a component to each of these Services without pods whose address a workload has, such as that of a managed database.
-fn add_called(services: &[&Object], called: &OrderedMap<String, Called>, components: &mut Vec<Component>) {
-    for service in services {
-        if !called.contains_key(&service.host(&service.name)) || service.name == "kubernetes" {
-            service.node.ignore("it leads to no imported workload");
-            continue;
-        }
-        let names = [Some(&*service.name), service.node.text_at("spec.externalName")];
-        components.push(Component {
-            name: format!("external-{}", service.name),
-            namespace: service.namespace.clone(),
-            states_namespace: true,
-            origin: Some(format!("Service/{}", service.name)),
-            aliases: vec![service.name.clone(), service.host(&service.name)],
-            image: names.into_iter().flatten().find_map(store).unwrap_or_default().to_owned(),
-            listens: true,
-            notes: vec!["Its Service leads to no imported workload, so its size is a guess.".to_owned()],
-            ..Component::default()
-        });
+        called::add_external(&elsewhere, called, components);
     }
 }

@@ -2,9 +2,9 @@
 
 use super::injection::{ISTIO, Meshes};
 use super::istio::{Subset, is_opaque};
-use super::services::{self, Services, has_all, report_headless};
+use super::services::{self, Services, has_all};
 use super::settings::Maps;
-use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, dapr, pods};
+use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, called, dapr, pods};
 use crate::declared::{Component, Inventory, first_label, hosts, is_worker};
 use crate::document::Node;
 use crate::numbers::{list, listing};
@@ -83,11 +83,11 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         }
         inventory.components.push(component);
     }
-    let called = services::called(manifests, &inventory.components);
+    let called = called::find(manifests, &inventory.components);
     for component in &mut inventory.components {
-        let used = services::in_use(manifests, &called, component);
+        let used = called::in_use(manifests, &called, component);
         if component.instances > Some(1) {
-            report_headless(&used, &called);
+            called::report_headless(&used, &called);
         }
         let is_opaque = |service: &&Object| meshes.any() == Some(ISTIO) && is_opaque(services::main_port(service));
         component.is_opaque = !used.is_empty() && used.iter().all(is_opaque);
