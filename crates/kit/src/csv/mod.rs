@@ -16,6 +16,7 @@ mod layout;
 mod memo;
 mod numbers;
 mod records;
+mod remarks;
 mod series;
 #[cfg(test)]
 mod tests;

@@ -4,12 +4,9 @@ use super::dates::Timestamp;
 use super::layout::{CURE, is_time, is_unix_time, is_value, table};
 use super::numbers;
 use super::units::{self, SECOND};
-use super::{Csv, CsvError, DELIMITERS, SAMPLE, quoted, times};
-use faultlab_core::engine::ordered::OrderedSet;
+use super::{Csv, CsvError, DELIMITERS, SAMPLE, times};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{Rate, Span};
-
-/// How many ignored lines and columns are named.
-const NAMED: usize = 4;
 
 /// The rates of a table, and how they were found.
 #[doc(hidden)]
@@ -35,7 +32,7 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     csv.refuse_unit_of_time_above(text, time)?;
     let times = csv.timeline(time)?;
     csv.refuse_several_series(&times)?;
-    let as_seconds = csv.seconds_of_a_day(time, &times);
+    let remarks = csv.remarks(text, time, rate, &times);
     let rows = times.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     let counts = [
@@ -52,37 +49,14 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
         ));
     }
     let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
-    let mut repairs = csv.repairs(text, &counts);
-    repairs.extend(
-        [
-            as_seconds,
-            csv.conversion(rate, time),
-            csv.mixed_units(rate, time),
-            csv.guess(time),
-            csv.guess(rate),
-            csv.ignored(text, [time, rate]),
-        ]
-        .into_iter()
-        .flatten(),
-    );
+    let repairs = csv.repairs(text, &counts) + &remarks;
     Ok(Series { points, column: csv.describe(rate), repairs })
 }
 
 impl Csv<'_> {
     /// The lines of its text above the header.
-    fn titles<'t>(&self, text: &'t str) -> impl Iterator<Item = &'t str> {
+    pub(super) fn titles<'t>(&self, text: &'t str) -> impl Iterator<Item = &'t str> {
         text.lines().take(self.header.line - 1)
-    }
-
-    /// Names the titles and the other columns, because a unit or a factor may be among them.
-    fn ignored(&self, text: &str, used: [usize; 2]) -> Option<String> {
-        let titles = self.titles(text).filter(|line| line.contains(char::is_alphabetic));
-        let others = (0..self.names().len()).filter(|column| !used.contains(column));
-        let named = others.filter(|column| !self.header.cell(*column).is_empty());
-        let titles = titles.map(|line| format!("the line {}", quoted(line)));
-        let parts: Vec<String> = titles.chain(named.map(|column| self.describe(column))).collect();
-        let more = if parts.len() > NAMED { " and more" } else { "" };
-        (!parts.is_empty()).then(|| format!("; ignored: {}{more}", parts[..parts.len().min(NAMED)].join(", ")))
     }
 
     /// Makes one column of a column of dates and a column of times of day.
@@ -306,9 +280,14 @@ impl Csv<'_> {
     /// Grafana chooses a prefix for each cell, so `kx/s` beside `x/s` has a factor even if `x` is not known.
     fn refuse_unknown_prefixes(&self, column: usize) -> Result<(), CsvError> {
         let all: OrderedSet<&str> = self.values(column).filter_map(numbers::unit).collect();
+        let without_prefix = |unit: &'_ str| {
+            let rest = unit.strip_prefix(['m', 'k', 'K', 'M', 'G', 'B', 'µ'])?.trim_start();
+            rest.starts_with(char::is_alphabetic).then(|| rest.to_owned())
+        };
+        let mut stems: OrderedMap<String, usize> = OrderedMap::new();
+        all.iter().filter_map(|unit| without_prefix(unit)).for_each(|stem| *stems.entry(stem).or_default() += 1);
         let has_prefix = |unit: &&&str| {
-            let rest = unit.strip_prefix(['m', 'k', 'K', 'M', 'G', 'µ']);
-            let is_prefixed = rest.is_some_and(|rest| rest.starts_with(char::is_alphabetic) && all.contains(rest));
+            let is_prefixed = without_prefix(unit).is_some_and(|stem| all.contains(&*stem) || stems[&stem] > 1);
             is_prefixed && units::thousandths(unit) == 1_000 || units::has_unknown_scale(unit)
         };
         let Some(unit) = all.iter().find(has_prefix) else { return Ok(()) };
@@ -317,37 +296,11 @@ impl Csv<'_> {
     }
 
     /// The time in which the plain numbers of a column of rates count.
-    fn period(&self, column: usize, time: usize) -> i128 {
+    pub(super) fn period(&self, column: usize, time: usize) -> i128 {
         let name = self.header.cell(column);
         // Kibana writes `@timestamp per 30 seconds` beside `Count`.
         let of_times = units::period(self.header.cell(time)).filter(|_| name.split(' ').next() == Some("Count"));
         units::period(name).or(of_times).unwrap_or(SECOND)
-    }
-
-    /// A remark on the unit that the name of a column gives its numbers.
-    fn conversion(&self, column: usize, time: usize) -> Option<String> {
-        let period = Span::from_nanos(self.period(column, time).try_into().ok()?);
-        let requests = units::thousandths(self.header.cell(column)) as f64 / 1e3;
-        let is_converted = (period, requests) != (Span::from_secs(1), 1.0) && self.has_numbers(column);
-        is_converted.then(|| format!("; by the column's name, 1 stands for {requests} in {period}"))
-    }
-
-    /// A remark on plain numbers that stand beside rates for another period.
-    fn mixed_units(&self, column: usize, time: usize) -> Option<String> {
-        let period = self.period(column, time);
-        let plain = self.values(column).find(|cell| numbers::is_number(cell) && *cell != "0")?;
-        let is_other = |unit: &str| units::period(unit).is_some_and(|own| own != period);
-        let other = self.values(column).filter_map(numbers::unit).find(|unit| is_other(unit))?;
-        let period = Span::from_nanos(period.try_into().ok()?);
-        Some(format!("; {} counts in {period}, and not in {}", quoted(plain), quoted(other)))
-    }
-
-    /// A remark on many times without a unit that end by 24, as the hours and the fractions of a day do.
-    fn seconds_of_a_day(&self, column: usize, times: &[Span]) -> Option<String> {
-        let is_plain =
-            units::length_in_name(self.header.cell(column)).is_none() && self.cells(column).all(numbers::is_number);
-        let is_short = times.len() >= 6 && times.iter().all(|time| *time <= Span::from_secs(24));
-        (is_plain && is_short).then(|| "; the times are read as seconds, and not as hours or days".to_owned())
     }
 
     fn rates(&self, column: usize, time: usize) -> Result<Vec<Option<Rate>>, CsvError> {

@@ -111,6 +111,7 @@ fn rates_over_time_are_not_guessed() {
         (",time,rps\n0,Mon 06:00,5\n1,Mon 07:00,6", 2, "is not a time"),
         ("26/03/30 23:00,1\n26/03/31 00:00,2", 2, "can begin or end with its year"),
         ("@timestamp per 30 minutes,Hits\n10:00:00,1\n10:30:00,2", 1, "can count each second, or the time in"),
+        ("0,900 mreq/s\n9,556 µreq/s", 2, "single requests or multiples"),
         ("46082.5,1\n46082.75,2", 1, "seconds or a spreadsheet's date"),
         ("10:00 CST,1\n11:00 UTC,2", 1, "no known time zone"),
         ("2025-02-29,1\n2025-03-01,2", 1, "is not a time"),
@@ -223,6 +224,8 @@ fn rows_between_two_stray_quotes_are_counted() {
 fn a_doubtful_reading_is_named() {
     for (text, remark) in [
         ("time,rps\n0,1\n4,1\n8,1\n12,1\n16,1\n20,1", "as seconds, and not as hours"),
+        ("0,1\n3600,500", "not as names of columns"),
+        ("0,2 kvisits/s\n9,3 kvisits/s", "`kvisits/s` is read without a factor"),
         ("0,600/min\n9,900", "`900` counts in 1s, and not in `/min`"),
     ] {
         assert!(rates_over_time(text).unwrap().repairs.contains(remark), "{text}");

@@ -134,7 +134,7 @@ pub(super) fn thousandths(text: &str) -> i128 {
     let prefixed = |token: &str| {
         let units = [
             "req", "reqs", "reqps", "ops", "rps", "qps", "tps", "rpm", "qpm", "tpm", "pps", "msg", "evt", "Hz", "p",
-            "c",
+            "c", "requests", "hits", "events", "queries", "orders", "calls", "tx",
         ];
         let prefix = units.iter().find_map(|unit| token.strip_suffix(unit));
         match prefix.or(token.eq_ignore_ascii_case("thousands").then_some("k"))? {
