@@ -539,6 +539,14 @@ fn a_backoff_is_worked_out_where_its_wait_is_set() {
 }
 
 #[test]
+fn a_client_of_spring_wraps_the_failures_of_connections() {
+    let retry = "pay.url=http://pay\nresilience4j.retry.instances.pay.retryExceptions=java.io.IOException";
+    let usual = ",org.springframework.web.client.HttpServerErrorException,java.util.concurrent.TimeoutException";
+    let cases = [(retry, "here your client throws them"), (&format!("{retry}{usual}"), r#"["overloaded", "error"]"#)];
+    assert_brings(SHOP, &cases);
+}
+
+#[test]
 fn a_key_is_read_word_by_word() {
     let cases = [
         ("loan-origination.url=http://loans", "['loans']"),

@@ -474,3 +474,10 @@ fn a_call_through_the_ingress_gateway_is_named() {
     let text = answer(&series.map(|labels| (labels.to_owned(), r#""value":[1,"2.5"]"#.to_owned())));
     assert!(super::imported("a.json", &text).contains("Some services call an ingress gateway"));
 }
+
+#[test]
+fn a_service_graph_keeps_namespaces_apart() {
+    let series = ["a", "b"].map(|home| format!(r#""server":"api","server_service_namespace":"{home}""#));
+    let table = table_of(&[&answer(&series.map(|labels| (labels, r#""value":[1,"2.5"]"#.to_owned())))]);
+    assert_at(&table, "workload.ask", "{ api-a = 500, api-b = 500 }");
+}

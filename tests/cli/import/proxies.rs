@@ -252,7 +252,7 @@ fn limits_that_a_proxy_counts_apart_are_reported() {
     let haproxy = "listen a¶server a app:80 maxconn 5¶listen b¶server b app:80 maxconn %";
     assert_cases(haproxy, "5 => equal limits for app\n6 => !equal limits");
     let nginx = "limit_req_zone $server_name zone=a:1m rate=9r/s; limit_req_zone all zone=b:1m rate=9r/s;
-                 server { location / { limit_req zone=a; proxy_pass http://app; } } %";
+                 server { server_name a; location / { limit_req zone=a; proxy_pass http://app; } } %";
     let cases = "server { } => each virtual host
                  server { location / { limit_req zone=b; proxy_pass http://app; } } => zone has the same rate";
     assert_cases(nginx, cases);
@@ -584,4 +584,10 @@ fn envoy_draws_once_for_all_fractions_of_a_request() {
     ] {
         assert_has(&[("file", &envoy(&routes.join(", "), "}, {name: b}, {name: c"))], shares);
     }
+}
+
+#[test]
+fn nginx_limits_no_request_with_an_empty_key() {
+    let file = "limit_req_zone $server_name zone=z:1m rate=7r/s; server { % limit_req zone=z; location / { proxy_pass http://a; } }";
+    assert_cases(file, "server_name a; => 7/s\nlisten 80; => !7/s|its key is empty");
 }

@@ -319,6 +319,10 @@ fn connector(series: &Series, has_user: bool) -> Option<Reading> {
     };
     let is_real = has_user && series.label(&["connection_type"]) != Some("virtual_node");
     let from = series.label(&["client"]).filter(|client| *client != "user" || is_real).unwrap_or(CLIENTS);
-    let [from, to] = [from, series.label(&["server"])?].map(|name| Party::of(name, series, &[], &[]));
+    // A label of the caller alone would split a service only where it makes calls.
+    let kinds = ["k8s_namespace_name", "service_namespace", "deployment_environment"];
+    let kind = kinds.into_iter().find(|kind| series.has(&format!("server_{kind}"))).unwrap_or_default();
+    let party = |name, end: &str| Party::of(name, series, &[&format!("{end}_{kind}")], &[]);
+    let [from, to] = [party(from, "client"), party(series.label(&["server"])?, "server")];
     Some(Reading { from, to, end, measure })
 }

@@ -137,12 +137,20 @@ impl<'s> Instance<'s> {
     pub(super) fn follow_client(&self, policy: &mut Policy, is_feign: bool, is_first: Option<bool>) {
         let exceptions = self.at("retry-exceptions");
         let classes = exceptions.words();
+        let is_blocking_client = classes.iter().any(|class| class.starts_with("org.springframework.web.client."));
         let mut kinds = Vec::new();
         for class in &classes {
+            if !is_feign && (class.starts_with("java.io.") || class.starts_with("java.net.")) {
+                if self.names_spring_client() {
+                    exceptions.ignore("Spring's clients wrap exceptions of input and output, so these are not retried");
+                    continue;
+                }
+                exceptions.ignore("Spring's clients wrap exceptions of input and output; here your client throws them");
+            }
             let is_of_limiter = class.ends_with("concurrent.TimeoutException");
             let has_timeouts = match &**class {
                 "java.lang.Exception" | "java.lang.Throwable" => true,
-                _ if is_of_limiter => is_first.unwrap_or(!is_feign),
+                _ if is_of_limiter => is_first.unwrap_or(!is_feign && !is_blocking_client),
                 _ => is_first != Some(true),
             };
             if !is_feign || is_of_limiter || class.starts_with("feign.") || class.starts_with("java.lang.") {

@@ -249,6 +249,10 @@ impl<'n> Reader<'n> {
                 request.ignore("it limits each client or key by itself, and the simulated load stands for many");
                 return None;
             }
+            if key == "$server_name" && self.every("server_name").next().is_none() {
+                request.ignore("without a `server_name` its key is empty, and nginx limits nothing");
+                return None;
+            }
             if key.contains('$') && self.scopes[0].get("server").is_some_and(|servers| servers.len() > 1) {
                 zone.ignore("nginx has this rate for each virtual host, and here they may share it");
             }
