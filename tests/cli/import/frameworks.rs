@@ -547,6 +547,14 @@ fn a_client_of_spring_wraps_the_failures_of_connections() {
 }
 
 #[test]
+fn the_jvm_reads_its_variables_in_its_own_order() {
+    let threads = |count| format!("-Dserver.tomcat.threads.max={count}");
+    let variables = format!("JDK_JAVA_OPTIONS: {}, JAVA_TOOL_OPTIONS: {}", threads(40), threads(20));
+    let table = table_of(&[&format!("services: {{shop: {{image: a, environment: {{{variables}}}}}}}"), SHOP]);
+    assert_at(&table, "config.services.shop.workers", "40");
+}
+
+#[test]
 fn a_key_is_read_word_by_word() {
     let cases = [
         ("loan-origination.url=http://loans", "['loans']"),

@@ -591,3 +591,12 @@ fn nginx_limits_no_request_with_an_empty_key() {
     let file = "limit_req_zone $server_name zone=z:1m rate=7r/s; server { % limit_req zone=z; location / { proxy_pass http://a; } }";
     assert_cases(file, "server_name a; => 7/s\nlisten 80; => !7/s|its key is empty");
 }
+
+#[test]
+fn a_key_of_nginx_that_depends_on_the_host_is_reported() {
+    let file =
+        "limit_req_zone $host zone=z:1m rate=7r/s; server { limit_req zone=z; % location / { proxy_pass http://a; } }";
+    assert_cases(file, "server_name a.com; => !each virtual host\nserver_name *.a.com; => each virtual host");
+    let file = format!("upstream a {{ hash % consistent; server x; server y; }} {}", site("a"));
+    assert_cases(&file, "$host => few values\n$request_uri => !few values");
+}

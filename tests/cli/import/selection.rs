@@ -66,6 +66,7 @@ fn a_choice_that_is_not_simulated_is_reported() {
                 + &object("Role", "a, namespace: c", ""),
             "replaces the rules of other namespaces",
         ),
+        (workload("a", "command: [sh, -c, 'cd /app && sleep 60 && ./a']"), "only a `sleep` at its beginning"),
         (ports, "its ports lead to different pods"),
         (object("Gateway", "it", "gatewayClassName: istio-waypoint"), "A waypoint is simulated as a sidecar"),
         (workload("a", "readinessProbe: {tcpSocket: {port: 80}}"), "it only connects"),
@@ -278,4 +279,11 @@ fn the_service_that_a_caller_names_counts() {
     let mesh = object("DestinationRule", "it", "host: a");
     let tcp = workload("a", "args: ['other:7000']") + &second("ports: [{name: tcp, port: 7000}]") + &mesh;
     assert_at(&table_of(&[&tcp]), "config.services.a.calls", "[{ to = 'b', retries = 0 }]");
+}
+
+#[test]
+fn grpc_with_one_request_per_connection_is_limited_by_connections() {
+    let pool = "connectionPool: {tcp: {maxConnections: 7}, http: {maxRequestsPerConnection: 1}}";
+    let rule = object("DestinationRule", "it", &format!("host: stock, trafficPolicy: {{{pool}}}"));
+    assert!(imported("file", &shop(&rule).replace("{port: 80}", "{name: grpc, port: 80}")).contains("size = 7"));
 }

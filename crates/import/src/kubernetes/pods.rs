@@ -124,6 +124,14 @@ fn startup(pod: &Node, container: &Node) -> Span {
     let own = script(container);
     let first = own.iter().position(|word| *word == "-c").and_then(|at| own.get(at + 1..at + 4));
     let sleep = first.and_then(|words| sleeps(&words[..2]).next()?);
+    if sleeps(&own).flatten().skip(sleep.is_some().into()).any(|time| time > DEFAULT_STARTUP) {
+        for key in ["command", "args"] {
+            container.ignore_at(
+                key,
+                "only a `sleep` at its beginning counts: if another delays the program, correct `startup`",
+            );
+        }
+    }
     before + delays.chain(sleep).max().unwrap_or_default()
 }
 

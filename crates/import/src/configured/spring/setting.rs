@@ -3,7 +3,7 @@
 use super::tree::{Key, Tree, relaxed};
 use crate::document::Node;
 use faultlab_core::engine::Span;
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cell::RefCell;
 
 /// Bounds for one value. Placeholders may refer to each other in a circle.
@@ -33,8 +33,16 @@ impl Environment {
         let variables: Vec<_> = variables.collect();
         let mut environment = Self::default();
         variables.iter().for_each(|(name, value)| environment.set(name, value));
+        // The JVM reads its own variables in this order. Any other one is taken to be for its command line.
+        let mut of_java = variables.clone();
+        of_java.order_by_key(|(name, _)| match name.as_str() {
+            "JAVA_TOOL_OPTIONS" => 0,
+            "JDK_JAVA_OPTIONS" => 1,
+            "_JAVA_OPTIONS" => 3,
+            _ => 2,
+        });
         // What follows the jar is for the program, which takes no `-D`.
-        variables
+        of_java
             .iter()
             .flat_map(|(_, value)| options(before_jar(value), "-D"))
             .for_each(|(name, value)| environment.set(name, value));

@@ -222,8 +222,9 @@ fn limits(pool: &Node, port: Option<&Node>) -> Policy {
         retries_at_once: positive(pool, "http.maxRetries").map(|least| Budget { least, percent: 0 }),
         ..Policy::default()
     };
-    if pool.text_at("http.h2UpgradePolicy") == Some("UPGRADE") || speaks(port, &["grpc", "http2", "kubernetes.io/h2c"])
-    {
+    let is_http2 = pool.text_at("http.h2UpgradePolicy") == Some("UPGRADE")
+        || speaks(port, &["grpc", "http2", "kubernetes.io/h2c"]);
+    if is_http2 && pool.at("http.maxRequestsPerConnection").and_then(Node::peek) != Some("1") {
         pool.ignore_at("tcp.maxConnections", "with HTTP/2 one connection carries all requests");
     } else if let Some(connections) = positive(pool, "tcp.maxConnections") {
         policy.limit_connections(connections, positive(pool, "http.http1MaxPendingRequests"));

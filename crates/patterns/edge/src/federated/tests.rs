@@ -72,6 +72,7 @@ fn settings_and_data_that_cannot_be_are_refused_with_a_reason() {
         (with_data("x,label\n03/04/2025,a\n04/04/2025,b\n", ""), "day/month/year or month/day/year"),
         (with_data(&wide, ""), "100 rows of 100 classes allow 2500 features, and the first 97 columns have more"),
         (with_data(&half, "[config]\nclients = 400"), "400 clients with a model of 104100 weights"),
+        (with_data("x,site,label\n1,p,a\n2,NULL,b\n", "client = 'site'"), "this row has no client"),
         (with_data("x,site,label\n1,p,a\n2,,b\n", "client = 'site'"), "line 3 of the CSV: this row has no client"),
     ] {
         let said = crate::refusal(&Federated, &settings);

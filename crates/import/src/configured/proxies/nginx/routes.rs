@@ -253,7 +253,10 @@ impl<'n> Reader<'n> {
                 request.ignore("without a `server_name` its key is empty, and nginx limits nothing");
                 return None;
             }
-            if key.contains('$') && self.scopes[0].get("server").is_some_and(|servers| servers.len() > 1) {
+            let has_servers = self.scopes[0].get("server").is_some_and(|servers| servers.len() > 1);
+            let names = Vec::from_iter(self.every("server_name").filter_map(Node::peek));
+            let has_one_name = matches!(*names, [name] if name.contains('.') && !name.contains([' ', '*', '~']) && !name.starts_with('.'));
+            if key.contains('$') && has_servers || key == "$host" && !has_one_name {
                 zone.ignore("nginx has this rate for each virtual host, and here they may share it");
             }
             request.dismiss_at("zone");

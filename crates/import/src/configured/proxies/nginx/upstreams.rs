@@ -68,6 +68,13 @@ fn resolved<'n>(server: Server<'n>, addresses: Replicas) -> impl Iterator<Item =
 
 fn balancer(block: &Node) -> Option<&'static str> {
     let random = block.text_at("random").map(|method| if method.is_empty() { "random" } else { "least-of-two" });
+    let key = block.at("hash").and_then(Node::peek).map(|hash| hash.trim_end_matches(" consistent"));
+    if key.is_some_and(|key| !key.contains('$') || matches!(key, "$host" | "$http_host" | "$server_name" | "$scheme")) {
+        block.ignore_at(
+            "hash",
+            "its key has few values, so nginx may use one server; here requests spread by their keys",
+        );
+    }
     let hash = block.text_at("hash").or(block.text_at("ip_hash")).map(|_| "ring-hash");
     block.text_at("least_conn").map(|_| "least").or(hash).or(random)
 }

@@ -355,7 +355,8 @@ fn is_range(cell: &str) -> bool {
 }
 
 fn owners(csv: &Csv, column: usize, kept: &[usize]) -> Result<Vec<usize>, CsvError> {
-    let (names, places) = categories(csv, column, &[]);
+    // `NA` may be a region.
+    let (names, places) = categories(csv, column, &["null", "\\n", "nan"]);
     let lines: Vec<usize> = csv.lines().collect();
     let owner =
         |row: &usize| places[*row].ok_or_else(|| CsvError::new(lines[*row], "this row has no client", "name one"));
