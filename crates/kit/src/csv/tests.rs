@@ -233,3 +233,9 @@ fn a_doubtful_reading_is_named() {
     let answers = Csv::parse("id,choices\n1,2\n2,\"1,3\"").unwrap();
     assert_eq!(answers.guess(1).unwrap(), "; `1,3` is read as 1.3, and not as a list");
 }
+
+#[test]
+fn one_longer_step_makes_no_clock() {
+    let series = rates_over_time("0,1\n10,1\n20,1\n30,1\n40,1\n50,1\n100,1").unwrap();
+    assert_eq!(series.points[6].0.to_string(), "100s");
+}

@@ -157,15 +157,17 @@ pub(super) fn may_be_clock(cell: &str, name: &str) -> bool {
 }
 
 /// The row at which numbers jump as `9.45, 10.00`, `945, 1000` or `94500, 100000` do, if their steps are even only as times of day.
-pub(super) fn jump_of_clock<'c>(cells: impl ExactSizeIterator<Item = &'c str>) -> Option<usize> {
-    // A few rows such as `0, 30, 100, 130` are more likely seconds.
-    let lowest = if cells.len() > 6 { 0 } else { 500 };
+pub(super) fn jump_of_clock<'c>(cells: impl Iterator<Item = &'c str>) -> Option<usize> {
+    let cells = Vec::from_iter(cells);
+    // Rows such as `0, 30, 100, 130` are more likely seconds, unless they go on like that.
+    let lowest =
+        if cells.len() > 6 && cells.iter().any(|cell| cell.parse().is_ok_and(|it: u32| it >= 200)) { 0 } else { 500 };
     let digits = |cell: &str| match cell.split_once(['.', ',']) {
         Some((hours, minutes)) => format!("{hours}{minutes}").parse().ok().filter(|_| minutes.len() == 2),
         None => cell.parse().ok().filter(|number| *number >= lowest),
     };
     let is_clock = |number: &i32| (0..=240_000).contains(number) && number % 100 < 60 && number / 100 % 100 < 60;
-    let numbers: Vec<i32> = cells.map(|cell| digits(cell).filter(is_clock)).collect::<Option<_>>()?;
+    let numbers: Vec<i32> = cells.iter().map(|cell| digits(cell).filter(is_clock)).collect::<Option<_>>()?;
     let elapsed = |number: i32| number / 10_000 * 3_600 + number / 100 % 100 * 60 + number % 100;
     let step = |pair: &[i32]| elapsed(pair[1]) - elapsed(pair[0]);
     let is_even = numbers.len() > 3 && numbers.windows(2).all(|pair| step(pair) == step(&numbers));
