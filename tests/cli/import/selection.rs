@@ -416,6 +416,9 @@ fn routes_pass_through_the_pods_that_follow_them() {
         assert!(table["config"]["services"]["edge"]["calls"].to_string().contains("web"), "{table}");
         assert_at(&table, "workload.ask", "");
     }
+    let of_istio = object("VirtualService", "it", "gateways: [other], http: [{route: [{destination: {host: web}}]}]");
+    let pods = edge("b", "").replace("labels: {", "labels: {gateway.networking.k8s.io/gateway-name: public, ");
+    assert_at(&table_of(&[&(pods + &of_istio + &workload("web", ""))]), "config.services.edge", "");
 }
 
 #[test]

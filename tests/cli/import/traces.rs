@@ -532,6 +532,8 @@ fn spans_are_read_as_their_tracers_mean_them() {
     for (traces, names) in [
         (call("internal", "db.statement=SELECT"), "database web"),
         (call("client", "db.system=mysql db.connection_string=mysql://cartdb;password=a@b"), "cartdb web"),
+        (call("client", "db.system=mysql db.connection_string=mysql://alice:hun;ter2@cartdb/x"), "cartdb web"),
+        (call("client", "url.full=http://users/by-mail/alice@example.org"), "users web"),
         (alone("client", "db.system=redis"), "web"),
         (
             call("client", "db.system=mysql")

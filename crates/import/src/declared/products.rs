@@ -289,7 +289,7 @@ pub(super) fn role(name: &str, image: &str) -> Role {
     // The image counts more than the name, as in a `postgres-lb` that runs HAProxy.
     let named = |name: &str| {
         let is_it = |role: Role, products| has(name, products) && !(role.is_store() && ends_with(name, RELAYS));
-        PRODUCTS.iter().find(|(role, products)| !uses(name) && is_it(*role, products))
+        PRODUCTS.iter().find(|(role, products)| is_it(*role, products)).filter(|_| !uses(name))
     };
     let published = || PRODUCTS.iter().find(|(_, products)| is(publisher, products) && !ends_with(product, RELAYS));
     if let Some((role, _)) = named(product).or_else(published).or_else(|| named(name))

@@ -71,6 +71,9 @@ pub(super) fn pass_through(
     components: &mut [Component],
     calls_services: bool,
 ) {
+    if components.iter().all(|it| it.follows != Some(kind)) {
+        return;
+    }
     let hosts: OrderedSet<String> =
         components.iter().filter(|it| it.absent.is_none()).flat_map(|it| it.aliases.clone()).collect();
     let mut controllers: Vec<&mut Component> =

@@ -77,7 +77,6 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
     let mut flags = flags.chain([defaults.and_then(|defaults| defaults.get("service-upstream"))]).flatten();
     let calls_services = flags.any(|flag| flag.text() == Some("true"));
     controllers::pass_through(Follows::Ingresses, &mut entries, &mut inventory.components, calls_services);
-    controllers::pass_through(Follows::Gateway, &mut inventory.entries, &mut inventory.components, false);
     inventory.entries.extend(entries);
     for object in manifests.all("Route") {
         let others = object.node.items_at("spec.alternateBackends").iter().map(|backend| &**backend);

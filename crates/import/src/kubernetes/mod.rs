@@ -24,7 +24,7 @@ mod settings;
 mod volumes;
 mod workloads;
 
-use super::declared::Inventory;
+use super::declared::{Follows, Inventory};
 use super::document::{Harmless, Ledger, Node};
 use super::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -114,9 +114,14 @@ impl Manifests {
         // Of two routes for one host, the first counts.
         linkerd::profiles(&self, inventory);
         let subsets = istio::declare(&self, inventory);
+        let of_istio = inventory.entries.len();
         gateway_api::declare(&self, meshes.any(), inventory);
         linkerd::services(&self, inventory);
         workloads::declare(&self, &subsets, &meshes, inventory);
+        // The pods of a Gateway follow the routes of the Gateway API, and no VirtualService.
+        let mut of_gateways = inventory.entries.split_off(of_istio);
+        controllers::pass_through(Follows::Gateway, &mut of_gateways, &mut inventory.components, false);
+        inventory.entries.extend(of_gateways);
         ingress::declare(&self, inventory);
     }
 

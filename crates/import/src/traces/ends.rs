@@ -2,6 +2,7 @@
 
 use super::parties::Party;
 use super::tags::{ADDRESSES, DEVICES, ENVIRONMENTS, HOSTS, NAMESPACE, NUMBERS, STATEMENTS, STORES, Tags, WORKLOADS};
+use crate::configured::Address;
 use crate::declared::{first_label, is_load_generator};
 use std::net::IpAddr;
 
@@ -63,15 +64,12 @@ impl Tags<'_> {
 
 /// The host in an address, or nothing if that is not a name or the four numbers of one.
 fn host(address: &str) -> &str {
-    // Istio writes `outbound|9080||orders.shop.svc.cluster.local`.
-    let authority =
-        address.split(['/', '?', ';']).next().and_then(|rest| rest.rsplit(['@', '|']).next()).unwrap_or_default();
-    // Of a list of servers, the first stands for all.
-    let first = authority.split(',').next().unwrap_or_default();
-    if first.starts_with('[') || first.matches(':').count() > 1 {
+    // A path may have an `@`, and Istio writes `outbound|9080||orders.shop.svc.cluster.local`.
+    let authority = address.split(['/', '?']).next().and_then(|rest| rest.rsplit('|').next()).unwrap_or_default();
+    if authority.matches(':').count() > 1 && !authority.contains(['@', ',', ';']) {
         ""
     } else {
-        first.split(':').next().unwrap_or_default()
+        Address::of(authority).host
     }
 }
 
