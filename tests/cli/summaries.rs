@@ -209,4 +209,9 @@ fn the_table_of_variants_says_once_how_a_file_was_read() {
     place.write("a.toml", scenario);
     let out = place.run(&["run", "a.toml", "--no-files"]).out;
     assert_eq!(out.matches("`Sales`").count(), 1, "{out}");
+    place.write("b.toml", scenario);
+    let out = place.run(&["run", "a.toml", "b.toml", "--no-files"]).out;
+    assert_eq!(out.matches("`Sales`").count(), 1, "{out}");
+    let out = place.run(&["run", "a.toml", "--no-files", "--json"]).out;
+    assert!(out.contains("files_read") && out.contains("`Sales`"), "{out}");
 }

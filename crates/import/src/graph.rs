@@ -107,6 +107,14 @@ pub(super) struct Work {
     pub(super) stages: Vec<Vec<Call>>,
 }
 
+/// In a run, a request that fails by itself makes no call. This says so, for a work with such `errors`.
+pub(super) fn note_of_lost_calls(errors: u64) -> String {
+    let percent = errors.div_ceil(10_000);
+    format!(
+        "Its failed requests make no calls here, so what it calls gets up to {percent}% less load than was recorded."
+    )
+}
+
 /// How long something takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Takes {

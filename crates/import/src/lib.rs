@@ -47,7 +47,7 @@ pub use kind::{Kind, recognised};
 pub use refusal::Refusal;
 
 use configured::{Configured, Source};
-use declared::Inventory;
+use declared::{Component, Inventory};
 use document::{Harmless, Ledger};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use graph::Graph;
@@ -185,6 +185,7 @@ impl Importer {
         }
         self.manifests.declare(&mut inventory);
         self.configured.declare(&mut inventory, ledger)?;
+        inventory.components.iter_mut().for_each(Component::forget_switched_off);
         const METRICS: &str = "the metrics";
         // The sources of calls, the one that tells most first.
         let sources = [

@@ -24,6 +24,8 @@ fn a_service_calls_only_what_its_requests_need() {
     let cases = [
         ("env_file: all.env, environment: [CART_URL=]", "['stock']"),
         ("env_file: [all.env, later.env]", "['stock']"),
+        ("env_file: all.env, environment: [CART_ENABLED=false, USE_STOCK=true]", "['stock']"),
+        ("env_file: all.env, environment: [DISABLE_CART=1, STOCK_TLS_ENABLED=false]", "['stock']"),
         ("environment: {BROKERS: 'kafka1:9092,kafka2:9092'}", "[{ one_of = { kafka1 = 1, kafka2 = 1 } }]"),
         ("volumes: ['./app.yml:/app.yml']", "['stock']"),
         ("depends_on: [cart, stock]", "['cart', 'stock']"),

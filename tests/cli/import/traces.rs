@@ -535,6 +535,8 @@ fn spans_are_read_as_their_tracers_mean_them() {
         (call("client", "db.system=mysql db.connection_string=mysql://alice:hun;ter2@cartdb/x"), "cartdb web"),
         (call("client", "url.full=http://users/by-mail/alice@example.org"), "users web"),
         (alone("client", "db.system=redis"), "web"),
+        (call("client", "rpc.system=aws-api rpc.service=DynamoDB"), "DynamoDB web"),
+        (described(2, [1, 0], "server", "service.name=ward", "http.route=/patients/{id}/health"), "ward web"),
         (
             call("client", "db.system=mysql")
                 .replace(r#""name""#, r#""status":{"message":"driver: skip fast-path"},"name""#),
@@ -700,4 +702,25 @@ fn a_load_that_the_scenario_gets_wrong_is_named() {
         ]
     };
     assert!(imported("file", &zipkin(&Vec::from_iter((1..=50).flat_map(request)))).contains("up to 20% less load"));
+}
+
+#[test]
+fn a_row_of_calls_beside_a_long_one_is_named() {
+    let call = |id, service, begin, length| span(id, 1, service, "SERVER", begin, length);
+    let row = [span(1, 0, "shop", "SERVER", 0, 70_000), call(2, "cart", 0, 30_000), call(3, "stock", 30_000, 30_000)];
+    assert!(!services(&row).contains("overlap"));
+    let scenario = services(&[&row[..], &[call(4, "ads", 0, 60_000)]].concat());
+    assert!(scenario.contains("calls of ads and stock overlap in the traces"), "{scenario}");
+}
+
+#[test]
+fn the_share_that_a_sampler_keeps_is_named() {
+    let request = |attributes| described(1, [1, 0], "server", "service.name=web", attributes);
+    // The specification of OpenTelemetry has this threshold for one in a hundred.
+    let with_state = request("").replace(r#""name""#, r#""traceState":"a=b,ot=th:fd70a4","name""#);
+    for traces in [with_state, request("sampler.type=probabilistic sampler.param=0.01")] {
+        let scenario = imported("traces.json", &traces);
+        assert!(scenario.contains("a sampler kept 1% of the traces"), "{scenario}");
+    }
+    assert!(!imported("traces.json", &request("sampler.type=const sampler.param=1")).contains("a sampler"));
 }

@@ -12,12 +12,20 @@ pub struct Data<'r> {
     summary: Summary,
     #[serde(flatten)]
     graph: Option<GraphSummary<'r>>,
+    /// How CSV files were read.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    files_read: Vec<&'r str>,
 }
 
 impl<'r> Data<'r> {
     /// The run of a pattern that has these self-checks.
     pub fn of(report: &'r RunReport, self_checks: &[&str]) -> Self {
-        Self { summary: Summary::with_purposes(report, self_checks), graph: report.graph().map(CallGraph::summary) }
+        let of_files = report.stats.remarks().iter().filter(|remark| remark.is_of_file);
+        Self {
+            summary: Summary::with_purposes(report, self_checks),
+            graph: report.graph().map(CallGraph::summary),
+            files_read: of_files.map(|remark| &*remark.text).collect(),
+        }
     }
 
     /// The same with what the run explorer needs to draw the call graph and the pattern's picture.

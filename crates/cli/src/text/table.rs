@@ -150,15 +150,11 @@ impl<'a> Table<'a> {
             let example = if self.file.is_some() && is_new { format!(": {seen}") } else { String::new() };
             notes.push(marked(DOUBTFUL, "✗", &format!("{} broke as expected{example}", names.join(", "))));
         }
-        if let Some(file) = &self.file {
-            // Each weak setting is explained once, too, and so is how a CSV file was read.
-            let has_data = file.get("workload").is_some_and(|workload| workload.get("data").is_some());
-            let is_shown = |about: &str| matches!(about, "Setting" | "Curve") || has_data && about == "Data";
-            let is_new =
-                |remark: &&Remark| !reports[..row].iter().any(|earlier| earlier.stats.remarks().contains(remark));
-            let settings = report.stats.remarks().iter().filter(|remark| is_shown(remark.about)).filter(is_new);
-            notes.extend(settings.map(|remark| marked(DIM, " ", &remark.text)));
-        }
+        // Each weak setting of one file is explained once, too, and so is how any CSV file was read.
+        let is_shown = |remark: &&Remark| remark.is_of_file || self.file.is_some() && remark.about == "Setting";
+        let is_new = |remark: &&Remark| !reports[..row].iter().any(|earlier| earlier.stats.remarks().contains(remark));
+        let remarks = report.stats.remarks().iter().filter(is_shown).filter(is_new);
+        notes.extend(remarks.map(|remark| marked(DIM, " ", &remark.text)));
         let cured = if self.file.is_some() { cured(report, reports) } else { Vec::new() };
         if !cured.is_empty() {
             let verb = if cured.len() == 1 { "holds" } else { "hold" };

@@ -12,12 +12,19 @@ pub struct Remark {
     pub text: String,
     /// The same for programs.
     pub counts: BTreeMap<&'static str, u64>,
+    /// Whether it says how a file of the user was read.
+    pub is_of_file: bool,
 }
 
 impl Remark {
     /// A remark without numbers for programs.
     pub fn new(about: &'static str, text: impl Into<String>) -> Self {
-        Self { about, text: text.into(), counts: BTreeMap::new() }
+        Self { about, text: text.into(), counts: BTreeMap::new(), is_of_file: false }
+    }
+
+    /// One that says how a file of the user was read. It is shown even where the others are not.
+    pub fn of_file(about: &'static str, text: impl Into<String>) -> Self {
+        Self { is_of_file: true, ..Self::new(about, text) }
     }
 
     /// The same with these numbers.

@@ -42,8 +42,12 @@ fn is_no_call(name: &str, host: &str) -> bool {
 
 /// Whether a path is that of a health check or of metrics, as `/actuator/health` is.
 pub(crate) fn is_path_of_probes(path: &str) -> bool {
-    let last = path.trim_end_matches(['/', '.', '*', '$']).rsplit('/').next().unwrap_or_default();
-    is(last, HEALTH_PATHS) || is(last, "live check") && has(path, "health")
+    let mut steps = path.trim_end_matches(['/', '.', '*', '$']).rsplit('/');
+    let last = steps.next().unwrap_or_default();
+    // `/patients/{id}/health` is about a patient.
+    let is_parameter = |step: &str| step.starts_with(['{', '<', ':']) || step.parse::<u64>().is_ok();
+    let is_of_record = steps.next().is_some_and(is_parameter) && steps.next().is_some_and(|step| !step.is_empty());
+    !is_of_record && (is(last, HEALTH_PATHS) || is(last, "live check") && has(path, "health"))
 }
 
 /// Whether a setting holds an address for browsers, which a backend only writes into its pages and mails.
@@ -80,6 +84,15 @@ pub(super) fn is_unset(name: &str, value: &str) -> bool {
     // `:8080` alone is where a program listens.
     let is_missing = host.is_empty() || host.starts_with(['$', '{', '<']) || host.starts_with(':') && host != value;
     is_missing && names_address(name) && !is_no_call(name, "") && !is_link(name)
+}
+
+/// What a variable such as `REDIS_ENABLED` or `USE_REDIS` switches, and whether that is on.
+pub(super) fn switch<'n>(name: &'n str, value: &str) -> Option<(&'n str, bool)> {
+    let enabled = name.strip_suffix("_ENABLED").or(name.strip_prefix("ENABLE_")).or(name.strip_prefix("USE_"));
+    match enabled {
+        Some(subject) => Some((subject, !is(value, "false 0 no off"))),
+        None => Some((name.strip_suffix("_DISABLED").or(name.strip_prefix("DISABLE_"))?, !is(value, "true 1 yes on"))),
+    }
 }
 
 /// Whether a host in a variable is surely that of another machine.

@@ -4,7 +4,7 @@ use super::directory::{self, Directory};
 use super::products::{self, Role};
 use super::{Component, Inventory, SharedSettings, addresses};
 use crate::configured::Address;
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
 /// What people append to the name of a program when they name its container.
@@ -195,6 +195,22 @@ impl Component {
         for shared in self.shared.iter_mut().filter(|shared| shared.settings.iter().any(&is_meant)) {
             let settings = shared.settings.iter().filter(|setting| !is_meant(setting)).cloned().collect();
             *shared = Rc::new(SharedSettings { name: shared.name.clone(), settings });
+        }
+    }
+
+    /// Forgets the variables of what a switch turns off, such as `REDIS_HOST` beside `REDIS_ENABLED=false`.
+    pub(crate) fn forget_switched_off(&mut self) {
+        let switches = self.environment().filter_map(|(name, value)| Some((name, addresses::switch(name, value)?)));
+        // Of two with one name the last counts.
+        let switches: OrderedMap<&String, (&str, bool)> = switches.collect();
+        let off = switches.into_iter().filter(|(_, (_, is_on))| !is_on);
+        for (switch, start) in Vec::from_iter(off.map(|(name, (subject, _))| (name.clone(), format!("{subject}_")))) {
+            let is_address = |(name, value): &(String, String)| !addresses::hosts(name, value).is_empty();
+            let address = self.environment().find(|it| it.0.starts_with(&start) && is_address(it));
+            if let Some((name, _)) = address {
+                self.notes.push(format!("{name} is guessed to be unused, because {switch} switches it off."));
+                self.forget(|(name, _)| name.starts_with(&start));
+            }
         }
     }
 

@@ -5,7 +5,7 @@
 
 use super::Edge;
 use super::graph::{FREQUENT, whole};
-use crate::graph::{ALWAYS, Call, Graph, MOST_TURNS, Takes, Target, Way, Work};
+use crate::graph::{ALWAYS, Call, Graph, MOST_TURNS, Takes, Target, Way, Work, note_of_lost_calls};
 use crate::numbers::{length, list, listing};
 use faultlab_core::engine::ordered::OrderedMap;
 
@@ -147,8 +147,7 @@ pub(super) fn make_up_for_errors(work: &mut Work) -> Option<String> {
         is_short |= needed as f64 > (1.0 + FREQUENT) * ALWAYS as f64;
         call.share = if call.way == Way::OneOf { call.share } else { needed.min(ALWAYS) };
     }
-    let percent = work.errors.div_ceil(10_000);
-    is_short.then(|| format!("Its failed requests make no calls here, so what it calls gets up to {percent}% less load than was recorded."))
+    is_short.then(|| note_of_lost_calls(work.errors))
 }
 
 /// Takes out the calls of the versions of a Service that each request calls once. It asks exactly one of them, as a gateway does of

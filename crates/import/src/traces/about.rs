@@ -3,9 +3,10 @@
 use super::graph::{ENOUGH, FAR, asked, recorded};
 use super::visits::{Caller, To, Visit};
 use super::{Name, Recording, quantile};
+use crate::graph::ALWAYS;
 use crate::numbers::{count, length, list, listing};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{Share, Span};
 
 /// Where the numbers are from, and what is uncertain.
 pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) -> Vec<String> {
@@ -16,6 +17,7 @@ pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) ->
         count(requests, "request"),
         if requests > 1 { format!(" in {}", length(time.as_nanos())) } else { String::new() }
     )];
+    about.extend(sampling(&recording.sampled));
     about.extend(recording.notes.iter().cloned());
     let name = |service: &Name| recording.names.get(*service);
     let title = "The requests to these cover less than half of that time, so they come too seldom here. Export one period for all";
@@ -25,7 +27,8 @@ pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) ->
     let replies =
         "Some messages seem to be replies. No request waits for a consumer here: if one does, make that a call.";
     about.extend(recording.has_replies.then(|| replies.to_owned()));
-    let nameless = visits.iter().filter(|visit| visit.nameless > 0).map(|visit| recording.names.get(visit.service));
+    let nameless =
+        visits.iter().filter(|visit| visit.has_nameless_call).map(|visit| recording.names.get(visit.service));
     let title = "Some calls of these reach no span and have no host name, so they count as their own time";
     about.extend(listing(title, OrderedSet::from_iter(nameless)));
     if !silent.is_empty() {
@@ -57,6 +60,15 @@ pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) ->
         ));
     }
     about
+}
+
+/// What it means that samplers keep so many of a million traces.
+fn sampling(kept: &OrderedSet<u64>) -> Option<String> {
+    let least = *kept.first().filter(|least| **least < ALWAYS)?;
+    let share = Share::from_ppm(least as u32);
+    let others =
+        if kept.len() > 1 { ", and others another share. So the mix of requests may differ, and" } else { ". So" };
+    Some(format!("Spans say that a sampler kept {share} of the traces{others} the real rate is higher than theirs."))
 }
 
 /// The services with many requests of clients that all lie in a small part of the time, as in an export with a limit.

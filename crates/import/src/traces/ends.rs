@@ -31,7 +31,10 @@ impl Tags<'_> {
             return Some(self.peer_named(name, "", caller));
         }
         let mut peer = party_at(self.host().unwrap_or_default(), caller);
-        match self.first(STORES).or(self.first(STATEMENTS).map(|_| "database")) {
+        let of_aws = self
+            .first(&["rpc.service"])
+            .filter(|_| peer.name.is_empty() && self.first(&["rpc.system"]) == Some("aws-api"));
+        match self.first(STORES).or(self.first(STATEMENTS).map(|_| "database")).or(of_aws) {
             Some(product) if peer.name.is_empty() => {
                 product.clone_into(&mut peer.name);
                 peer.lacks_host = peer.home.is_empty();

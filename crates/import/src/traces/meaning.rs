@@ -2,7 +2,8 @@
 
 use super::Side;
 use super::tags::{
-    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRPC_STATUS, MESSAGING, PATHS, STATEMENTS, STATUS, STORES, Tags,
+    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRPC_STATUS, MESSAGING, PATHS, STATEMENTS, STATUS, STORES,
+    TRACE_STATE, Tags,
 };
 use crate::declared::is_path_of_probes;
 use crate::words;
@@ -110,6 +111,20 @@ impl Tags<'_> {
     /// Whether a simulated client did the work. Its requests come from outside.
     pub(super) fn is_outside(&self) -> bool {
         self.first(&[CLIENT]) == Some("true")
+    }
+
+    /// How many of a million traces its sampler keeps, if the span says.
+    pub(super) fn sampled(&self) -> Option<u64> {
+        // OpenTelemetry writes the part that is dropped, as the digits of a hexadecimal fraction: `ot=th:c` is three quarters.
+        let of_state = || {
+            let entry = self.first(&[TRACE_STATE])?.split(',').find_map(|entry| entry.trim().strip_prefix("ot="))?;
+            let digits = entry.split(';').find_map(|part| part.strip_prefix("th:"))?;
+            Some(1.0 - u64::from_str_radix(&format!("{digits:0<14}"), 16).ok()? as f64 / (1_u64 << 56) as f64)
+        };
+        let of_jaeger =
+            self.first(&["sampler.param"]).filter(|_| self.first(&["sampler.type"]) == Some("probabilistic"));
+        let part = of_jaeger.and_then(|part| part.parse::<f64>().ok()).or_else(of_state)?;
+        (part > 0.0 && part <= 1.0).then(|| (part * 1e6).round().max(1.0) as u64)
     }
 
     /// Whether Envoy wrote the span.

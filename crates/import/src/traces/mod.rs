@@ -127,6 +127,8 @@ pub(super) struct Recording {
     spans: Vec<Span>,
     /// Whether a message goes to a queue for replies.
     has_replies: bool,
+    /// How many of a million traces the samplers keep, as far as spans say.
+    sampled: OrderedSet<u64>,
     /// What the reader should know about the spans.
     notes: Vec<String>,
     /// The traces and identifiers of spans outside of all services.
@@ -172,6 +174,7 @@ impl Recording {
     fn add(&mut self, span: Span, tags: &tags::Tags) {
         self.proxies.extend(tags.is_of_proxy().then_some(span.service));
         self.has_replies |= tags.is_of_reply();
+        self.sampled.extend(tags.sampled());
         if tags.is_outside() {
             self.outside.insert((span.trace, span.id));
         } else if !(tags.is_of_poll() && span.parent == 0 && span.link.is_none()) {

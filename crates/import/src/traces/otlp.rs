@@ -4,7 +4,7 @@
 //! The names are those of the protocol, in either of the two ways in which JSON writes them.
 
 use super::meaning::side;
-use super::tags::{CAUSES, Tags};
+use super::tags::{CAUSES, TRACE_STATE, Tags};
 use super::{Recording, Side, Span, id};
 use crate::Refusal;
 use crate::json::{self, Many, Word};
@@ -58,6 +58,8 @@ struct Written<'t> {
     parent_span_id: Word<'t>,
     #[serde(borrow, default)]
     name: Word<'t>,
+    #[serde(borrow, default, alias = "trace_state")]
+    trace_state: Word<'t>,
     #[serde(borrow, default)]
     kind: Word<'t>,
     #[serde(borrow, default, alias = "start_time_unix_nano")]
@@ -107,6 +109,7 @@ fn take(document: &mut Document<'_>, recording: &mut Recording) {
         let instance = resource.instance().map(|instance| recording.names.of(instance));
         for span in batch.scopes.0.iter_mut().flat_map(|scope| &mut scope.spans.0) {
             span.attributes.add(CAUSES[0].into(), std::mem::take(&mut span.status.message));
+            span.attributes.add(TRACE_STATE.into(), std::mem::take(&mut span.trace_state));
             span.events.0.drain(..).for_each(|event| span.attributes.add_causes(event.attributes));
             let begin = recording.time(&span.start_time_unix_nano, 1);
             let end = recording.time(&span.end_time_unix_nano, 1);

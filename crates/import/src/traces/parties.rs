@@ -56,6 +56,10 @@ impl Parties {
         let next = self.0.len() as Name;
         *self.0.entry(party).or_insert(next)
     }
+
+    pub(super) fn by_number(&self) -> OrderedMap<Name, &Party> {
+        self.0.iter().map(|(party, number)| (*number, party)).collect()
+    }
 }
 
 impl Party {
@@ -159,7 +163,7 @@ pub(super) fn stated<'t>(texts: impl Iterator<Item = &'t str>) -> OrderedSet<&'t
 
 /// The callers of each party.
 fn callers<'p>(parties: &'p Parties, spans: &[Span]) -> OrderedMap<Name, OrderedSet<Caller<'p>>> {
-    let by_number: OrderedMap<Name, &Party> = parties.0.iter().map(|(party, number)| (*number, party)).collect();
+    let by_number = parties.by_number();
     let mut callers: OrderedMap<Name, OrderedSet<Caller>> = OrderedMap::new();
     for (peer, service) in OrderedSet::from_iter(spans.iter().filter_map(|span| Some((span.peer?, span.service)))) {
         let Party { name, home, environment, .. } = by_number[&service];

@@ -40,6 +40,9 @@ pub(super) const CAUSES: &[&str] = &["otel.status_description", "exception.messa
 /// Only browsers and the apps of phones have these.
 pub(super) const DEVICES: &[&str] =
     &["browser.language", "browser.platform", "browser.mobile", "device.model.identifier"];
+/// Jaeger keeps the state of a trace under this name. OTLP has a field for it.
+pub(super) const TRACE_STATE: &str = "w3c.tracestate";
+
 const OTHERS: &[&str] = &[
     CLIENT,
     "component",
@@ -47,6 +50,11 @@ const OTHERS: &[&str] = &[
     "telemetry.sdk.language",
     "otel.status_code",
     "peer.service",
+    "rpc.service",
+    "rpc.system",
+    "sampler.param",
+    "sampler.type",
+    TRACE_STATE,
     "service.name",
     "service.namespace",
     NAMESPACE,

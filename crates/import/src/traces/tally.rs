@@ -138,19 +138,29 @@ impl Tally {
     pub(super) fn stages(&self) -> Vec<Vec<Turn>> {
         let mut turns: Vec<Turn> = self.turns.keys().copied().collect();
         turns.order_by_key(|turn| (self.turns[turn].offsets / self.turns[turn].visits.len().max(1) as u64, *turn));
-        let at_once = |one: &Turn, other: &Turn| {
-            let overlaps = self.overlaps.get(&(*one.min(other), *one.max(other)));
-            one.to != other.to
-                && overlaps.is_some_and(|overlaps| overlaps * 2 > self.turns[one].together_with(&self.turns[other]))
-        };
         let mut stages: Vec<Vec<Turn>> = Vec::new();
         for turn in turns {
-            match stages.last_mut().filter(|stage| stage.iter().all(|earlier| at_once(earlier, &turn))) {
+            match stages.last_mut().filter(|stage| stage.iter().all(|earlier| self.are_at_once(earlier, &turn))) {
                 Some(stage) => stage.push(turn),
                 None => stages.push(vec![turn]),
             }
         }
         stages
+    }
+
+    fn are_at_once(&self, one: &Turn, other: &Turn) -> bool {
+        let overlaps = self.overlaps.get(&(*one.min(other), *one.max(other)));
+        one.to != other.to
+            && overlaps.is_some_and(|overlaps| overlaps * 2 > self.turns[one].together_with(&self.turns[other]))
+    }
+
+    /// Two calls that were made at once and have different stages, as when a row of calls runs beside a long one.
+    pub(super) fn put_in_a_row(&self) -> Option<(Turn, Turn)> {
+        let stages = self.stages().into_iter().enumerate();
+        let stages: OrderedMap<Turn, usize> =
+            stages.flat_map(|(place, turns)| turns.into_iter().map(move |turn| (turn, place))).collect();
+        let mut pairs = self.overlaps.keys().copied().filter(|(one, other)| !one.is_queued && !other.is_queued);
+        pairs.find(|(one, other)| stages[one] != stages[other] && self.are_at_once(one, other))
     }
 }
 

@@ -29,8 +29,8 @@ pub(super) struct Visit {
     /// Who waited for it.
     pub(super) caller: Caller,
     pub(super) calls: Vec<Made>,
-    /// How many of its calls name nothing that they called.
-    pub(super) nameless: u64,
+    /// Whether one of its calls names nothing that it called.
+    pub(super) has_nameless_call: bool,
 }
 
 /// Where a request came from.
@@ -243,7 +243,7 @@ impl<'r> Tree<'r> {
                 failed: span.failed,
                 caller,
                 calls: Vec::new(),
-                nameless: 0,
+                has_nameless_call: false,
             });
         }
         (visits, roots)
@@ -323,7 +323,7 @@ impl<'r> Tree<'r> {
                     let made = Made { request: span.request, is_queued, ..Made::new(To::Peer(peer), whole, failed) };
                     visits[visit].calls.push(made);
                 }
-                None => visits[visit].nameless += u64::from(is_call && span.side == Side::Client),
+                None => visits[visit].has_nameless_call |= is_call && span.side == Side::Client,
             }
         }
         for visit in visits {

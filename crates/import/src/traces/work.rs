@@ -3,7 +3,7 @@
 use super::retries::Habit;
 use super::tally::{Kind, Peer, Tally, Turn};
 use super::{Name, Names, quantile};
-use crate::graph::{ALWAYS, Call, MOST_TURNS, Takes, Target, Way, Work};
+use crate::graph::{ALWAYS, Call, MOST_TURNS, Takes, Target, Way, Work, note_of_lost_calls};
 use crate::numbers::{count, length};
 use crate::policy::{Backoff, Policy};
 use crate::sizing;
@@ -42,10 +42,8 @@ fn lost_calls(tally: &Tally) -> Option<String> {
     let failed = tally.failed_alone();
     let have_calls =
         tally.turns.values().any(|calls| (calls.count - calls.in_successes) * 2 > tally.failures.len() as u64);
-    let percent = errors(failed, tally.visits).div_ceil(10_000);
-    (have_calls && percent > 3).then(|| {
-        format!("Its failed requests make no calls here, so what it calls gets up to {percent}% less load than was recorded.")
-    })
+    let errors = errors(failed, tally.visits);
+    (have_calls && errors > ALWAYS / 100 * 3).then(|| note_of_lost_calls(errors))
 }
 
 /// The share of requests that fail.
@@ -222,5 +220,15 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
             count(survived, "failure")
         )
     });
-    retries.chain(rows).chain(optional).chain(other_mean(tally.times())).chain(lost_calls(tally)).collect()
+    let in_a_row = tally.put_in_a_row().map(|(one, other)| {
+        let [one, other] = [one, other].map(|turn| names.get(turn.to.0));
+        format!("Its calls of {one} and {other} overlap in the traces, and follow each other here. So it takes longer.")
+    });
+    retries
+        .chain(rows)
+        .chain(in_a_row)
+        .chain(optional)
+        .chain(other_mean(tally.times()))
+        .chain(lost_calls(tally))
+        .collect()
 }

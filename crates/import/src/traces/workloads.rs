@@ -10,7 +10,7 @@ const ENOUGH: usize = 5;
 /// Names the workloads of one service after themselves if no operation is that of two, as with a server and its worker.
 /// Versions have their operations in common.
 pub(super) fn tell_apart(Recording { parties, spans, .. }: &mut Recording) {
-    let by_number: OrderedMap<Name, &Party> = parties.0.iter().map(|(party, number)| (*number, party)).collect();
+    let by_number = parties.by_number();
     let requests = spans.iter().filter(|span| matches!(span.side, Side::Server | Side::Consumer) && !span.is_probe);
     let mut operations: OrderedMap<&String, OrderedSet<(Name, &String)>> = OrderedMap::new();
     for (service, operation) in OrderedSet::from_iter(requests.map(|span| (span.service, span.operation))) {

@@ -190,6 +190,9 @@ impl Calls<'_> {
 
     /// Searches the application's own settings. A file for all services does not say which of them uses an address.
     fn find_addresses(&mut self, section: &Setting) {
+        if section.is_switched_off() {
+            return section.ignore("it is switched off, so its addresses are guessed to be unused");
+        }
         for child in section.children() {
             self.find_addresses(&child);
             let port = section.at("port");

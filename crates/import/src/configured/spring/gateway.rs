@@ -29,9 +29,10 @@ fn section<'s>(root: &Setting<'s>) -> Setting<'s> {
 pub(super) fn has_rate_limiter(root: &Setting) -> bool {
     let gateway = section(root);
     let of_routes = gateway.at("routes").items().into_iter().flat_map(|route| route.at("filters").items());
-    let mut names =
-        of_routes.chain(gateway.at("default-filters").items()).filter_map(|it| it.at("name").peek().or(it.peek()));
-    names.any(|name| name.starts_with("RequestRateLimiter"))
+    of_routes
+        .chain(gateway.at("default-filters").items())
+        .filter_map(Step::of)
+        .any(|it| it.name == "RequestRateLimiter")
 }
 
 pub(super) fn routes(root: &Setting, peers: &Peers, own_name: &str) -> Vec<Backend> {

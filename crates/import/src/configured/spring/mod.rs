@@ -133,7 +133,11 @@ pub(super) fn declare<'f>(
 
 /// Adds the values that requests may need. A variable that fills in only others is no call, whatever its name.
 fn find_values_in_use(setting: &Setting, found: &mut Vec<String>) {
-    setting.children().iter().for_each(|child| find_values_in_use(child, found));
+    setting
+        .children()
+        .iter()
+        .filter(|child| !child.is_switched_off())
+        .for_each(|child| find_values_in_use(child, found));
     found.extend(setting.peek().filter(|_| !has(&setting.path, IN_BACKGROUND)));
 }
 

@@ -305,6 +305,11 @@ impl<'s> Setting<'s> {
         self.flag() == Some(true)
     }
 
+    /// Whether it is a section with `enabled: false`.
+    pub(super) fn is_switched_off(&self) -> bool {
+        self.at("enabled").peek().is_some_and(|flag| flag.eq_ignore_ascii_case("false"))
+    }
+
     pub(super) fn duration(&self) -> Option<Span> {
         self.parsed(duration)
     }

@@ -70,7 +70,7 @@ impl System<'_> {
         let settings: Vec<String> = unknown.iter().map(shown).collect();
         if !settings.is_empty() {
             graph.about.push(format!(
-                "Calls may be missing, because these hosts are unset or not imported: {}.",
+                "Calls may be missing, because these hosts are unset or name no imported service: {}.",
                 few(&settings)
             ));
         }

@@ -115,7 +115,7 @@ impl Monitor<Msg> for Nodes {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if let Some(curve) = &self.curve {
-            findings.remark(Remark::new("Curve", &**curve));
+            findings.remark(Remark::of_file("Curve", &**curve));
         }
         let pile = self.piles.highest(world, self.recovery.disturbed());
         self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);

@@ -39,8 +39,8 @@ pub(in crate::federated) struct Data {
     pub(super) classes: Vec<String>,
     /// The client of each row, if the file names it.
     pub(super) owners: Option<Vec<usize>>,
-    /// What was skipped, was filled in or looks wrong, for the summary.
-    pub(super) repairs: String,
+    /// What was skipped, was filled in or looks wrong, if the data is from a file.
+    pub(super) repairs: Option<String>,
 }
 
 impl Load {
@@ -86,7 +86,7 @@ impl Data {
             features.push(1.0);
         }
         let classes = (1..=load.classes).map(|class| class.to_string()).collect();
-        Self { features, width: load.features as usize + 1, labels, classes, owners: None, repairs: String::new() }
+        Self { features, width: load.features as usize + 1, labels, classes, owners: None, repairs: None }
     }
 
     fn read(text: &str, load: &Load) -> Result<Self, CsvError> {
@@ -159,7 +159,7 @@ impl Data {
             labels: labels.into_iter().flatten().collect(),
             classes,
             owners: client.map(|column| owners(csv, column, &kept)).transpose()?,
-            repairs,
+            repairs: Some(repairs),
         })
     }
 }

@@ -10,6 +10,7 @@ pub(super) use data::Data;
 pub(super) use softmax::Softmax;
 
 use super::Config;
+use faultlab_core::sim::Remark;
 use faultlab_kit::Vector;
 
 /// What is learned, and by whom. Clients are numbered from 0.
@@ -28,8 +29,8 @@ pub(super) trait Task: Send + Sync {
     fn evaluate(&self, model: &[f64]) -> Score;
 
     /// The data in a line, for the summary.
-    fn about(&self) -> String {
-        String::new()
+    fn about(&self) -> Remark {
+        Remark::new("Data", "")
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Data, Score, Task, split};
 use crate::federated::Load;
+use faultlab_core::sim::Remark;
 use std::sync::Arc;
 
 /// A data set that is dealt to clients.
@@ -89,18 +90,21 @@ impl Task for Softmax {
         }
     }
 
-    fn about(&self) -> String {
+    fn about(&self) -> Remark {
         let sizes = || self.shards.iter().map(Vec::len);
-        format!(
-            "{} rows, {} features, {} classes; {} clients with {} to {} training rows{}",
+        let text = format!(
+            "{} rows, {} features, {} classes; {} clients with {} to {} training rows",
             self.data.labels.len(),
             self.data.width - 1,
             self.data.classes.len(),
             self.shards.len(),
             sizes().min().unwrap_or(0),
             sizes().max().unwrap_or(0),
-            self.data.repairs,
-        )
+        );
+        match &self.data.repairs {
+            Some(repairs) => Remark::of_file("Data", text + repairs),
+            None => Remark::new("Data", text),
+        }
     }
 }
 

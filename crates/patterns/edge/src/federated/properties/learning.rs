@@ -76,7 +76,7 @@ impl Monitor<Msg> for Learning {
         let Federation { config, task } = &*self.federation;
         let last = world.node(SERVER).disk();
         let score = if last.version == 0 { self.federation.untrained() } else { task.evaluate(&last.model) };
-        findings.remark(Remark::new("Data", task.about()));
+        findings.remark(task.about());
         findings.remark(Self::model_remark(&score, last.version));
         findings.remark(match self.reached {
             None => Remark::new("Target", format!("no model got {} right", config.target)),
