@@ -14,12 +14,10 @@ const LOADS_APART: f64 = 1.25;
 
 /// Gives a graph the requests of another's clients, and the instances of its services.
 pub(super) fn take(graph: &mut Graph, counted: Graph) {
-    let place_of = |name: &str| {
-        let exact = graph.services.iter().position(|own| own.known_as == name);
-        exact.or_else(|| graph.services.iter().position(|own| is_alike(&own.known_as, name)))
-    };
-    let places = Vec::from_iter(counted.services.iter().map(|service| place_of(&service.known_as)));
-    let arrived = arrivals(graph, &counted, &places);
+    let loads = loads(&counted);
+    let mut places = Vec::from_iter(counted.services.iter().map(|service| place_of(service, graph, &counted)));
+    graph.about.extend(keep_one_namespace(&mut places, &counted, &loads));
+    let arrived = arrivals(graph, &counted, &loads, &places);
     let mut untraced = Vec::new();
     for (service, place) in counted.services.iter().zip(&places) {
         match place {
@@ -31,19 +29,73 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
         "Left out, because the metrics have them and no trace does. Clients make their calls of traced services";
     graph.about.extend(listing(title, untraced).filter(|_| !arrived.is_empty()));
     let all = counted.pace.per_thousand_seconds as f64 / 1e3;
-    let pace = if arrived.is_empty() { all } else { arrived.values().sum() };
+    let mut sums: OrderedMap<usize, f64> = OrderedMap::new();
+    for (place, load) in places.iter().zip(loads) {
+        place.inspect(|place| *sums.entry(*place).or_default() += load);
+    }
+    let by_loads = pace_by_loads(graph, &sums);
+    let pace = by_loads.unwrap_or(if arrived.is_empty() { all } else { arrived.values().sum() });
     share_requests(graph, &arrived);
     graph.pace = Pace { per_thousand_seconds: (pace * 1e3).round() as u64, ..counted.pace.clone() };
-    graph.recorded.iter_mut().for_each(|own| own.rate = counted.recorded.and_then(|it| Some(it.rate? * pace / all)));
+    let recorded = counted.recorded.filter(|_| by_loads.is_none()).and_then(|it| Some(it.rate? * pace / all));
+    graph.recorded.iter_mut().for_each(|own| own.rate = recorded);
     graph.about.extend(other_errors(graph, &counted));
-    graph.about.extend(other_loads(graph, &counted, &places));
+    graph.about.extend(other_loads(graph, sums));
     // Their first note is about their calls, and the others are about what their rate rests on.
     graph.about.extend(counted.about.into_iter().skip(1));
 }
 
+/// The traced service that a counted one is. Namesakes in a namespace that the traces do not have are other systems.
+fn place_of(service: &Service, traced: &Graph, counted: &Graph) -> Option<usize> {
+    let is_elsewhere = |own: &Service| {
+        !service.namespace.is_empty()
+            && !own.namespace.is_empty()
+            && own.namespace != service.namespace
+            && counted.services.iter().any(|other| other.namespace == own.namespace)
+    };
+    let find =
+        |fits: &dyn Fn(&str) -> bool| traced.services.iter().position(|own| fits(&own.known_as) && !is_elsewhere(own));
+    find(&|name| name == service.known_as).or_else(|| find(&|name| is_alike(name, &service.known_as)))
+}
+
+/// If the spans name no namespace, services of several may fit. Those of the busiest are kept, and a note names them.
+fn keep_one_namespace(places: &mut [Option<usize>], counted: &Graph, loads: &[f64]) -> Option<String> {
+    let mut totals: OrderedMap<&str, f64> = OrderedMap::new();
+    let mut homes: OrderedMap<usize, OrderedSet<&str>> = OrderedMap::new();
+    for ((place, service), load) in places.iter().zip(&counted.services).zip(loads) {
+        if let Some(place) = place.filter(|_| !service.namespace.is_empty()) {
+            *totals.entry(&service.namespace).or_default() += load;
+            homes.entry(place).or_default().insert(&service.namespace);
+        }
+    }
+    let mut guessed = Vec::new();
+    for (place, service) in places.iter_mut().zip(&counted.services) {
+        let Some(homes) = place.and_then(|place| homes.get(&place)).filter(|homes| homes.len() > 1) else { continue };
+        if homes.iter().max_by(|one, other| totals[*one].total_cmp(&totals[*other])) == Some(&&*service.namespace) {
+            guessed.push(&service.known_as);
+        } else {
+            *place = None;
+        }
+    }
+    let note = listing("The traces name no namespace, and are guessed to be of the busiest", guessed)?;
+    Some(note + " If they are not, ask for the series of their namespace.")
+}
+
+/// The rate that gives the services their `counted` loads in sum, if the metrics lack a service that clients ask in the traces.
+fn pace_by_loads(traced: &mut Graph, counted: &OrderedMap<usize, f64>) -> Option<f64> {
+    let asked: OrderedSet<usize> = traced.asked.keys().map(|target| target.service).collect();
+    let lacking = asked.iter().filter(|place| !counted.contains_key(place)).map(|place| &traced.services[*place].name);
+    let title = "The metrics lack these or have another name for them, so the rate follows from the load of the others";
+    let note = listing(title, lacking)?;
+    let own = loads(traced);
+    let own = Some(counted.keys().map(|place| own[*place]).sum::<f64>()).filter(|load| *load > 0.0)?;
+    traced.about.push(note);
+    Some(traced.pace.per_thousand_seconds as f64 / 1e3 * counted.values().sum::<f64>() / own)
+}
+
 /// The requests in a second that reach the traced services from clients, or from services without spans. `places` has the traced
 /// service of each counted one.
-fn arrivals(traced: &Graph, counted: &Graph, places: &[Option<usize>]) -> OrderedMap<usize, f64> {
+fn arrivals(traced: &Graph, counted: &Graph, loads: &[f64], places: &[Option<usize>]) -> OrderedMap<usize, f64> {
     let queued = traced.services.iter().flat_map(Service::calls).filter(|call| call.way == Way::Queued);
     let mut consumers: OrderedSet<usize> = queued.map(|call| call.to.service).collect();
     traced.asked.keys().for_each(|target| _ = consumers.remove(&target.service));
@@ -58,7 +110,7 @@ fn arrivals(traced: &Graph, counted: &Graph, places: &[Option<usize>]) -> Ordere
                 counted.pace.per_thousand_seconds as f64 / 1e3 * *weight as f64 / weights;
         }
     }
-    for (from, load) in loads(counted).into_iter().enumerate().filter(|(from, _)| with_spans(*from).is_none()) {
+    for (from, load) in loads.iter().enumerate().filter(|(from, _)| with_spans(*from).is_none()) {
         for call in counted.services[from].calls().filter(|call| call.way != Way::Queued) {
             if let Some(place) = with_spans(call.to.service) {
                 *arrived.entry(place).or_default() += load * part(call) * call.times as f64;
@@ -108,11 +160,7 @@ fn other_errors(traced: &Graph, counted: &Graph) -> Option<String> {
 }
 
 /// Names the services to which the calls of the traces bring another load than the metrics have counted.
-fn other_loads(traced: &Graph, counted: &Graph, places: &[Option<usize>]) -> Option<String> {
-    let mut sums: OrderedMap<usize, f64> = OrderedMap::new();
-    for (place, load) in places.iter().zip(loads(counted)) {
-        place.inspect(|place| *sums.entry(*place).or_default() += load);
-    }
+fn other_loads(traced: &Graph, sums: OrderedMap<usize, f64>) -> Option<String> {
     let own = loads(traced);
     let shown = |load: f64| rate((load * 1e3) as u64);
     let differs = |(place, load): &(usize, f64)| own[*place].max(*load) > LOADS_APART * own[*place].min(*load);

@@ -777,3 +777,31 @@ fn properties_need_no_sign_of_equality() {
         assert!(scenario.contains("= 33"), "{scenario}");
     }
 }
+
+#[test]
+fn files_for_other_environments_are_not_merged() {
+    let threads = |count| format!("{SHOP}server.tomcat.threads.max={count}\n");
+    for (used, other) in [
+        ("shop/src/main/resources/application.properties", "shop/src/main/resources/sample/application.properties"),
+        ("config/prod/shop.properties", "config/staging/shop.properties"),
+    ] {
+        let scenario = scenario_of(&[(used, &threads(40)), (other, &threads(2))]);
+        assert_at(&scenario.parse().unwrap(), "config.services.shop.workers", "40");
+        assert!(scenario.contains(other), "{scenario}");
+    }
+    let compose = "services: {nginx: {build: ./nginx}, a: {image: a}, b: {image: a}}";
+    let nginx = |to| format!("events {{}}\nhttp {{ server {{ location / {{ proxy_pass http://{to}; }} }} }}");
+    for other in ["nginx/nginx.dev.conf", "nginx/ssl.conf"] {
+        let scenario =
+            scenario_of(&[("compose.yml", compose), (other, &nginx("b")), ("nginx/nginx.conf", &nginx("a"))]);
+        assert_at(&scenario.parse().unwrap(), "config.services.nginx.calls", "[{ to = 'a', timeout = '60s' }]");
+        assert!(scenario.contains(&format!("{other} beside")), "{scenario}");
+    }
+}
+
+#[test]
+fn a_client_that_is_switched_off_makes_no_call() {
+    let client = |flag| format!("{SHOP}ads.enabled={flag}\nads.url=http://ads\n");
+    assert_at(&table_of(&[&client(true)]), "config.services.shop.calls", "['ads']");
+    assert_at(&table_of(&[&client(false)]), "config.services.shop.calls", "");
+}

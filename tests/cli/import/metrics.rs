@@ -532,3 +532,20 @@ fn a_service_may_call_another_and_send_it_messages() {
         "['orders', { to = 'orders-queue', share = '10%' }]",
     );
 }
+
+#[test]
+fn traces_get_only_the_series_of_their_own_system() {
+    let rate = |labels: &str, rate| (labels.to_owned(), format!(r#""value":[1,"{rate}"]"#));
+    let web =
+        |home, value| rate(&format!(r#""destination_app":"web","destination_workload_namespace":"{home}""#), value);
+    let metrics = answer(&[web("shop", "10.5"), web("staging", "60.5")]);
+    let traces = zipkin(&[span(1, 0, "web", "SERVER", 0, 900)]);
+    assert_at(&table_of(&[&traces, &metrics]), "workload.pace.rate", "'60.5/s'");
+    let of_shop = traces.replace(r#""tags":{}"#, r#""tags":{"k8s.namespace.name":"shop"}"#);
+    assert_at(&table_of(&[&of_shop, &metrics]), "workload.pace.rate", "'10.5/s'");
+    // The metrics know the first service by another name.
+    let calls = ["a", "b"].map(|to| rate(&format!(r#""source_app":"front","destination_app":"{to}""#), "10.5"));
+    let spans =
+        [span(1, 0, "web", "SERVER", 0, 900), span(2, 1, "a", "SERVER", 0, 9), span(3, 1, "b", "SERVER", 50, 9)];
+    assert_at(&table_of(&[&zipkin(&spans), &answer(&calls)]), "workload.pace.rate", "'10.5/s'");
+}

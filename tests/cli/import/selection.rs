@@ -338,7 +338,11 @@ fn two_services_that_share_some_pods_are_two_calls() {
 #[test]
 fn one_workload_that_is_called_in_two_namespaces_is_named() {
     let web = workload("web", "args: ['http://db.one.svc', 'http://db.two.svc']");
-    assert!(imported("file", &(web + &workload("db", ""))).contains("mean them here: db."));
+    assert!(imported("file", &(web + &workload("db", ""))).contains("db (one, two)."));
+    let own = workload("api", "args: ['http://api.billing.svc']");
+    assert!(imported("file", &own).contains("api (billing)."));
+    let web = workload("web", "args: ['http://db.one.svc', 'http://cart.one.svc']");
+    assert!(!imported("file", &(web + &workload("db", "") + &workload("cart", ""))).contains("no namespace"));
 }
 
 #[test]
@@ -478,4 +482,28 @@ fn a_port_without_a_protocol_may_be_one_for_grpc() {
         )
         .contains("pool =")
     );
+}
+
+#[test]
+fn options_and_mounted_files_with_timeouts_are_reported() {
+    let volume = "volumeMounts: [{name: v, mountPath: /etc}]}], volumes: [{name: v, configMap: {name: own}";
+    let map = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: own}\ndata:\n  app.toml: |\n    a = 1\n    retries = 3\n";
+    for (manifests, report) in [
+        (workload("web", "args: [--orders-timeout=10s]"), "containers.args (it may set"),
+        (workload("web", "env: [{name: GUNICORN_CMD_ARGS, value: '--workers 2'}]"), "containers.env (it may set"),
+        (
+            workload("web", volume) + map,
+            "Mounted app.toml (it may set a timeout, retries or a pool, but only your program knows): file:12",
+        ),
+    ] {
+        let scenario = imported("file", &manifests);
+        assert!(scenario.contains(report), "{scenario}");
+    }
+}
+
+#[test]
+fn keda_gives_the_fewest_pods() {
+    let scaled =
+        object("ScaledObject", "it", "scaleTargetRef: {name: web}, minReplicaCount: 5, triggers: [{type: cron}]");
+    assert_at(&table_of(&[&(workload("web", "") + &scaled)]), "config.services.web.instances", "5");
 }

@@ -189,7 +189,8 @@ fn a_consumer_is_not_waited_for() {
     let linked = orphan.replace(r#""kind":"SPAN_KIND_CONSUMER""#, link);
     for (text, is_guess) in [(jaeger(&spans), false), (linked, false), (orphan, true)] {
         let table = table_of(&[&text]);
-        assert_at(&table, "config.services.shop.calls", r#"["mailer-queue"]"#);
+        let calls = if is_guess { "[{ to = 'mailer-queue', optional = true }]" } else { "['mailer-queue']" };
+        assert_at(&table, "config.services.shop.calls", calls);
         assert_at(&table, "config.queues.mailer-queue.consumer", r#""mailer""#);
         assert_at(&table, "workload.ask", "");
         assert_eq!(imported("traces.json", &text).contains("does not show what sends the messages"), is_guess);
@@ -547,7 +548,11 @@ fn spans_are_read_as_their_tracers_mean_them() {
     ] {
         assert_eq!(names_of_services(&(request("") + &traces)), names);
     }
-    assert_at(&table_of(&[&(request("") + &late)]), "config.services.web.calls", "['kafka-queue']");
+    assert_at(
+        &table_of(&[&(request("") + &late)]),
+        "config.services.web.calls",
+        "[{ to = 'kafka-queue', optional = true }]",
+    );
     let of_micrometer = request("status=502") + &call("client", "server.address=stock error=503");
     assert!(!services_of(&imported("file", &of_micrometer)).contains("optional"));
 }
@@ -723,4 +728,12 @@ fn the_share_that_a_sampler_keeps_is_named() {
         assert!(scenario.contains("a sampler kept 1% of the traces"), "{scenario}");
     }
     assert!(!imported("traces.json", &request("sampler.type=const sampler.param=1")).contains("a sampler"));
+}
+
+#[test]
+fn a_call_after_the_answer_cannot_fail_its_request() {
+    let request = span(1, 0, "shop", "SERVER", 0, 3_000);
+    let call = [span(2, 1, "shop", "CLIENT", 2_900, 9_000), span(3, 2, "audit", "SERVER", 3_000, 8_000)];
+    let table = table_of(&[&zipkin(&[request, call[0], call[1]])]);
+    assert_at(&table, "config.services.shop.calls", "[{ to = 'audit-queue', optional = true }]");
 }

@@ -57,7 +57,7 @@ impl Project {
             let config = self.configs.get(&source).filter(|_| is_config);
             if let Some((file, content)) = config.and_then(|(file, part)| Some((file, part.node.at("content")?))) {
                 let text = service.variables.fill(content.text().unwrap_or_default()).into();
-                let lines_before = content.line.saturating_sub(1);
+                let lines_before = content.lines_before_text();
                 search.add(source, Mounted { file: file.clone(), lines_before, target, text });
                 continue;
             }

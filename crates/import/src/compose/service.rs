@@ -98,9 +98,8 @@ impl Declared {
     fn settings(&self) -> Settings {
         let lines = ["command", "entrypoint"].into_iter().filter_map(|key| self.last(&[key]));
         let lines = lines.inspect(|line| {
-            let words = texts(line).into_iter().flat_map(str::split_whitespace);
-            let options = words.filter(|word| word.starts_with("--") || word.starts_with("max_connections"));
-            options.for_each(|option| report_tuning(option.split('=').next().unwrap_or_default(), line));
+            report_tuning("", line);
+            line.items().iter().for_each(|word| report_tuning("", word));
         });
         let lines = lines.map(|line| (String::new(), self.variables.fill(&texts(line).join(" "))));
         self.pairs("environment").into_iter().chain(lines).collect()

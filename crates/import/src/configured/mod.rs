@@ -3,15 +3,18 @@
 //! The files are read last, because their meaning depends on the containers: which one mounts them, and what its environment holds.
 
 mod address;
+mod alternatives;
 mod go_zero;
 mod grouping;
 mod mounted;
 mod proxies;
 mod spring;
+mod tuning;
 
 pub(super) use address::{Address, port_alias};
 pub(super) use grouping::includes;
 pub(super) use proxies::container_at;
+pub(super) use tuning::report_tuning;
 
 use crate::declared::{Component, Inventory};
 use crate::document::{Harmless, Ledger, Node};
@@ -68,19 +71,6 @@ pub(super) fn kind_of_yaml(root: &Node) -> Option<Kind> {
     proxies::kind_of_yaml(root).or_else(|| go_zero::is_one(root).then_some(Kind::GoZero))
 }
 
-/// Reports a variable such as `TIMEOUT_MS`, or a URL with such an option, unless a reader knows which calls it is about.
-pub(super) fn report_tuning(name: &str, node: &Node) {
-    let plain = |text: &str| text.to_lowercase().replace(['_', '-', '.'], "");
-    let value = node.peek().or_else(|| node.get("value")?.peek()).unwrap_or_default();
-    let options = value.split_once("://").and_then(|(_, url)| url.split_once('?')).map_or("", |(_, options)| options);
-    let [name, options] = [name, options].map(plain);
-    let words = ["timeout", "retry", "retries", "poolsize", "poolmax", "maxconn", "workers", "threads", "concurrency"];
-    let is_tuning = words.iter().any(|word| name.contains(word) || options.contains(word));
-    if is_tuning && !name.starts_with("otel") && !spring::is_about_calls(&name) {
-        node.ignore("it may set a timeout, retries or a pool, but only your program knows");
-    }
-}
-
 impl File {
     /// Refuses a broken file at once, so that the rest of its folder can still be imported.
     fn checked(kind: Kind, source: &Source, ledger: &mut Ledger) -> Result<Self, Refusal> {
@@ -131,7 +121,8 @@ impl Configured {
 
     /// Adds the programs to an inventory that has the containers already.
     pub(super) fn declare(self, inventory: &mut Inventory, ledger: &mut Ledger) -> Result<(), Refusal> {
-        let files = self.with_mounted(inventory, ledger);
+        let mut files = self.with_mounted(inventory, ledger);
+        inventory.about.extend(alternatives::choose_environment(&mut files));
         let of_kind = |kind: Kind| files.iter().filter(move |file| file.kind == kind);
         for file in of_kind(Kind::Spring).chain(of_kind(Kind::GoZero)) {
             if let Some(runner) = file.runner {
@@ -161,8 +152,10 @@ fn add_proxies(files: &[File], inventory: &mut Inventory, ledger: &mut Ledger) -
     let addresses = inventory.addresses();
     let only_proxy = || inventory.only(|it| it.image.contains("nginx") || it.image.contains("haproxy"));
     let mut groups = Vec::new();
-    for (home, files) in grouping::by_proxy(files, inventory) {
+    let mut notes = Vec::new();
+    for (home, mut files) in grouping::by_proxy(files, inventory) {
         let runner = home.runner;
+        notes.extend(runner.and_then(|_| alternatives::choose_main(&mut files)));
         let container = runner.or_else(only_proxy).map(|place| &inventory.components[place]);
         let mut proxies = Proxies::default();
         for file in files {
@@ -172,6 +165,7 @@ fn add_proxies(files: &[File], inventory: &mut Inventory, ledger: &mut Ledger) -
         }
         groups.push((home, proxies));
     }
+    inventory.about.extend(notes);
     // Files that nothing mounts come last, and choose among the containers that are left.
     groups.order_by_key(|(home, _)| home.runner.is_none());
     for (Home { runner, builder, .. }, proxies) in groups {

@@ -1,9 +1,9 @@
 //! The files that containers mount: which of them a container runs, and what its environment fills in.
 
-use super::{Configured, File, Source, kind_of_name, unreadable};
+use super::{Configured, File, Source, kind_of_name, tuning, unreadable};
 use crate::Kind;
 use crate::declared::{Component, Inventory};
-use crate::document::{Ledger, Node};
+use crate::document::{Harmless, Ledger, Node};
 use crate::kind::{self, Found};
 use crate::names::file_name;
 use crate::numbers::listing;
@@ -16,6 +16,8 @@ impl Configured {
     pub(super) fn with_mounted(mut self, inventory: &mut Inventory, ledger: &mut Ledger) -> Vec<File> {
         // Many containers may mount one file.
         let mut known: OrderedMap<(&str, usize, &str), Option<File>> = OrderedMap::new();
+        let mut tuned: OrderedMap<(&str, usize, &str), Vec<usize>> = OrderedMap::new();
+        let mut reports = Vec::new();
         let mut owned = Vec::new();
         let mut others = Vec::new();
         for (place, container) in inventory.components.iter().enumerate() {
@@ -31,7 +33,13 @@ impl Configured {
                 };
                 let key = (&*mounted.file, mounted.lines_before, &*mounted.text);
                 let file = known.entry(key).or_insert_with(read).clone();
-                files.extend(file.map(|file| File { target: mounted.target.clone(), ..file }));
+                if let Some(file) = file {
+                    files.push(File { target: mounted.target.clone(), ..file });
+                } else if let lines @ [_, ..] = &**tuned.entry(key).or_insert_with(|| tuning::lines(mounted)) {
+                    let report = tuning::reported(mounted, lines);
+                    ledger.add(&mounted.file, "Mounted", &report, Harmless(""));
+                    reports.push((place, report));
+                }
             }
             // HAProxy reads its files in the order of the command, and `defaults` hold only for what follows.
             files.order_by_key(|file| file.place_among_options(container));
@@ -43,6 +51,8 @@ impl Configured {
                 }
             }
         }
+        // If a container is left out, so are its reports.
+        reports.into_iter().for_each(|(place, report)| inventory.components[place].sources.push(report));
         let mut texts: OrderedSet<&str> = owned.iter().map(|file| file.text.trim()).collect();
         let mut unused = Vec::new();
         for (place, file) in &others {
@@ -132,7 +142,7 @@ impl File {
         self.kind != Kind::Nginx || self.text.lines().any(|line| line.trim_start().starts_with("events"))
     }
 
-    fn has_usual_name(&self) -> bool {
+    pub(super) fn has_usual_name(&self) -> bool {
         matches!(file_name(&self.target), "nginx.conf" | "haproxy.cfg" | "envoy.yaml")
     }
 }

@@ -207,7 +207,9 @@ fn is_health_check(before: &str, after: &str) -> bool {
 pub(crate) fn lines(text: &str) -> impl Iterator<Item = (String, String)> {
     let mut sections: Vec<(usize, &str)> = Vec::new();
     without_comments(text).filter(|line| !line.trim().is_empty()).map(move |line| {
-        let indent = line.len() - line.trim_start().len();
+        let table = table_of(line.trim());
+        // A table of TOML holds the lines up to the next one, however they are indented.
+        let indent = if table.is_some() { 0 } else { 1 + line.len() - line.trim_start().len() };
         let line = line.trim();
         // The items of a list may stand right below its key.
         let item = line.strip_prefix("- ").filter(|item| !item.contains([' ', '=']) && !item.ends_with(':'));
@@ -217,13 +219,25 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = (String, String)> {
             return (path, item.to_owned());
         }
         if sections.len() < MOST_SECTIONS && line.len() <= LONGEST_SECTION {
-            sections.extend(line.strip_suffix(':').map(|key| (indent, key)));
+            sections.extend(table.or_else(|| opened_key(line)).map(|key| (indent, key)));
         }
         // With a space in it, what stands before the sign is no name.
         let mut splits = ["=", ": "].into_iter().filter_map(|sign| line.split_once(sign));
         let (name, value) = splits.find(|(name, _)| !name.trim().contains(' ')).unwrap_or(("", line));
         (format!("{path}/{}", name.trim().trim_matches('"')), value.to_owned())
     })
+}
+
+/// The name in a line such as `[metrics]`.
+fn table_of(line: &str) -> Option<&str> {
+    let name = line.strip_prefix('[')?.strip_suffix(']')?.trim_matches(['[', ']']);
+    name.chars().all(|letter| letter.is_alphanumeric() || "._-".contains(letter)).then_some(name)
+}
+
+/// The key of a line whose value follows in the next ones: `cors:`, `"cors": {` or `origins = [`.
+fn opened_key(line: &str) -> Option<&str> {
+    let before_bracket = line.strip_suffix(['{', '[']).and_then(|rest| rest.trim_end().strip_suffix([':', '=']));
+    Some(before_bracket.or(line.strip_suffix(':'))?.trim().trim_matches('"'))
 }
 
 /// The lines of a text in any of the usual notations. A sign begins a comment only where no URL or wildcard has it.
@@ -275,6 +289,17 @@ mod tests {
     fn an_item_has_the_key_of_its_list() {
         let (name, value) = lines("search:\n  hosts:\n  - one").last().unwrap();
         assert_eq!(hosts(&name, &value), ["one"]);
+    }
+
+    #[test]
+    fn json_and_toml_have_sections_too() {
+        let json = "{\n \"Cors\": {\n  \"Urls\": [\n   \"http://a\"\n  ]\n },\n \"Url\": \"http://b\"\n}";
+        let toml = "origins = [\n  'http://a',\n]\n[metrics]\nurl = 'http://a'\n[orders]\nurl = 'http://b'";
+        for text in [json, toml] {
+            let called = lines(text)
+                .flat_map(|(name, value)| Vec::from_iter(hosts(&name, &value).into_iter().map(String::from)));
+            assert_eq!(Vec::from_iter(called), ["b"], "{text}");
+        }
     }
 
     #[test]

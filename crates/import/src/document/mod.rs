@@ -123,6 +123,11 @@ impl Node {
         if let Value::Text(text) = &self.value { Some(text) } else { None }
     }
 
+    /// How many lines of its file come before its text. One of several lines begins below its key.
+    pub(super) fn lines_before_text(&self) -> usize {
+        self.line.saturating_sub(usize::from(self.peek().is_none_or(|text| !text.contains('\n'))))
+    }
+
     /// The text or number that it is.
     pub(super) fn text(&self) -> Option<&str> {
         self.peek().inspect(|_| self.raise(Mark::Read))

@@ -1,4 +1,4 @@
-//! HorizontalPodAutoscalers, and the annotations for Knative's autoscaler.
+//! HorizontalPodAutoscalers, the lower bound of KEDA, and the annotations for Knative's autoscaler.
 
 use super::annotation;
 use super::pods::{self, millicores, seconds};
@@ -40,6 +40,12 @@ pub(super) fn horizontal(component: &mut Component, autoscaler: &Node, pod: &Nod
         up: behavior("scaleUp"),
         down: behavior("scaleDown"),
     });
+}
+
+pub(super) fn keda(component: &mut Component, object: &Node) {
+    let min = object.number_at("spec.minReplicaCount").unwrap_or(0).max(1);
+    component.instances = component.instances.max(Some(min));
+    object.ignore_at("spec.triggers", "KEDA's triggers are not simulated, so the number of pods is fixed");
 }
 
 /// How many thousandths of a core the autoscaler wants a pod to use, or why there is no such number.

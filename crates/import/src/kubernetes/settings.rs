@@ -52,7 +52,7 @@ impl Map {
                         .any(|end| key.ends_with(end))
                 {
                     shared.settings.extend(crate::declared::lines(&value));
-                    let lines_before = node.line.saturating_sub(1);
+                    let lines_before = node.lines_before_text();
                     files.push(Mounted {
                         file: object.file.clone(),
                         lines_before,
@@ -154,6 +154,7 @@ impl<'m> Maps<'m> {
                 component.settings.push((name.to_owned(), value));
             }
             let words = container.items_at("command").iter().chain(container.items_at("args"));
+            let words = words.inspect(|word| report_tuning("", word));
             let line: Vec<String> =
                 words.filter_map(|word| Some(expanded(word.text()?, &variables, &loaded))).collect();
             component.settings.push((String::new(), line.join(" ")));

@@ -5,7 +5,9 @@ use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all};
 use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, called, controllers, dapr, linkerd, pods};
-use crate::declared::{Component, Inventory, first_label, hosts, is_load_generator, is_tool_image, is_worker};
+use crate::declared::{
+    Component, Inventory, first_label, hosts, is_load_generator, is_product, is_tool_image, is_worker,
+};
 use crate::document::Node;
 use crate::numbers::{list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -23,6 +25,8 @@ const WORKLOADS: [&str; 9] = [
     KNATIVE,
 ];
 
+const KEDA: &str = "ScaledObject";
+
 const WAYPOINT: &str = "A waypoint is simulated as a sidecar of each caller in the mesh, so all calls follow their rules. A real one \
                         serves only the Services that are enrolled in it, and its limits hold for all callers together: correct \
                         the calls of the others, and `at_once`.";
@@ -32,7 +36,8 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
     let maps = Maps::of(manifests);
     let mut services = Services::of(manifests);
     let mut autoscalers: OrderedMap<[&str; 3], &Object> = OrderedMap::new();
-    for object in manifests.all("HorizontalPodAutoscaler") {
+    // KEDA makes a HorizontalPodAutoscaler of its object, so that comes later.
+    for object in manifests.all(KEDA).chain(manifests.all("HorizontalPodAutoscaler")) {
         let earlier = scaled_by(manifests, object).and_then(|workload| autoscalers.insert(workload, object));
         earlier.inspect(|earlier| earlier.node.ignore("a later autoscaler has the same workload"));
     }
@@ -271,6 +276,8 @@ fn component(object: &Object, pod: &Node, main: &Node, autoscaler: Option<&Objec
     }
     if object.kind == KNATIVE {
         autoscalers::knative(&mut component, pod);
+    } else if let Some(object) = autoscaler.filter(|object| object.kind == KEDA) {
+        autoscalers::keda(&mut component, &object.node);
     } else if let Some(autoscaler) = autoscaler {
         autoscalers::horizontal(&mut component, &autoscaler.node, pod, main);
     } else if object.kind == "DaemonSet" && replicas.is_none() {
@@ -297,6 +304,11 @@ fn join(service: &mut Component, mut version: Component, name: &str) {
         service
             .notes
             .push(format!("Its Service also selects {origin}. If that does not listen, real calls of it fail."));
+    }
+    if is_product(&version.image) != is_product(&service.image) {
+        service.notes.push(format!(
+            "{own} and {other} run different products, but one Service selects both. Here they are one."
+        ));
     }
     if version.mesh != service.mesh {
         service.notes.push(format!("The pods of {other} have a sidecar here only if those of {own} do."));

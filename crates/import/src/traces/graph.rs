@@ -161,7 +161,12 @@ fn feed_consumers(graph: &mut Graph, visits: &[Visit], operations: &Operations, 
         None => &mut service.work,
     };
     for (consumer, messages) in consumed {
-        work.stages.push(vec![Call { way: Way::Queued, ..Call::counted(consumer, messages, requests) }]);
+        // No span shows that the request needs their queue.
+        work.stages.push(vec![Call {
+            way: Way::Queued,
+            optional: true,
+            ..Call::counted(consumer, messages, requests)
+        }]);
     }
 }
 

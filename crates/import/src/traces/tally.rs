@@ -50,6 +50,8 @@ pub(super) struct Calls {
     /// How many visits had one that failed, and how many of these visits succeeded.
     pub(super) failed: u64,
     pub(super) survived: u64,
+    /// How many of them their visits left behind.
+    detached: u64,
     /// How long after the beginning of the visit the first one began, added up.
     offsets: u64,
 }
@@ -57,7 +59,11 @@ pub(super) struct Calls {
 impl Calls {
     /// Whether requests go on if it fails.
     pub(super) fn is_optional(&self) -> bool {
-        self.survived * 2 > self.failed
+        self.survived * 2 > self.failed || self.is_detached()
+    }
+
+    pub(super) fn is_detached(&self) -> bool {
+        self.detached * 2 > self.count
     }
 
     /// Whether at least so many visits made any.
@@ -88,6 +94,7 @@ struct Whole {
     begin: u64,
     end: u64,
     failed: bool,
+    is_detached: bool,
 }
 
 impl Tally {
@@ -104,6 +111,7 @@ impl Tally {
             made.entry(call.turn).or_insert((call.begin, false)).1 |= call.failed;
             let counted = self.turns.entry(call.turn).or_default();
             counted.count += 1;
+            counted.detached += u64::from(call.is_detached);
             counted.in_successes += u64::from(!visit.failed);
         }
         at_once.into_iter().for_each(|pair| *self.overlaps.entry(pair).or_default() += 1);
@@ -180,7 +188,7 @@ fn turns(calls: &[Attempts<'_>], kind: impl Fn(&Made) -> Kind) -> Vec<Whole> {
         }
         *until = last.end.min(*until);
         let turn = Turn { to, is_queued: last.is_queued, number: *number };
-        Whole { turn, begin: first.begin, end: last.end, failed: last.failed }
+        Whole { turn, begin: first.begin, end: last.end, failed: last.failed, is_detached: last.is_detached }
     };
     calls.iter().map(whole).collect()
 }

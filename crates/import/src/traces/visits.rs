@@ -63,16 +63,28 @@ pub(super) struct Made {
     pub(super) timed_out: bool,
     /// Whether it is a message, for which the visit did not wait.
     pub(super) is_queued: bool,
+    /// Whether the visit did not even wait until it was sent, so that it cannot fail the visit.
+    pub(super) is_detached: bool,
 }
 
 impl Made {
     fn new(to: To, (begin, end): (u64, u64), failed: bool) -> Self {
-        Self { to, begin, end, served: None, failed, request: None, timed_out: false, is_queued: false }
+        Self {
+            to,
+            begin,
+            end,
+            served: None,
+            failed,
+            request: None,
+            timed_out: false,
+            is_queued: false,
+            is_detached: false,
+        }
     }
 
     /// A message that is sent at this time.
-    fn queued(visit: usize, at: u64) -> Self {
-        Self { is_queued: true, ..Self::new(To::Visit(visit), (at, at), false) }
+    fn queued(visit: usize, at: u64, is_detached: bool) -> Self {
+        Self { is_queued: true, is_detached, ..Self::new(To::Visit(visit), (at, at), false) }
     }
 
     /// When it would end in a scenario whose messages travel for `hop` nanoseconds.
@@ -320,7 +332,12 @@ impl<'r> Tree<'r> {
                     // A store that refuses a duplicate has not failed, and the request has not done without it.
                     let failed = span.failed && !self.spans[roots[visit] as usize].blames_request;
                     let is_queued = unawaited.contains(&(span.service, span.operation, peer));
-                    let made = Made { request: span.request, is_queued, ..Made::new(To::Peer(peer), whole, failed) };
+                    let made = Made {
+                        request: span.request,
+                        is_queued,
+                        is_detached: is_queued,
+                        ..Made::new(To::Peer(peer), whole, failed)
+                    };
                     visits[visit].calls.push(made);
                 }
                 None => visits[visit].has_nameless_call |= is_call && span.side == Side::Client,
@@ -352,7 +369,8 @@ fn made(visit: usize, span: &Span, client: &Span, is_own: bool, origin: Caller, 
     let around = (client.begin, client.begin + client.length);
     let callers_end = caller.begin + caller.length;
     if origin == Caller::Producer {
-        return Made::queued(visit, if client.side == Side::Producer { around.1 } else { callers_end });
+        let sent = if client.side == Side::Producer { around.1 } else { callers_end };
+        return Made::queued(visit, sent, caller.length > 0 && sent > callers_end + LATE);
     }
     if !is_own {
         return Made::new(To::Visit(visit), moved_into((span.begin, span.begin + span.length), around), span.failed);
@@ -362,7 +380,7 @@ fn made(visit: usize, span: &Span, client: &Span, is_own: bool, origin: Caller, 
     // A workflow begins after the call that has started it. Clocks differ, so it must also be longer than the whole request.
     let goes_on = !client.failed && span.begin >= around.1 && caller.length > 0 && span.length > caller.length + LATE;
     if (is_left_behind || goes_on) && !caller.failed {
-        return Made::queued(visit, around.0.min(callers_end));
+        return Made::queued(visit, around.0.min(callers_end), is_left_behind);
     }
     let timed_out = client.failed && !span.failed && span.length + span.length / 10 >= client.length;
     let made = Made::new(To::Visit(visit), around, span.failed || client.failed);

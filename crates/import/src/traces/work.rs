@@ -224,9 +224,19 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
         let [one, other] = [one, other].map(|turn| names.get(turn.to.0));
         format!("Its calls of {one} and {other} overlap in the traces, and follow each other here. So it takes longer.")
     });
+    let detached = tally.turns.iter().filter(|(_, calls)| calls.is_detached()).map(|(turn, _)| {
+        let name = names.get(turn.to.0);
+        let is_awaited_too = tally.turns.keys().any(|other| other.to.0 == turn.to.0 && !other.is_queued);
+        let others = " It waits for other calls of it: if it gives up after some time, set `timeout` and `optional`.";
+        let others = if is_awaited_too { others } else { "" };
+        format!(
+            "Calls of {name} end after its requests, so they go through a queue that may fail without harm.{others}"
+        )
+    });
     retries
         .chain(rows)
         .chain(in_a_row)
+        .chain(detached)
         .chain(optional)
         .chain(other_mean(tally.times()))
         .chain(lost_calls(tally))

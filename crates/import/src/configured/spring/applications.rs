@@ -86,6 +86,12 @@ impl<'f> Parsed<'f> {
         self.folder.windows(2).any(is_spare)
     }
 
+    /// Whether it lies in a folder of the resources in which Spring does not look, unless a build copies it from there.
+    fn is_off_classpath(&self) -> bool {
+        let start = self.folder.windows(2).rposition(|pair| pair == ["main", "resources"]);
+        start.is_some_and(|start| !matches!(self.folder[start + 2..], [] | ["config"]))
+    }
+
     fn is_standard(&self) -> bool {
         matches!(self.stem.split('-').next(), Some("application" | "bootstrap"))
     }
@@ -138,7 +144,11 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     };
     let (shared, packaged): (Vec<_>, Vec<_>) = standard.iter().copied().partition(is_shared);
     let mut all = Vec::new();
-    packaged.into_iter().for_each(|file| add_packaged(&mut all, file));
+    let is_loaded = |file: &&&Parsed| {
+        !file.is_off_classpath()
+            || packaged.iter().all(|other| other.module() != file.module() || other.is_off_classpath())
+    };
+    packaged.iter().filter(is_loaded).for_each(|file| add_packaged(&mut all, file));
     // A file that another imports is no application.
     let imported: Vec<&String> = standard.iter().chain(&mounted).flat_map(|file| &file.imports).collect();
     let is_imported = |file: &Parsed| imported.iter().any(|name| *name == file_name(&file.file.name));
@@ -278,8 +288,8 @@ impl<'f> Application<'f> {
         relaxed(&self.name) == relaxed(name)
     }
 
-    pub(super) fn lacks_served_files(&self) -> bool {
-        self.layers.iter().any(|layer| layer.parsed.is_client())
+    pub(super) fn lacks_served_files(&self, environment: &Environment) -> bool {
+        (environment.names_config_server() || self.layers.iter().any(|layer| layer.parsed.is_client()))
             && self.layers.iter().all(|layer| layer.place != Place::ConfigServer)
     }
 

@@ -73,7 +73,7 @@ pub(super) fn declare<'f>(
         let tree = application.settings(&environment, container.is_some_and(|it| it.operation.pod.is_some()));
         let mut program =
             program(&application.name, &Setting::root(&tree, &environment), container.is_some_and(|it| it.listens));
-        if application.lacks_served_files() {
+        if application.lacks_served_files(&environment) {
             lacking.push(application.name.clone());
         }
         if application.is_twin {
@@ -99,7 +99,9 @@ pub(super) fn declare<'f>(
     let title = "These name a config server, whose files for them are not imported and may change any setting";
     inventory.about.extend(listing(title, OrderedSet::from_iter(lacking)));
     for (_, tree, environment) in &configured {
-        leave_out_registries(&Setting::root(tree, environment), inventory);
+        let root = Setting::root(tree, environment);
+        leave_out_registries(&root, inventory);
+        inventory.about.extend(unread_of_config_server(&root));
     }
     let peers = Peers::of(&inventory.components, configured.iter().map(|(place, ..)| *place));
     let mut active = OrderedSet::new();
@@ -190,6 +192,13 @@ fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
             registry.absent = Some(REGISTRY);
         }
     }
+}
+
+/// A config server is left out with its settings, but some of these decide what its clients get.
+fn unread_of_config_server(root: &Setting) -> Option<String> {
+    let server = root.at("spring.cloud.config.server");
+    let title = "Not read, settings of the config server. Its clients have the imported files with their names";
+    listing(title, ["git.uri", "overrides"].into_iter().filter(|key| server.at(key).is_in_own_file()))
 }
 
 /// Reports what chooses instances, settings or timeouts, in sections that are otherwise harmless.

@@ -92,6 +92,11 @@ impl Environment {
         !self.spellings.contains_key(&key) && self.values.get(&key).is_some_and(|last| last != value)
     }
 
+    pub(super) fn names_config_server(&self) -> bool {
+        self.values.contains_key("springcloudconfiguri")
+            || self.values.get("springconfigimport").is_some_and(|urls| urls.contains("configserver:"))
+    }
+
     pub(super) fn configures_spring(&self) -> bool {
         self.values.keys().any(|key| is_about_calls(key)) || !self.ignored.borrow().is_empty()
     }

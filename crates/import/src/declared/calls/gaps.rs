@@ -31,7 +31,8 @@ impl System<'_> {
             let index = *by_value.entry((address.value, address.namespace)).or_insert(stores.len());
             if index == stores.len() {
                 let name = format!("external-{product}");
-                stores.push(Component { name, image: product.to_owned(), ..Component::default() });
+                let is_opaque = products::role(product, product) != Role::Archive;
+                stores.push(Component { name, image: product.to_owned(), is_opaque, ..Component::default() });
             }
             stores[index].aliases.push(alias);
             stores[index].instances = Some(stores[index].aliases.len() as u64);
@@ -96,8 +97,10 @@ impl System<'_> {
 
     /// A workload without a namespace answers to its name in any, although it runs in only one.
     pub(super) fn note_namesakes(&self, graph: &mut Graph, routes: &[Route]) {
-        let of_calls =
-            self.places().flat_map(|from| self.used_addresses(from)).filter_map(|it| Some((it.target?, &*it.host)));
+        // A workload's own name in another namespace is no call here.
+        let own = |from| self.addresses.held_by(from).filter(move |it| it.target == Some(from));
+        let of_calls = self.places().flat_map(|from| self.used_addresses(from).chain(own(from)));
+        let of_calls = of_calls.filter_map(|it| Some((it.target?, &*it.host)));
         let of_routes =
             routes.iter().flat_map(|it| self.directory.find(&it.host, "").into_iter().map(|to| (to, &*it.host)));
         let mut homes: OrderedMap<usize, OrderedSet<&str>> = OrderedMap::new();
@@ -108,9 +111,20 @@ impl System<'_> {
                 homes.entry(to).or_default().insert(named.unwrap_or(&called.namespace));
             }
         }
-        let names = homes.iter().filter(|(_, homes)| homes.len() > 1).map(|(to, _)| &graph.services[*to].name);
-        let title = "These state no namespace, so addresses and rules for several namespaces all mean them here";
-        graph.about.extend(listing(title, Vec::from_iter(names)));
+        let mut counts: OrderedMap<&str, usize> = OrderedMap::new();
+        homes.values().flatten().for_each(|home| *counts.entry(home).or_default() += 1);
+        // A namespace in the addresses of several workloads is probably that to which they are applied.
+        let usual =
+            counts.iter().filter(|(_, count)| **count > 1).max_by_key(|(_, count)| **count).map(|(home, _)| *home);
+        let doubtful = homes.iter().filter(|(to, homes)| {
+            homes.len() > 1 || homes.iter().any(|home| *home != self.components[**to].namespace && Some(*home) != usual)
+        });
+        let names = Vec::from_iter(
+            doubtful.map(|(to, homes)| format!("{} ({})", graph.services[*to].name, list(&Vec::from_iter(homes)))),
+        );
+        let title =
+            "These state no namespace, so they are guessed to be meant by addresses and rules for these namespaces";
+        graph.about.extend(listing(title, names));
     }
 
     /// The routes of a proxy are all that it calls, so its container may have addresses that are no calls here.
