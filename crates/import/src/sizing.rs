@@ -74,7 +74,7 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
     }
     let asked = asked(graph);
     let good: f64 = asked.iter().map(|(to, share)| share * answers[row.place(*to)].good).sum();
-    let counts = counts(graph);
+    let counts = counts(graph, &row, &works, &order);
     // How many requests come to each work at once.
     let mut bursts = vec![0_f64; works.len()];
     asked.iter().for_each(|(to, _)| bursts[row.place(*to)] = 1.0);
@@ -120,12 +120,11 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
     }
 }
 
-/// How many requests each work gets for one of a client.
-fn counts(graph: &Graph) -> Vec<f64> {
-    let (row, works) = (Row::of(graph), graph.works());
+/// How many requests each work gets for one of a client. `order` has callers before the called.
+fn counts(graph: &Graph, row: &Row, works: &[&Work], order: &[usize]) -> Vec<f64> {
     let mut counts = vec![0.0; works.len()];
     asked(graph).iter().for_each(|(to, share)| counts[row.place(*to)] += share);
-    for from in row.levels(&works).1 {
+    for from in order.iter().copied() {
         for call in works[from].stages.iter().flatten() {
             counts[row.place(call.to)] += counts[from] * part(call) * call.times as f64;
         }
@@ -135,7 +134,9 @@ fn counts(graph: &Graph) -> Vec<f64> {
 
 /// How many requests each service gets in a second. One in a cycle or behind it gets too few.
 pub(super) fn loads(graph: &Graph) -> Vec<f64> {
-    let mut counts = counts(graph).into_iter();
+    let row = Row::of(graph);
+    let works = graph.works();
+    let mut counts = counts(graph, &row, &works, &row.levels(&works).1).into_iter();
     let pace = graph.pace.per_thousand_seconds as f64 / 1e3;
     graph.services.iter().map(|service| pace * counts.by_ref().take(service.works().count()).sum::<f64>()).collect()
 }

@@ -192,10 +192,7 @@ impl Component {
     /// Takes these settings from it, and leaves them to the others that read them.
     pub(crate) fn forget(&mut self, is_meant: impl Fn(&(String, String)) -> bool) {
         self.settings.retain(|setting| !is_meant(setting));
-        for shared in self.shared.iter_mut().filter(|shared| shared.settings.iter().any(&is_meant)) {
-            let settings = shared.settings.iter().filter(|setting| !is_meant(setting)).cloned().collect();
-            *shared = Rc::new(SharedSettings { name: shared.name.clone(), settings });
-        }
+        self.shared.iter_mut().for_each(|shared| forget(shared, &is_meant));
     }
 
     /// Forgets the variables of what a switch turns off, such as `REDIS_HOST` beside `REDIS_ENABLED=false`.
@@ -216,13 +213,18 @@ impl Component {
 
     /// Of these shared settings, forgets the variables that its own files do not mention, if these show that it picks from them.
     pub(crate) fn keep_variables(&mut self, of: &OrderedSet<String>, is_mentioned: impl Fn(&str) -> bool) {
-        for shared in self
-            .shared
-            .iter_mut()
-            .filter(|shared| of.contains(&shared.name) && shared.settings.iter().any(|(name, _)| is_mentioned(name)))
-        {
-            let settings = shared.settings.iter().filter(|(name, _)| is_mentioned(name)).cloned().collect();
-            *shared = Rc::new(SharedSettings { name: shared.name.clone(), settings });
+        for shared in self.shared.iter_mut().filter(|shared| of.contains(&shared.name)) {
+            if shared.settings.iter().any(|(name, _)| is_mentioned(name)) {
+                forget(shared, &|(name, _)| !is_mentioned(name));
+            }
         }
+    }
+}
+
+/// Takes settings out of one reader's copy.
+fn forget(shared: &mut Rc<SharedSettings>, is_meant: &dyn Fn(&(String, String)) -> bool) {
+    if shared.settings.iter().any(is_meant) {
+        let settings = shared.settings.iter().filter(|setting| !is_meant(setting)).cloned().collect();
+        *shared = Rc::new(SharedSettings { name: shared.name.clone(), settings });
     }
 }

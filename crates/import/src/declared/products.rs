@@ -143,6 +143,11 @@ pub(crate) fn store(text: &str) -> Option<&'static str> {
     synonym.or_else(named).or_else(|| has(text, "db database datasource").then_some(DATABASE))
 }
 
+/// Whether a database runs within its program, unless it has a host.
+pub(crate) fn is_embedded(product: &str) -> bool {
+    is(product, "sqlite sqlite3 h2 h2database hsqldb derby duckdb")
+}
+
 /// The store whose clients can talk to that of an image.
 pub(super) fn protocol(image: &str) -> Option<&'static str> {
     store(image).filter(|product| *product != DATABASE).map(|product| match product {

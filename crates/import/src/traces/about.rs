@@ -1,15 +1,20 @@
 //! What the reader should know about a recording as a whole.
 
-use super::graph::{ENOUGH, FAR, asked, recorded};
+use super::graph::{ENOUGH, asked, recorded};
+use super::tally::{Kind, Peer, Tally};
 use super::visits::{Caller, To, Visit};
-use super::{Name, Recording, quantile};
+use super::work::ENOUGH_TO_FAIL;
+use super::{Name, Names, Recording, quantile};
 use crate::graph::ALWAYS;
 use crate::numbers::{count, length, list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{Share, Span};
 
+/// A service is far away if its calls take this many nanoseconds more on their way than the quickest.
+const FAR: u64 = 10_000_000;
+
 /// Where the numbers are from, and what is uncertain.
-pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) -> Vec<String> {
+pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]) -> Vec<String> {
     let (time, requests) = recorded(visits);
     let mut about = vec![format!(
         "{} of {}{}. Times are what a service took by itself, without its calls.",
@@ -60,6 +65,31 @@ pub(super) fn about(recording: &Recording, visits: &[Visit], silent: &[&str]) ->
         ));
     }
     about
+}
+
+/// `gaps` say how much longer callers wait for each service than it works.
+pub(super) fn far_away(gaps: &OrderedMap<Name, u64>, hop: Span, names: &Names) -> Option<String> {
+    let far = gaps.iter().filter(|(_, gap)| **gap > 2 * hop.as_nanos() + FAR).map(|(name, _)| names.get(*name));
+    listing("Callers wait much longer for these than they work, and the difference counts as time of the callers", far)
+}
+
+/// The services whose requests may be both calls of a service and requests of clients.
+pub(super) fn counted_twice(visits: &[Visit], peers: &OrderedMap<Name, Peer>, names: &Names) -> Option<String> {
+    let asked: OrderedSet<Name> = asked(visits).map(|visit| visit.service).collect();
+    let torn = peers.iter().filter(|(name, peer)| peer.calls > peer.failed && asked.contains(name));
+    let title = "Some calls of these reach none of their spans, and they have requests of clients";
+    let cure = " If a caller passes on no headers of traces, those count twice: take them out of `ask` and the rate.";
+    Some(listing(title, torn.map(|(name, _)| names.get(*name)))? + cure)
+}
+
+pub(super) fn rare_failures(tallies: &OrderedMap<Kind, Tally>, peers: &OrderedMap<Name, Peer>) -> Option<String> {
+    let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
+    let counts = counts.chain(peers.values().map(|peer| (peer.failed, peer.calls)));
+    let failed: u64 = counts.filter(|(_, all)| *all < ENOUGH_TO_FAIL).map(|(failed, _)| failed).sum();
+    let failures = (failed > 0).then(|| count(failed, "failure"))?;
+    Some(format!(
+        "Left out: {failures} of services with few requests, which tell no rate. Set `errors` if they are usual."
+    ))
 }
 
 /// What it means that samplers keep so many of a million traces.

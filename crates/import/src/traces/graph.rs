@@ -1,14 +1,13 @@
 //! From what was counted to services.
 
-use super::about::about;
 use super::operations::{Operations, operations};
 use super::tally::{Kind, Peer, peers, tallies};
 use super::visits::{Caller, To, Visit, visits};
-use super::work::{self, ENOUGH_TO_FAIL};
-use super::{Name, Recording, quantile};
+use super::work;
+use super::{Name, Recording, about, quantile};
 use crate::graph::{Call, Endpoint, Graph, Pace, Service, Target, Way};
 use crate::names::{self, distinct, valid};
-use crate::numbers::{count, length, listing};
+use crate::numbers::length;
 use crate::{Recorded, Refusal};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -19,9 +18,6 @@ const OFTEN: u64 = 5_000;
 
 /// More requests than this tell a lower rate too, down to one a second.
 const MANY: u64 = 100;
-
-/// A service is far away if its calls take this many nanoseconds more on their way than the quickest.
-pub(super) const FAR: u64 = 10_000_000;
 
 /// The pace where the file has only a sample.
 const GUESS: u64 = 10_000;
@@ -95,27 +91,12 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     let way = if graph.clients_are_near { 0 } else { 2 * hop.as_nanos() };
     // The scenario is made of the parts of requests, and checked against whole ones. Without calls, both are the same.
     graph.recorded = asked(&visits).any(|visit| !visit.calls.is_empty()).then(|| seen(&visits, way));
-    let few = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
-    let few = few.chain(peers.values().map(|peer| (peer.failed, peer.calls))).filter(|(_, all)| *all < ENOUGH_TO_FAIL);
-    let failed: u64 = few.map(|(failed, _)| failed).sum();
     let silent: Vec<&str> =
         peers.keys().filter(|name| !instances.contains_key(name)).map(|name| names.get(*name)).collect();
-    graph.about = about(&recording, &visits, &silent);
-    let far = gaps.iter().filter(|(_, gap)| **gap > 2 * hop.as_nanos() + FAR).map(|(name, _)| names.get(*name));
-    let title = "Callers wait much longer for these than they work, and the difference counts as time of the callers";
-    graph.about.extend(listing(title, far));
-    let is_asked = |name: &Name| graph.asked.keys().any(|target| target.service == places[name]);
-    let torn = peers.iter().filter(|(name, peer)| peer.calls > peer.failed && is_asked(name));
-    let title = "Some calls of these reach none of their spans, and they have requests of clients";
-    let cure = " If a caller passes on no headers of traces, those count twice: take them out of `ask` and the rate.";
-    let note = listing(title, Vec::from_iter(torn.map(|(name, _)| names.get(*name))));
-    graph.about.extend(note.map(|note| note + cure));
-    if failed > 0 {
-        let failures = count(failed, "failure");
-        graph.about.push(format!(
-            "Left out: {failures} of services with few requests, which tell no rate. Set `errors` if they are usual."
-        ));
-    }
+    graph.about = about::recording(&recording, &visits, &silent);
+    graph.about.extend(about::far_away(&gaps, hop, names));
+    graph.about.extend(about::counted_twice(&visits, &peers, names));
+    graph.about.extend(about::rare_failures(&tallies, &peers));
     Ok(graph)
 }
 

@@ -71,14 +71,14 @@ struct Reference<'t> {
 /// Adds the spans of a text.
 pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |Many(objects): Many<Object<'_>>| {
-        objects.iter().for_each(|object| take(object, &BTreeMap::new(), recording));
+        objects.into_iter().for_each(|object| take(object, &BTreeMap::new(), recording));
     })?;
     recording.check_times(text, "microseconds")
 }
 
-fn take(object: &Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording: &mut Recording) {
-    object.data.0.iter().for_each(|inner| take(inner, processes, recording));
-    object.spans.0.iter().for_each(|span| take(span, &object.processes, recording));
+fn take(object: Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording: &mut Recording) {
+    object.data.0.into_iter().for_each(|inner| take(inner, processes, recording));
+    object.spans.0.into_iter().for_each(|span| take(span, &object.processes, recording));
     if object.span_id.is_empty() {
         return;
     }
@@ -87,8 +87,8 @@ fn take(object: &Object<'_>, processes: &BTreeMap<String, Process<'_>>, recordin
     let within =
         object.references.0.iter().find(|other| other.trace_id == object.trace_id || other.trace_id.is_empty());
     let parent = within.map_or(&object.parent_span_id, |reference| &reference.span_id);
-    let mut tags = object.tags.clone();
-    object.logs.0.iter().for_each(|log| tags.add_causes(log.fields.clone()));
+    let mut tags = object.tags;
+    object.logs.0.into_iter().for_each(|log| tags.add_causes(log.fields));
     let side = tags.side();
     let elsewhere =
         object.references.0.iter().find(|other| other.trace_id != object.trace_id && !other.trace_id.is_empty());

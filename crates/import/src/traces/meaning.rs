@@ -5,7 +5,7 @@ use super::tags::{
     ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRPC_STATUS, MESSAGING, PATHS, STATEMENTS, STATUS, STORES,
     TRACE_STATE, Tags,
 };
-use crate::declared::is_path_of_probes;
+use crate::declared::{is_embedded, is_path_of_probes};
 use crate::words;
 use faultlab_core::engine::digest::Digest;
 
@@ -18,9 +18,6 @@ const MISSES: [&str; 4] = ["redis: nil", "no rows in result", "record not found"
 
 /// The error by which a driver for Go asks for a prepared statement. It has sent nothing.
 const SKIPPED: &str = "skip fast-path";
-
-/// Databases that run within their program.
-const EMBEDDED: &str = "sqlite sqlite3 h2 h2database hsqldb derby duckdb";
 
 /// Steps of a call for which the tracers of Go and Node.js write spans of their own.
 const STEPS: &[&str] = &[
@@ -87,10 +84,10 @@ impl Tags<'_> {
         if !matches!(side, Side::Client | Side::Inside) {
             return side;
         }
-        let is_embedded = self.host().is_none() && self.first(STORES).is_some_and(|store| words::is(store, EMBEDDED));
+        let is_local = self.host().is_none() && self.first(STORES).is_some_and(is_embedded);
         let is_query = self.calls_store() && self.first(&["messaging.system"]).is_none();
         let is_step = STEPS.contains(&operation) || self.first(CAUSES).is_some_and(|cause| cause.contains(SKIPPED));
-        if is_embedded || is_step {
+        if is_local || is_step {
             Side::Inside
         } else if is_query {
             Side::Client

@@ -118,8 +118,7 @@ fn database(source: &Setting) -> Option<Backend> {
     let setting = url_of(source);
     let url = setting.is_set().then(|| setting.text())??;
     let product = match url.split(':').skip(1).find(|word| !WRAPPERS.contains(word)).unwrap_or_default() {
-        // These run within the application.
-        "h2" | "hsqldb" | "derby" | "sqlite" if !url.contains("://") => return None,
+        product if crate::declared::is_embedded(product) && !url.contains("://") => return None,
         "postgresql" | "postgres" => "postgres",
         "sqlserver" => "mssql",
         product @ ("mysql" | "mariadb" | "oracle" | "clickhouse") => product,
