@@ -11,6 +11,7 @@ fn import(services: &str) -> (toml::Table, Vec<String>) {
         "all.env" => Some("CART_URL=http://cart\nSTOCK_URL=http://stock".to_owned()),
         "later.env" => Some("CART_URL=http://localhost".to_owned()),
         "./app.yml" => Some("tracing:\n  url: http://cart\nstock:\n  url: http://stock".to_owned()),
+        "./flags.yml" => Some("cart:\n  enabled: false\n  host: cart\nstock:\n  host: stock".to_owned()),
         _ => None,
     };
     let imported = importer.import(&beside).unwrap();
@@ -25,6 +26,8 @@ fn a_service_calls_only_what_its_requests_need() {
         ("env_file: all.env, environment: [CART_URL=]", "['stock']"),
         ("env_file: [all.env, later.env]", "['stock']"),
         ("env_file: all.env, environment: [CART_ENABLED=false, USE_STOCK=true]", "['stock']"),
+        ("env_file: all.env, environment: [FEATURE_CART_ENABLED=off]", "['stock']"),
+        ("volumes: ['./flags.yml:/flags.yml']", "['stock']"),
         ("env_file: all.env, environment: [DISABLE_CART=1, STOCK_TLS_ENABLED=false]", "['stock']"),
         ("environment: {BROKERS: 'kafka1:9092,kafka2:9092'}", "[{ one_of = { kafka1 = 1, kafka2 = 1 } }]"),
         ("volumes: ['./app.yml:/app.yml']", "['stock']"),
@@ -169,4 +172,13 @@ fn a_name_holds_only_in_its_network_and_its_domain() {
         let shop = format!("shop: {{image: a, networks: [{networks}], environment: ['DSN=postgres://{host}/a']}}");
         assert_at(&import(&format!("{stores}, {shop}")).0, "config.services.shop.calls", calls);
     }
+}
+
+#[test]
+fn an_image_that_is_named_after_a_store_may_be_a_program() {
+    let (table, _) =
+        import("ingest: {image: acme/kafka-ingest, environment: ['AUTH_URL=http://auth']}, auth: {image: a}");
+    assert_at(&table, "config.services.ingest.calls", "['auth']");
+    let (_, notes) = import("a: {image: acme/kafka-ingest}, b: {image: bitnami/kafka}");
+    assert_eq!(notes.concat().matches("guessed to be that of a store").count(), 1, "{notes:?}");
 }

@@ -805,3 +805,20 @@ fn a_client_that_is_switched_off_makes_no_call() {
     assert_at(&table_of(&[&client(true)]), "config.services.shop.calls", "['ads']");
     assert_at(&table_of(&[&client(false)]), "config.services.shop.calls", "");
 }
+
+#[test]
+fn all_containers_of_a_program_get_its_files() {
+    let threads = format!("{SHOP}server.tomcat.threads.max=40\n");
+    for (services, file) in [
+        ("one: {build: ./shop, image: it}, two: {image: it}", "shop/"),
+        ("one: {build: ./shop, image: 'acme/it:1'}, two: {image: 'acme/it:2'}", "shop/"),
+        ("one: {build: ./shop, command: serve}, two: {build: ./shop, command: report}", "shop/"),
+        ("one: {build: .}, two: {build: .}, ui: {build: {dockerfile: ui.Dockerfile}}", ""),
+        ("one: {build: &it {context: .., dockerfile: docker/Dockerfile}}, two: {build: *it}", ""),
+    ] {
+        let file = format!("{file}src/main/resources/application.properties");
+        let scenario = scenario_of(&[("compose.yml", &format!("services: {{{services}}}")), (&file, &threads)]);
+        assert_eq!(scenario.matches("= 40\n").count(), 2, "{scenario}");
+        assert_at(&scenario.parse().unwrap(), "config.services.shop", "");
+    }
+}

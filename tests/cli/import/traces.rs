@@ -737,3 +737,13 @@ fn a_call_after_the_answer_cannot_fail_its_request() {
     let table = table_of(&[&zipkin(&[request, call[0], call[1]])]);
     assert_at(&table, "config.services.shop.calls", "[{ to = 'audit-queue', optional = true }]");
 }
+
+#[test]
+fn a_cancelled_request_shows_neither_failures_nor_optional_calls() {
+    for (of_request, of_query) in [("http.status_code=499", "error=aborted"), ("", "error=true rpc.grpc.status_code=1")]
+    {
+        let request = described(1, [1, 0], "server", "service.name=web", of_request);
+        let query = described(1, [2, 1], "client", "service.name=web", &format!("db.system=redis {of_query}"));
+        assert_at(&table_of(&[&(request + &query)]), "config.services.web.calls", "['redis']");
+    }
+}

@@ -151,13 +151,11 @@ impl Declared {
         mounts
     }
 
-    /// The folder that it is built from, or that has its Dockerfile.
-    fn built_from(&self) -> Option<String> {
-        let (build, start) = self.with_folders("build").next()?;
-        let dockerfile = build.text_at("dockerfile").map_or("", folder_of);
-        let folder =
-            direct(&format!("{start}{}/{dockerfile}", build.text().or(build.text_at("context")).unwrap_or(".")));
-        Some(folder.trim_start_matches(['.', '/']).to_owned())
+    /// The context of its build, or a folder in there.
+    fn in_context(&self, folder: &str) -> String {
+        let Some((build, start)) = self.with_folders("build").next() else { return String::new() };
+        let context = build.text().or(build.text_at("context")).unwrap_or(".");
+        direct(&format!("{start}{context}/{folder}")).trim_start_matches(['.', '/']).to_owned()
     }
 
     fn recipe(&self) -> String {
@@ -215,6 +213,7 @@ impl Declared {
         let absent = has_profile
             .then_some("only started with a profile")
             .or(has_ended.then_some("done before the others start"));
+        let dockerfile = self.all("build").next().and_then(|build| build.text_at("dockerfile"));
         let started = self.depends_on().into_iter().map(|(name, _)| name);
         Component {
             name: self.name.clone(),
@@ -222,7 +221,8 @@ impl Declared {
             aliases: self.aliases(),
             image: self.text("image").unwrap_or_default(),
             is_built: self.all("build").next().is_some(),
-            built_from: self.built_from().unwrap_or_default(),
+            built_from: self.in_context(dockerfile.map_or("", folder_of)),
+            context: self.in_context(""),
             recipe: self.recipe(),
             listens: self.listens(),
             instances: replicas.and_then(|node| node.parsed(|text| self.variables.fill(text).trim().parse().ok())),

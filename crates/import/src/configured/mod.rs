@@ -134,7 +134,8 @@ impl Configured {
         let deadlines = go_zero::declare(of_kind(Kind::GoZero), inventory, ledger)?;
         let unmatched = inventory.components[containers..].iter().filter(|program| program.absent.is_none());
         let title = "No container has the name of these, so each is a service of its own";
-        inventory.about.extend(listing(title, unmatched.map(|program| &program.name)).filter(|_| containers > 0));
+        let note = listing(title, unmatched.map(|program| &program.name)).filter(|_| containers > 0);
+        inventory.about.extend(note.map(|note| note + " If one runs in a container, mount its file there."));
         add_proxies(&files, inventory, ledger)?;
         inventory.merge_replicas();
         inventory.merge_twins();

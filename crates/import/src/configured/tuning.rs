@@ -13,6 +13,9 @@ const REASON: &str = "it may set a timeout, retries or a pool, but only your pro
 const WORDS: &str = "timeout deadline retry retries attempts poolsize poolmax maxpool maxconn openconn connectionlimit \
     workers threads concurrency";
 
+/// The ends of the names of files that hold no settings.
+const CODE: [&str; 4] = [".sh", ".sql", ".html", ".css"];
+
 fn is_tuning(name: &str) -> bool {
     let name = name.to_lowercase().replace(['_', '-', '.'], "");
     WORDS.split(' ').any(|word| name.contains(word)) && !name.starts_with("otel") && !spring::is_about_calls(&name)
@@ -41,6 +44,9 @@ pub(super) fn lines(file: &Mounted) -> Vec<usize> {
         };
         !key.starts_with(['#', ';', '/']) && value.contains(|it: char| it.is_ascii_digit()) && is_tuning(key)
     };
+    if CODE.iter().any(|end| file.target.ends_with(end)) {
+        return Vec::new();
+    }
     let numbered = file.text.lines().zip(file.lines_before + 1..);
     numbered.filter(|(line, _)| sets_one(line)).map(|(_, number)| number).collect()
 }

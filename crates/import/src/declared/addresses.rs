@@ -25,11 +25,15 @@ const BACKGROUND: &str = "log logs logging logger syslog gelf otel otlp tracing 
     statsd sentry apm dd heartbeat healthcheck healthchecks healthchecksui liveness readiness eureka zookeeper consul nacos \
     jwk jwks flyway liquibase";
 
+/// The ends of the names of settings whose values only look like addresses.
+const NO_HOSTS: &str = "image vhost virtualhost virtual-host scope scopes";
+
 /// The last parts of the paths of health checks.
 const HEALTH_PATHS: &str = "health healthz healthcheck hc ready readyz readiness livez liveness ping heartbeat metrics";
 
-/// Schemes behind which a bucket, a folder or an identity stands, and no host.
-const WITHOUT_HOST: &str = "s3 s3a s3n gs gcs oss cos az abfs abfss wasb wasbs file classpath spiffe";
+/// Schemes behind which a bucket, a folder, a topic or an identity stands, and no host.
+const WITHOUT_HOST: &str =
+    "s3 s3a s3n gs gcs oss cos az abfs abfss wasb wasbs file classpath spiffe api persistent non-persistent";
 
 /// How many keys above a line of a file are part of its name, and how long each may be.
 const MOST_SECTIONS: usize = 8;
@@ -37,7 +41,7 @@ const LONGEST_SECTION: usize = 64;
 
 /// Whether the name of a setting says that no request goes to a host in it.
 fn is_no_call(name: &str, host: &str) -> bool {
-    has(name, BACKGROUND) || words::last_is(name, "image") || words::states_purpose(name, host, OTHERS)
+    has(name, BACKGROUND) || words::ends_with(name, NO_HOSTS) || words::states_purpose(name, host, OTHERS)
 }
 
 /// Whether a path is that of a health check or of metrics, as `/actuator/health` is.
@@ -86,12 +90,18 @@ pub(super) fn is_unset(name: &str, value: &str) -> bool {
     is_missing && names_address(name) && !is_no_call(name, "") && !is_link(name)
 }
 
-/// What a variable such as `REDIS_ENABLED` or `USE_REDIS` switches, and whether that is on.
-pub(super) fn switch<'n>(name: &'n str, value: &str) -> Option<(&'n str, bool)> {
-    let enabled = name.strip_suffix("_ENABLED").or(name.strip_prefix("ENABLE_")).or(name.strip_prefix("USE_"));
-    match enabled {
-        Some(subject) => Some((subject, !is(value, "false 0 no off"))),
-        None => Some((name.strip_suffix("_DISABLED").or(name.strip_prefix("DISABLE_"))?, !is(value, "true 1 yes on"))),
+/// If a setting is a switch such as `REDIS_ENABLED`, `USE_REDIS` or `/redis/enabled`: how the names of the settings begin that it is
+/// about, and whether it is on.
+pub(super) fn switch(name: &str, value: &str) -> Option<(String, bool)> {
+    let name = name.strip_prefix("FEATURE_").unwrap_or(name);
+    let start = |ends: &[&str], starts: &[&str]| {
+        let before = ends.iter().find_map(|end| name.strip_suffix(end));
+        let before = before.filter(|start| start.len() > 1 && start.ends_with(['_', '/', '.'])).map(str::to_owned);
+        before.or_else(|| starts.iter().find_map(|start| Some(format!("{}_", name.strip_prefix(start)?))))
+    };
+    match start(&["ENABLED", "Enabled", "enabled"], &["ENABLE_", "USE_"]) {
+        Some(start) => Some((start, !is(value, "false 0 no off"))),
+        None => Some((start(&["DISABLED", "Disabled", "disabled"], &["DISABLE_"])?, !is(value, "true 1 yes on"))),
     }
 }
 
@@ -102,12 +112,13 @@ pub(super) fn is_remote(name: &str, value: &str, host: &str) -> bool {
     is_variable(name) && is_host && !is_local && !is_link(name) && !is(host, "true false")
 }
 
-/// Whether a variable of a container has the address of a store that is neither itself nor one of its peers.
+/// Whether a variable of a container has the address of a store or of a server for HTTP, and not its own or that of a peer.
 pub(super) fn leads_to_other(name: &str, value: &str, own: &str) -> bool {
     let scheme = value.split_once("://").map_or("", |(scheme, _)| scheme);
     let is_other = |host: &&str| is_remote(name, value, host) && !host.contains(own);
+    let is_of_store = [scheme, name].into_iter().any(|text| super::store(text).is_some());
     (names_address(name) || !scheme.is_empty())
-        && [scheme, name].into_iter().any(|text| super::store(text).is_some())
+        && (is_of_store || scheme.starts_with("http") && !has(name, "backup s3 aws server"))
         && !has(name, "master primary replica replication seed seeds cluster peer peers sentinel controller quorum")
         && (is_unset(name, value) || hosts(name, value).iter().any(is_other))
 }
@@ -317,6 +328,9 @@ mod tests {
             ("OAUTH_REDIRECTURIS", "http://web"),
             ("WORKER_IMAGE", "billing:12"),
             ("UPLOADS", "s3://media/uploads"),
+            ("RABBITMQ_VHOST", "orders"),
+            ("SPRING_RABBITMQ_VIRTUAL_HOST", "orders"),
+            ("TOPIC", "persistent://orders/prod/created"),
             ("JWT_AUDIENCE", "http://billing"),
             ("ZIPKINURL", "http://spans"),
             ("OTEL_ENDPOINT", "http://jaeger:4317"),

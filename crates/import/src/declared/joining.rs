@@ -4,7 +4,8 @@ use super::directory::{self, Directory};
 use super::products::{self, Role};
 use super::{Component, Inventory, SharedSettings, addresses};
 use crate::configured::Address;
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use crate::words;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::rc::Rc;
 
 /// What people append to the name of a program when they name its container.
@@ -19,6 +20,13 @@ pub(crate) fn published_alias(port: u16) -> String {
 pub(crate) fn alias_on_machine(address: &str) -> Option<String> {
     let port = address.strip_prefix("host.docker.internal:")?.split(|letter: char| !letter.is_ascii_digit()).next()?;
     port.parse().ok().map(published_alias)
+}
+
+/// An image without a tag such as `1.2`. Another tag may name the program, as in `acme/shop:orders`.
+fn without_version(image: &str) -> &str {
+    let is_version =
+        |tag: &str| tag.trim_start_matches('v').starts_with(char::is_numeric) || words::is(tag, "latest stable canary");
+    image.rsplit_once(':').filter(|(_, tag)| is_version(tag) && !tag.contains('/')).map_or(image, |(name, _)| name)
 }
 
 impl Inventory {
@@ -48,32 +56,54 @@ impl Inventory {
         exact.or_else(|| names.find_map(by_end))
     }
 
-    /// The container that is built from the innermost folder around a file.
-    pub(crate) fn runner_built_from(&self, file: &str) -> Option<usize> {
+    /// The containers that have the innermost of the folders around a file. An empty folder is the outermost.
+    fn innermost(&self, file: &str, folder: fn(&Component) -> Option<&str>) -> Vec<usize> {
         let file = format!("/{}", file.replace('\\', "/"));
-        let end = |container: &Component| {
-            let folder = format!("/{}/", container.built_from);
-            file.rfind(&folder).map(|start| start + folder.len()).filter(|_| !container.built_from.is_empty())
+        let end = |container: &Component| match folder(container)? {
+            "" => Some(0),
+            folder => file.rfind(&format!("/{folder}/")).map(|start| start + folder.len()),
         };
-        let innermost = self.components.iter().filter_map(end).max()?;
-        let mut places = (0..self.components.len()).filter(|place| end(&self.components[*place]) == Some(innermost));
-        let first = places.next()?;
-        let twins = self.twins(first);
-        places.all(|place| twins.contains(&place)).then_some(first)
+        let ends = Vec::from_iter(self.components.iter().map(end));
+        let innermost = ends.iter().flatten().max();
+        (0..ends.len()).filter(|place| innermost.is_some() && ends[*place].as_ref() == innermost).collect()
     }
 
-    /// The other containers that run the same program as one, perhaps with other options.
+    /// The container that is built from the innermost folder around a file.
+    pub(crate) fn runner_built_from(&self, file: &str) -> Option<usize> {
+        let places = self.innermost(file, |it| Some(&*it.built_from).filter(|folder| !folder.is_empty()));
+        let (first, others) = places.split_first()?;
+        let twins = self.twins(*first);
+        others.iter().all(|place| twins.contains(place)).then_some(*first)
+    }
+
+    /// The containers that run the only program of a project, whatever their names and commands: those of the one build that
+    /// has its file. One with a port comes first.
+    pub(crate) fn runners_of_only_program(&self, file: &str) -> Vec<usize> {
+        let mut places = self.innermost(file, |it| {
+            let may_run_it =
+                it.is_built && it.has_container() && it.is_program() && !products::is_user_interface(&it.name);
+            may_run_it.then_some(&it.context)
+        });
+        places.order_by_key(|place| !self.components[*place].listens);
+        let is_one_build = places.iter().all(|it| self.components[*it].recipe == self.components[places[0]].recipe);
+        if is_one_build { places } else { Vec::new() }
+    }
+
+    /// The other containers that run the same program as one, perhaps with other options or in another version.
     pub(crate) fn twins(&self, place: usize) -> Vec<usize> {
-        fn program(container: &Component) -> Option<(&str, Vec<&str>)> {
+        let built = self.components.iter().filter(|it| it.is_built && !it.image.is_empty());
+        let recipes: OrderedMap<&str, &str> = built.map(|it| (without_version(&it.image), &*it.recipe)).collect();
+        let program = |place: usize| {
+            let container = Some(&self.components[place]).filter(|it| it.has_container())?;
+            let image = without_version(&container.image);
+            let recipe = if container.is_built { Some(&*container.recipe) } else { recipes.get(image).copied() };
             // An image without a publisher, such as `openjdk`, runs whatever is mounted.
-            let source = if container.is_built { &container.recipe } else { &container.image };
+            let source = recipe.or(image.contains('/').then_some(image))?;
             let words = container.commands().flat_map(str::split_whitespace).filter(|word| !word.starts_with('-'));
-            (container.has_container() && (container.is_built || source.contains('/')))
-                .then(|| (&**source, words.collect()))
-        }
-        let Some(own) = program(&self.components[place]) else { return Vec::new() };
-        let is_twin = |other: &usize| *other != place && program(&self.components[*other]).as_ref() == Some(&own);
-        (0..self.components.len()).filter(is_twin).collect()
+            Some((source, Vec::from_iter(words)))
+        };
+        let Some(own) = program(place) else { return Vec::new() };
+        (0..self.components.len()).filter(|other| *other != place && program(*other).as_ref() == Some(&own)).collect()
     }
 
     /// The container that runs the proxy of a file: the `builder`, which is built from its folder, or that after which a folder is named.
@@ -195,13 +225,16 @@ impl Component {
         self.shared.iter_mut().for_each(|shared| forget(shared, &is_meant));
     }
 
-    /// Forgets the variables of what a switch turns off, such as `REDIS_HOST` beside `REDIS_ENABLED=false`.
+    /// Forgets the settings of what a switch turns off, such as `REDIS_HOST` beside `REDIS_ENABLED=false`.
     pub(crate) fn forget_switched_off(&mut self) {
-        let switches = self.environment().filter_map(|(name, value)| Some((name, addresses::switch(name, value)?)));
-        // Of two with one name the last counts.
-        let switches: OrderedMap<&String, (&str, bool)> = switches.collect();
-        let off = switches.into_iter().filter(|(_, (_, is_on))| !is_on);
-        for (switch, start) in Vec::from_iter(off.map(|(name, (subject, _))| (name.clone(), format!("{subject}_")))) {
+        let mut switches: OrderedMap<String, (String, bool)> = OrderedMap::new();
+        for (name, value) in self.environment() {
+            let Some((start, is_on)) = addresses::switch(name, value) else { continue };
+            // Of two variables the last counts. Two lines of a file may be in different items of a list.
+            let was_on = !addresses::is_variable(name) && switches.get(name).is_some_and(|(_, is_on)| *is_on);
+            switches.insert(name.clone(), (start, is_on || was_on));
+        }
+        for (switch, (start, _)) in switches.into_iter().filter(|(_, (_, is_on))| !is_on) {
             let is_address = |(name, value): &(String, String)| !addresses::hosts(name, value).is_empty();
             let address = self.environment().find(|it| it.0.starts_with(&start) && is_address(it));
             if let Some((name, _)) = address {

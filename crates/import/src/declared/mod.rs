@@ -62,6 +62,8 @@ pub(super) struct Component {
     pub(super) is_built: bool,
     /// The folder from which it does, if a file says so.
     pub(super) built_from: String,
+    /// The folder whose files the build may copy. It is empty if that has the whole project.
+    pub(super) context: String,
     /// All else that says what it builds there.
     pub(super) recipe: String,
     pub(super) instances: Option<u64>,
@@ -203,7 +205,12 @@ impl Component {
     fn role(&self) -> Role {
         let role = if self.is_proxy { Role::Proxy } else { products::role(&self.name, &self.image) };
         let is_client = || self.settings.iter().any(|(name, value)| addresses::leads_to_other(name, value, &self.name));
-        if role.is_store() && products::may_use_store(&self.name, &self.image) && is_client() {
+        // The files of a `payment-gateway` show a framework's server, and no routes.
+        let is_application =
+            || !self.is_proxy && self.operation.profile.is_some() && !products::is_api_gateway(&self.name);
+        if role.is_store() && products::may_use_store(&self.name, &self.image) && is_client()
+            || role == Role::Proxy && is_application()
+        {
             Role::Program
         } else {
             role

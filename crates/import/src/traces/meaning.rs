@@ -59,12 +59,19 @@ impl Tags<'_> {
             || self.first(CAUSES).is_some_and(|cause| MISSES.iter().any(|miss| cause.contains(miss)))
     }
 
+    /// Whether the work ended because nobody waited for it any more. That is no failure of the service that did it.
+    pub(super) fn is_cancelled(&self) -> bool {
+        self.status() == Some(499)
+            || self.first(GRPC_STATUS).is_some_and(|code| words::is(code, "1 cancelled canceled"))
+            || self.first(CAUSES).is_some_and(|cause| cause.contains("context canceled"))
+    }
+
     /// Whether the work failed. `is_marked` tells whether its span has the status of an error.
     pub(super) fn failed(&self, is_marked: bool) -> bool {
         let is_marked = is_marked
             || self.first(&["error"]).is_some_and(|error| error != "false")
             || self.first(&["otel.status_code"]) == Some("ERROR");
-        is_marked && !self.blames_request() || self.status() >= Some(500)
+        is_marked && !self.blames_request() && !self.is_cancelled() || self.status() >= Some(500)
     }
 
     /// A number for the path or the statement of a call, which its retries have too.

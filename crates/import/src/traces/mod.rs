@@ -104,6 +104,7 @@ pub(super) struct Span {
     failed: bool,
     /// Whether its answer says that the request is wrong.
     blames_request: bool,
+    is_cancelled: bool,
     calls_store: bool,
     /// The port that a client called, if the span says.
     port: Option<u16>,
@@ -185,6 +186,7 @@ impl Recording {
                 side,
                 is_probe: side != Side::Client && tags.is_of_probe(operation),
                 blames_request: tags.blames_request(),
+                is_cancelled: tags.is_cancelled(),
                 port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
                 calls_store: tags.calls_store(),
                 request: tags.request(operation).filter(|_| side == Side::Client),

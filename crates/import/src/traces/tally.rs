@@ -118,8 +118,9 @@ impl Tally {
         for (turn, (begin, failed)) in &made {
             let counted = self.turns.entry(*turn).or_default();
             counted.visits.push(self.visits);
-            counted.failed += u64::from(*failed);
-            counted.survived += u64::from(*failed && !visit.failed);
+            let tells = *failed && !visit.is_abandoned;
+            counted.failed += u64::from(tells);
+            counted.survived += u64::from(tells && !visit.failed);
             counted.offsets = counted.offsets.saturating_add(begin.saturating_sub(visit.begin));
         }
         if visit.failed {

@@ -26,6 +26,8 @@ pub(super) struct Visit {
     pub(super) length: u64,
     /// Whether it failed, as it or its caller says.
     pub(super) failed: bool,
+    /// Whether its caller gave up, so that it does not show which calls it needs.
+    pub(super) is_abandoned: bool,
     /// Who waited for it.
     pub(super) caller: Caller,
     pub(super) calls: Vec<Made>,
@@ -253,6 +255,7 @@ impl<'r> Tree<'r> {
                 begin: span.begin,
                 length: span.length,
                 failed: span.failed,
+                is_abandoned: span.is_cancelled,
                 caller,
                 calls: Vec::new(),
                 has_nameless_call: false,
@@ -322,6 +325,7 @@ impl<'r> Tree<'r> {
                 let client = &Span { failed: client.failed && !is_answer, ..*client };
                 let made = made(visit, span, client, is_own, visits[visit].caller, &visits[caller]);
                 visits[visit].failed |= made.failed && !made.timed_out;
+                visits[visit].is_abandoned |= made.timed_out || client.is_cancelled || visits[caller].is_abandoned;
                 if !redeliveries.contains(&visit) {
                     visits[caller].calls.push(made);
                 }

@@ -9,6 +9,7 @@ use super::address::port_alias;
 use crate::Refusal;
 use crate::declared::{Component, Entry, Inventory};
 use crate::document::{Harmless, Ledger, Node};
+use crate::names::file_name;
 use crate::operation::Operation;
 use crate::policy::{NO_TIMEOUT, Policy};
 use clients::Clients;
@@ -82,7 +83,11 @@ pub(super) fn declare<'f>(
         let named = || {
             let runner =
                 inventory.runner_named(&[&with_suffix, name]).or_else(|| inventory.runner_built_from(&file.name));
-            runner.filter(|runner| taken.insert(*runner))
+            let is_unique = files.iter().filter(|other| file_name(&other.name) == file_name(&file.name)).count() == 1;
+            let by_command = || inventory.components.iter().position(|it| is_unique && file.is_argument_of(it));
+            let by_build =
+                || (files.len() == 1).then(|| inventory.runners_of_only_program(&file.name).first().copied())?;
+            runner.or_else(by_command).or_else(by_build).filter(|runner| taken.insert(*runner))
         };
         let runner = file.runner.or_else(named);
         programs.push((program(name, root, runner.map(|runner| &inventory.components[runner])), runner, root));

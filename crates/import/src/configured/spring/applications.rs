@@ -160,6 +160,15 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
         let runner = inventory.runner_named(&[&all[index].name, module]).or_else(by_folder);
         all[index].runner = runner.filter(|_| all.iter().all(|other| other.runner != runner));
     }
+    if let [only] = &*all
+        && only.runner.is_none()
+        && only.layers[0].parsed.is_standard()
+        && let runners @ [_, ..] = &*inventory.runners_of_only_program(&only.layers[0].parsed.file.name)
+    {
+        let run =
+            |runner: &usize| Application { runner: Some(*runner), is_twin: *runner != runners[0], ..only.clone() };
+        all = runners.iter().map(run).collect();
+    }
     for index in 0..all.len() {
         for twin in all[index].runner.map_or(Vec::new(), |runner| inventory.twins(runner)) {
             if all.iter().all(|other| other.runner != Some(twin)) {

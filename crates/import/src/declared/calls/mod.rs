@@ -103,14 +103,20 @@ pub(super) fn graph(mut inventory: Inventory) -> Graph {
     graph.about.extend(listing("Known only by their addresses, so set their instances", &names[declared..]));
     for (place, (component, name)) in system.components.iter().zip(names).enumerate() {
         let role = system.roles[place];
-        let is_namesake = component.states_namespace && name != valid(&component.name, "service");
+        let is_namesake = component.states_namespace
+            && name != valid(&component.name, "service")
+            && system.components.iter().any(|it| it.name == component.name && it.namespace != component.namespace);
         let home = is_namesake.then(|| format!("This is {} in the namespace {}.", component.name, component.namespace));
         let flags = products::serves_flags(&component.image).then(|| {
             "Its callers are guessed to go on with default flags if it fails, so their calls are optional.".to_owned()
         });
+        let names_product = products::protocol(&component.image).is_some() && component.has_container();
         let has_replicas = component.failover().is_some() && component.instances > Some(1);
-        let doubt = (has_replicas && products::may_use_store(&component.name, &component.image)).then(|| {
-            "Its image is guessed to be that of a database. If it is a program, take out `database`.".to_owned()
+        let is_doubtful = role.is_store()
+            && (names_product || has_replicas)
+            && products::may_use_store(&component.name, &component.image);
+        let doubt = is_doubtful.then(|| {
+            "Its image is guessed to be that of a store. If it is a program, take out `stateful` and any `database`, and add its calls.".to_owned()
         });
         graph.services.push(Service {
             name,

@@ -242,7 +242,10 @@ fn limits(pool: &Node, port: Option<&Node>) -> Policy {
             );
         }
     } else {
-        pool.ignore_at("http.http1MaxPendingRequests", "without `maxConnections` no request waits for a connection");
+        pool.ignore_at(
+            "http.http1MaxPendingRequests",
+            "without `maxConnections` requests wait only while a connection opens, and here never",
+        );
     }
     policy
 }
