@@ -822,3 +822,18 @@ fn all_containers_of_a_program_get_its_files() {
         assert_at(&scenario.parse().unwrap(), "config.services.shop", "");
     }
 }
+
+#[test]
+fn a_container_runs_the_module_that_it_is_built_from() {
+    let threads = |count| format!("{SHOP}server.tomcat.threads.max={count}\n");
+    for other in ["new/src/it/resources", "new/deploy/eu", "shop/src/main/resources"] {
+        let scenario = scenario_of(&[
+            ("compose.yml", "services: {shop: {build: ./new}}"),
+            (&format!("{other}/application.properties"), &threads(2)),
+            ("new/src/main/resources/application.properties", &threads(40)),
+        ]);
+        let table: toml::Table = scenario.parse().unwrap();
+        assert_at(&table, "config.services.shop.workers", "40");
+        assert_eq!(table["config"]["services"].as_table().unwrap().len(), 1, "{scenario}");
+    }
+}

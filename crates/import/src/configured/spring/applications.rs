@@ -7,7 +7,7 @@ use crate::configured::File;
 use crate::declared::Inventory;
 use crate::names::file_name;
 use crate::numbers::list;
-use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 /// With these `orders-prod.yml` is a profile of `orders`, even if it has a port of its own.
 const PROFILES: &str = "default local dev development test qa uat stage staging prod production docker k8s kubernetes";
@@ -81,9 +81,15 @@ impl<'f> Parsed<'f> {
                     | ["target", "classes" | "test-classes"]
                     | ["build", "resources"]
                     | ["bin", "main" | "test"]
+                    | ["out", "production" | "test"]
             )
         };
-        self.folder.windows(2).any(is_spare)
+        let is_of_other_sources = |steps: &[&str]| matches!(steps, ["src", set, "resources"] if *set != "main");
+        self.folder.windows(2).any(is_spare) || self.folder.windows(3).any(is_of_other_sources)
+    }
+
+    fn is_in_jar(&self) -> bool {
+        self.is_standard() && self.folder.windows(2).any(|pair| pair == ["src", "main"])
     }
 
     /// Whether it lies in a folder of the resources in which Spring does not look, unless a build copies it from there.
@@ -132,7 +138,7 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     let files = files.iter().filter(|file| !has_others || !file.is_spare());
     let (mounted, mut named): (Vec<_>, Vec<_>) = files.partition(|parsed| parsed.file.runner.is_some());
     // `orders.yml` must be known before `orders-prod.yml`, and a file with a name before the others of its folder.
-    named.order_by_key(|file| (file.name.is_none(), file.stem.len()));
+    named.order_by_key(|file| (file.name.is_none(), file.stem.len(), !file.is_in_jar()));
     let (standard, served): (Vec<_>, Vec<_>) = named.into_iter().partition(|file| file.is_standard());
     let is_shared = |file: &&Parsed| {
         let is_repository = file.folder.last().is_some_and(|folder| folder.contains("config"))
@@ -153,29 +159,7 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     let imported: Vec<&String> = standard.iter().chain(&mounted).flat_map(|file| &file.imports).collect();
     let is_imported = |file: &Parsed| imported.iter().any(|name| *name == file_name(&file.file.name));
     served.into_iter().filter(|file| !is_imported(file)).for_each(|file| add_served(&mut all, file));
-    for index in 0..all.len() {
-        let first = all[index].layers[0].parsed;
-        let module = first.module().last().filter(|_| first.is_standard()).unwrap_or(&first.stem);
-        let by_folder = || inventory.runner_built_from(&first.file.name).filter(|_| first.is_standard());
-        let runner = inventory.runner_named(&[&all[index].name, module]).or_else(by_folder);
-        all[index].runner = runner.filter(|_| all.iter().all(|other| other.runner != runner));
-    }
-    if let [only] = &*all
-        && only.runner.is_none()
-        && only.layers[0].parsed.is_standard()
-        && let runners @ [_, ..] = &*inventory.runners_of_only_program(&only.layers[0].parsed.file.name)
-    {
-        let run =
-            |runner: &usize| Application { runner: Some(*runner), is_twin: *runner != runners[0], ..only.clone() };
-        all = runners.iter().map(run).collect();
-    }
-    for index in 0..all.len() {
-        for twin in all[index].runner.map_or(Vec::new(), |runner| inventory.twins(runner)) {
-            if all.iter().all(|other| other.runner != Some(twin)) {
-                all.push(Application { runner: Some(twin), is_twin: true, ..all[index].clone() });
-            }
-        }
-    }
+    find_runners(&mut all, inventory);
     for file in &mounted {
         // One ConfigMap may hold the files of all services.
         let is_among_others = mounted
@@ -195,6 +179,43 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     }
     add_without_files(&mut all, inventory);
     all
+}
+
+/// Gives each application its container, and a copy of it to each further container that runs it.
+fn find_runners(all: &mut Vec<Application>, inventory: &Inventory) {
+    let builder = |file: &Parsed| inventory.runner_built_from(&file.file.name).filter(|_| file.is_standard());
+    // A build with a single module runs that, whatever the names say.
+    let builders = Vec::from_iter(all.iter().map(|it| builder(it.first()).filter(|_| it.first().is_in_jar())));
+    for (application, own) in all.iter_mut().zip(&builders) {
+        application.runner = own.filter(|_| builders.iter().filter(|other| *other == own).count() == 1);
+    }
+    let mut taken: OrderedSet<usize> = all.iter().filter_map(|application| application.runner).collect();
+    all.retain_mut(|application| {
+        let first = application.first();
+        let module = first.module().last().filter(|_| first.is_standard()).unwrap_or(&first.stem);
+        let named = inventory.runner_named(&[&application.name, module]);
+        if application.runner.is_none() {
+            application.runner = named.or_else(|| builder(first)).filter(|runner| taken.insert(*runner));
+        }
+        // The container with its name runs another module, so it is an old or a spare one.
+        application.runner.is_some() || named.is_none_or(|named| !builders.contains(&Some(named)))
+    });
+    if let [only] = &**all
+        && only.runner.is_none()
+        && only.first().is_standard()
+        && let runners @ [_, ..] = &*inventory.runners_of_only_program(&only.first().file.name)
+    {
+        let run =
+            |runner: &usize| Application { runner: Some(*runner), is_twin: *runner != runners[0], ..only.clone() };
+        *all = runners.iter().map(run).collect();
+    }
+    for index in 0..all.len() {
+        for twin in all[index].runner.map_or(Vec::new(), |runner| inventory.twins(runner)) {
+            if all.iter().all(|other| other.runner != Some(twin)) {
+                all.push(Application { runner: Some(twin), is_twin: true, ..all[index].clone() });
+            }
+        }
+    }
 }
 
 /// Adds the containers that only their environment shows to run Spring.
@@ -243,7 +264,7 @@ fn add_packaged<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>) {
     let layer = file.layer(if file.stem.starts_with("bootstrap") { Place::Bootstrap } else { place });
     let index = all.iter().position(|application| {
         let is_other = layer.profile.is_none() && file.name.as_ref().is_some_and(|name| !application.is(name));
-        application.layers[0].parsed.module() == file.module() && !is_other
+        application.first().module() == file.module() && !is_other
     });
     add(all, index, layer, file.module().last().unwrap_or(&"application"));
 }
@@ -273,7 +294,7 @@ fn add_served<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>) {
     if let Some((name, profile)) = file.stem.rsplit_once('-')
         && let Some(base) = find(name).filter(|_| find(file.stem).is_none())
         && (PROFILES.split(' ').any(|known| known == profile)
-            || file.name.is_none() && (all[base].layers[0].parsed.is_standard() || !file.has("server.port")))
+            || file.name.is_none() && (all[base].first().is_standard() || !file.has("server.port")))
     {
         layer.profile = Some(profile);
         index = Some(base);
@@ -293,6 +314,10 @@ fn add_mounted<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>, invento
 }
 
 impl<'f> Application<'f> {
+    fn first(&self) -> &'f Parsed<'f> {
+        self.layers[0].parsed
+    }
+
     fn is(&self, name: &str) -> bool {
         relaxed(&self.name) == relaxed(name)
     }

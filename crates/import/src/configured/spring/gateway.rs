@@ -145,7 +145,7 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
     // The last filter is the innermost.
     for filter in filters.into_iter().rev().filter_map(|(_, filter)| Step::of(filter)) {
         match &*filter.name {
-            "Retry" if takes_no_get(route) && filter.words(2, "methods").is_empty() => {
+            "Retry" if takes_no_get(route) && filter.words(2, "methods").iter().all(|method| method == "GET") => {
                 filter.setting.ignore("`Retry` is only for GET, which its route does not take");
             }
             "Retry" if policy.retries.is_none() => {

@@ -80,6 +80,10 @@ pub(super) fn declare<'f>(
             program.aliases.clear();
             program.notes.push(super::twin_of(&application.name));
         }
+        // A name that was copied from another module does not lead here.
+        let is_of_other =
+            |alias: &String| inventory.components.iter().any(|it| it.has_container() && it.name == *alias);
+        program.aliases.retain(|alias| container.is_none() || !is_of_other(alias));
         let place = inventory.join(program, application.runner);
         inventory.components[place].keep_variables(&common, |variable| application.mentions(variable));
         // The setting that a variable fills in is followed or reported.
@@ -122,7 +126,7 @@ pub(super) fn declare<'f>(
         for root in parsed.documents.iter().flat_map(|document| &document.groups) {
             if !active.contains(&Rc::as_ptr(root)) && !parsed.is_spare() {
                 root.ignore(
-                    "this document is not loaded here, as when it is for another profile or platform; `spring.profiles.active` chooses profiles",
+                    "this document is not loaded here, as when it is for another profile, platform or build; `spring.profiles.active` chooses profiles",
                 );
             } else if !relevant.contains(&Rc::as_ptr(root)) {
                 continue;
