@@ -182,3 +182,14 @@ fn an_image_that_is_named_after_a_store_may_be_a_program() {
     let (_, notes) = import("a: {image: acme/kafka-ingest}, b: {image: bitnami/kafka}");
     assert_eq!(notes.concat().matches("guessed to be that of a store").count(), 1, "{notes:?}");
 }
+
+#[test]
+fn each_option_of_a_command_has_its_own_address() {
+    let options =
+        "--cart=http://cart --db postgres://one.example.com/a -Dcache=redis://two.example.com --tax-url=http://tax";
+    for setting in [format!("command: '{options}'"), format!("environment: ['OPTS={options}']")] {
+        let (table, notes) = import(&format!("shop: {{image: a, {setting}}}, cart: {{image: a}}"));
+        assert_at(&table, "config.services.shop.calls", "['cart', 'external-postgres', 'external-redis']");
+        assert!(notes.concat().contains("--tax-url of shop"), "{notes:?}");
+    }
+}

@@ -1,7 +1,7 @@
 //! Series of Prometheus. In those of each product, clients ask `shop` 100 times, which calls `stock` 50 times, of which 5 fail.
 
 use super::traces::{span, zipkin};
-use super::{assert_at, table_of};
+use super::{assert_at, imported, table_of};
 use faultlab::import::{Imported, Importer, Refusal};
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
@@ -548,4 +548,14 @@ fn traces_get_only_the_series_of_their_own_system() {
     let spans =
         [span(1, 0, "web", "SERVER", 0, 900), span(2, 1, "a", "SERVER", 0, 9), span(3, 1, "b", "SERVER", 50, 9)];
     assert_at(&table_of(&[&zipkin(&spans), &answer(&calls)]), "workload.pace.rate", "'10.5/s'");
+}
+
+#[test]
+fn a_service_graph_fails_no_request_that_is_not_found() {
+    let scenario = |status| {
+        let labels = |failed| format!(r#""client":"user","server":"cart","failed":"{failed}"{status}"#);
+        imported("file", &answer(&[true, false].map(|failed| (labels(failed), r#""value":[1,"2.5"]"#.to_owned()))))
+    };
+    assert!(!scenario(r#","client_http_response_status_code":"404""#).contains("errors"));
+    assert!(scenario("").contains(r#"errors = "50%""#) && scenario("").contains("such as 404"));
 }

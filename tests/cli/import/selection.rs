@@ -507,3 +507,19 @@ fn keda_gives_the_fewest_pods() {
         object("ScaledObject", "it", "scaleTargetRef: {name: web}, minReplicaCount: 5, triggers: [{type: cron}]");
     assert_at(&table_of(&[&(workload("web", "") + &scaled)]), "config.services.web.instances", "5");
 }
+
+#[test]
+fn the_manifest_for_production_counts() {
+    let mut importer = faultlab::import::Importer::new(None);
+    importer.add("prod/web.yaml", &workload("web", "").replace("replicas: 2", "replicas: 8")).unwrap();
+    importer.add("staging/web.yaml", &workload("web", "")).unwrap();
+    assert_at(&importer.finish(&|_| None).unwrap().parse().unwrap(), "config.services.web.instances", "8");
+}
+
+#[test]
+fn a_port_for_metrics_takes_no_requests() {
+    let broker = "args: ['kafka:9092']";
+    let mailer = workload("mailer", broker).replace("{port: 80}", "{name: metrics, port: 80}");
+    let table = table_of(&[&(workload("web", broker) + &workload("kafka", "") + &mailer)]);
+    assert_at(&table, "config.queues.mailer-queue.consumer", "'mailer'");
+}

@@ -389,8 +389,8 @@ fn a_service_without_spans_has_the_best_name_that_there_is() {
         spans.push(zipkin(&[call]).replace(r#""tags":{}"#, &format!(r#""tags":{tags}"#)));
     }
     let text = imported("traces.json", &spans.join("\n"));
-    let calls = r#"calls = ["orders", "postgresql", "users-mysql", "redis-cart", "api-example-com"] }"#;
-    assert!(text.contains(calls), "{text}");
+    let calls = "['orders-redis', 'postgresql', 'users-mysql', 'redis-cart', 'api-example-com']";
+    assert_at(&text.parse().unwrap(), "config.services.shop.calls", calls);
 }
 
 #[test]
@@ -536,6 +536,8 @@ fn spans_are_read_as_their_tracers_mean_them() {
         (call("client", "db.system=mysql db.connection_string=mysql://alice:hun;ter2@cartdb/x"), "cartdb web"),
         (call("client", "url.full=http://users/by-mail/alice@example.org"), "users web"),
         (alone("client", "db.system=redis"), "web"),
+        (call("client", "db.system=mysql peer.service=web server.address=main"), "main-mysql web"),
+        (call("client", "jdbc.query[0]=SELECT peer.service=web"), "web web-database"),
         (call("client", "rpc.system=aws-api rpc.service=DynamoDB"), "DynamoDB web"),
         (described(2, [1, 0], "server", "service.name=ward", "http.route=/patients/{id}/health"), "ward web"),
         (

@@ -3,25 +3,11 @@
 
 use super::File;
 use crate::Kind;
-use crate::names::{file_name, folder_of};
+use crate::names::without_environment;
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
-/// Names of environments, that first about which a reader most likely asks.
-const ENVIRONMENTS: &str =
-    "prod production prd live pro docker stage staging stg preprod pre uat qa sit test dev develop development local";
-
 impl File {
-    /// Its path without the names of environments, and the place of the last of these in their list.
-    fn without_environment(&self) -> (Vec<&str>, Option<usize>) {
-        let rank = |word: &str| ENVIRONMENTS.split(' ').position(|known| known.eq_ignore_ascii_case(word));
-        let name = file_name(&self.name);
-        // In the name of a file of Spring it is a profile, and that has its own rules.
-        let of_name = name.split(|letter| self.is_of_proxy() && matches!(letter, '.' | '-' | '_'));
-        let words = folder_of(&self.name).split(['/', '\\']).filter(|step| !matches!(*step, "" | ".")).chain(of_name);
-        (words.clone().filter(|word| rank(word).is_none()).collect(), words.filter_map(rank).last())
-    }
-
     /// Whether no other file of its kind can be part of the same proxy.
     fn is_whole(&self) -> bool {
         self.is_main() && (self.kind != Kind::Haproxy || self.text.lines().any(|line| line.trim() == "global"))
@@ -33,7 +19,8 @@ pub(super) fn choose_environment(files: &mut Vec<File>) -> Option<String> {
     let mut alike: OrderedMap<Vec<&str>, Vec<(Option<usize>, &File)>> = OrderedMap::new();
     // go-zero's reader knows its services by their names.
     for file in files.iter().filter(|file| file.kind != Kind::GoZero) {
-        let (path, rank) = file.without_environment();
+        // In the name of a file of Spring it is a profile, and that has its own rules.
+        let (path, rank) = without_environment(&file.name, file.is_of_proxy());
         alike.entry(path).or_default().push((rank, file));
     }
     let mut unused = OrderedMap::new();

@@ -105,11 +105,19 @@ pub(super) fn switch(name: &str, value: &str) -> Option<(String, bool)> {
     }
 }
 
-/// Whether a host in a variable is surely that of another machine.
+/// Whether a host in a setting is surely that of another machine. Files and commands also have links, which do not count.
 pub(super) fn is_remote(name: &str, value: &str, host: &str) -> bool {
     let is_local = host.ends_with("localhost") || host.starts_with("127.") || host == "0.0.0.0";
-    let is_host = (names_address(name) || value.contains("://")) && host.parse::<u64>().is_err();
-    is_variable(name) && is_host && !is_local && !is_link(name) && !is(host, "true false")
+    let has_port = host.contains('.') && value.contains(&format!("{host}:"));
+    let is_host = match is_variable(name) {
+        true => names_address(name) || value.contains("://") || has_port,
+        false => names_address(name.rsplit('/').next().unwrap_or_default()) && !is_outside(host),
+    };
+    (is_host || host.split('.').skip(2).any(|label| label == "svc"))
+        && host.parse::<u64>().is_err()
+        && !is_local
+        && !is_link(name)
+        && !is(host, "true false")
 }
 
 /// Whether a variable of a container has the address of a store or of a server for HTTP, and not its own or that of a peer.
@@ -206,6 +214,20 @@ pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
         *(if is_scheme { &mut scheme } else { &mut previous }) = word;
     }
     found
+}
+
+/// If a setting is a command or a list of options: the option that has one of its `hosts`, and the value of that.
+pub(super) fn option_of<'v>(host: &'v str, name: &str, command: &'v str) -> Option<(&'v str, &'v str)> {
+    if !name.is_empty() && !command.starts_with('-') && !command.contains(" -") {
+        return None;
+    }
+    let at = host.as_ptr() as usize - command.as_ptr() as usize;
+    let start = command[..at].rfind([' ', '\n']).map_or(0, |space| space + 1);
+    let word = command[start..].split([' ', '\n']).next()?;
+    let previous =
+        command[..start].split_whitespace().next_back().filter(|word| word.starts_with('-') && !word.contains('='));
+    let joined = word.split_once('=').filter(|(option, _)| option.starts_with('-') && start + option.len() < at);
+    Some(joined.unwrap_or((previous.unwrap_or_default(), word)))
 }
 
 /// Whether the texts around a host make it the URL of a health check.

@@ -26,6 +26,7 @@ mod workloads;
 
 use super::declared::{Follows, Inventory};
 use super::document::{Harmless, Ledger, Node};
+use super::names::without_environment;
 use super::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -75,6 +76,11 @@ impl Object {
     fn created(&self) -> &str {
         self.node.text_at("metadata.creationTimestamp").unwrap_or("later")
     }
+}
+
+fn is_nearer_production(one: &Object, other: &Object) -> bool {
+    let [(path, rank), (other_path, other_rank)] = [one, other].map(|it| without_environment(&it.file, true));
+    path == other_path && rank.is_some() && rank < other_rank
 }
 
 /// An annotation of an object or a pod. Its key has dots, so it is no path.
@@ -165,6 +171,8 @@ impl Manifests {
             let earlier = self.places.get(&key).map(|place| &mut self.objects[*place]);
             if workloads::is_patch(&object) || earlier.as_ref().is_some_and(|it| wholeness(it) > wholeness(&object)) {
                 object.node.ignore("it is only a patch: import what `kubectl kustomize` prints");
+            } else if earlier.as_ref().is_some_and(|earlier| is_nearer_production(earlier, &object)) {
+                object.node.ignore("an object with the same name seems to be for production, and counts in its place");
             } else if let Some(earlier) = earlier {
                 std::mem::replace(earlier, object).node.ignore("a later object with the same name replaces it");
             } else {

@@ -6,6 +6,7 @@ use crate::declared::Component;
 use crate::document::Node;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use std::rc::Rc;
 
 /// The ends of the names of workloads that are versions of one service.
 const VERSIONS: [&str; 8] = ["blue", "green", "stable", "canary", "old", "v1", "v2", "v3"];
@@ -58,6 +59,13 @@ pub(super) fn main_port(service: &Object) -> Option<&Node> {
     let is_aside = |name: &str| words::has(name, ASIDE);
     let ports = service.node.items_at("spec.ports").iter().map(|port| &**port);
     ports.min_by_key(|port| port.text_at("name").is_some_and(is_aside))
+}
+
+/// Whether one of these ports is for more than metrics.
+pub(super) fn take_requests(ports: &[Rc<Node>]) -> bool {
+    ports
+        .iter()
+        .any(|port| !port.text_at("name").is_some_and(|name| words::has(name, "metric metrics prom prometheus")))
 }
 
 /// Kubernetes leaves a pod out of a Service that names a port which the pod lacks.

@@ -80,7 +80,8 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
 
         let label = |key| labels.iter().find(|(name, _)| name == key).map(|(_, value)| value.clone());
         component.app = ["app.kubernetes.io/name", "app"].into_iter().find_map(label);
-        component.listens |= !names.is_empty();
+        let ports = hosts.iter().filter_map(|host| Some(manifests.service(host)?.node.items_at("spec.ports")));
+        component.listens |= ports.into_iter().any(|ports| ports.is_empty() || services::take_requests(ports));
         component.aliases.extend(names.iter().chain(&hosts).cloned());
         let versions = subsets.iter().filter(|subset| hosts.contains(&subset.service));
         let is_version = versions.clone().next().is_some();
@@ -245,7 +246,7 @@ fn component(object: &Object, pod: &Node, main: &Node, autoscaler: Option<&Objec
         namespace: object.namespace.clone(),
         states_namespace: object.node.at("metadata.namespace").is_some(),
         image: main.text_at("image").unwrap_or_default().to_owned(),
-        listens: !main.items_at("ports").is_empty(),
+        listens: services::take_requests(main.items_at("ports")),
         instances: Some(replicas.unwrap_or(1)),
         may_be_scaled: replicas.is_none() && object.kind != "Pod" || autoscaler.is_some(),
         origin: Some(format!("{}/{}", object.kind, object.name)),

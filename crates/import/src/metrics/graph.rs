@@ -207,7 +207,7 @@ impl Metrics {
             .extend(listing("Guessed to be gateways, so clients ask them once for each of their calls", gateways));
         let title =
             "No series has requests to these, so each is guessed to get one for each call of its busiest callee";
-        graph.about.extend(listing(title, programs).map(|note| note + " Take background jobs out of `ask`."));
+        graph.about.extend(listing(title, programs).map(|note| note + " If `ask` has background jobs, take them out."));
         let title = "The series lack some callers in the mesh, so their requests come from clients here";
         graph.about.extend(listing(title, &unexplained));
         let title = "These report requests without a caller, and not those that their callers report. If both are the same, \

@@ -61,6 +61,10 @@ const NO_REPORTER: &str = "Istio counts each request at both ends, and some seri
     their rates are twice too high.";
 const NO_STATUS: &str = "Some series have no label for the status, such as `response_code` or `grpc_response_status`, so their errors are not known.";
 
+const NOT_FOUND: &str = "A service graph counts an answer such as 404 as a failure, and these series have no status. Here such \
+     answers are `errors`, and may make a needed call look optional.";
+const OF_SPANS: &str =
+    "A service graph counts spans. If only a sample of the requests is traced, the real rate is higher.";
 const IN_SIDECARS: &str = "Some calls failed at a limit, a timeout, a missing pod or an injected fault of a sidecar, or were cancelled. Here these are \
     `errors` of the called service at any load, on top of what its rules cause: lower them.";
 const PARTIAL: &str = "An answer has `warnings` or `isPartial`, so series may be missing and rates too low.";
@@ -114,6 +118,8 @@ enum Measure {
     },
     /// Failures that another series counts as calls.
     Failures,
+    /// The same with a status that blames the request.
+    Answers,
     /// A bucket of a histogram, with its bound in nanoseconds.
     Bucket(u64),
 }
@@ -126,6 +132,7 @@ impl Edge {
                 self.failures[0] += if failed { value } else { 0.0 };
             }
             Measure::Failures => self.failures[1] += value,
+            Measure::Answers => {}
             Measure::Bucket(bound) => *self.buckets.entry(bound).or_default() += value,
         }
         self.failed = self.failures[0].max(self.failures[1]);
@@ -250,6 +257,10 @@ impl Metrics {
             self.notes.extend((!has_status && !is_told_apart).then_some(NO_STATUS));
             self.notes.extend((!series.has("reporter") && istio(series).is_some()).then_some(NO_REPORTER));
         }
+        let is_failure = matches!(reading.measure, Measure::Failures | Measure::Calls { failed: true }) && value > 0.0;
+        self.notes
+            .extend((is_of_connector && is_failure && status_of_connector(series).is_none()).then_some(NOT_FOUND));
+        self.notes.extend(is_of_connector.then_some(OF_SPANS));
         self.has_rates |= is_rate;
         self.has_counts |= !is_rate;
         Ok(())
@@ -323,13 +334,21 @@ fn linkerd(series: &Series) -> Option<Reading> {
     (is_inbound && !is_own).then_some(Reading { from, to: own, end: CALLED, measure })
 }
 
+/// The status of HTTP, if the connector has it among its dimensions.
+fn status_of_connector(series: &Series) -> Option<&str> {
+    let is_status = |label: &str| label.ends_with("http_response_status_code") || label.ends_with("http_status_code");
+    series.labels.iter().find(|(label, value)| is_status(label) && !value.is_empty()).map(|(_, value)| &**value)
+}
+
 fn connector(series: &Series, has_user: bool) -> Option<Reading> {
     let name = series.name.strip_prefix("traces_service_graph_request_").unwrap_or(&series.name);
-    let is_failure = series.label(&["failed"]) == Some("true");
+    let is_answer = status_of_connector(series).is_some_and(|status| status.starts_with('4'));
+    let is_failure = series.label(&["failed"]) == Some("true") && !is_answer;
     let (end, measure) = match name {
         "" | "server_seconds_bucket" | "server_bucket" if series.has("le") => (CALLED, bucket(series, 1e9)?),
         "client_seconds_bucket" | "client_bucket" => (CALLER, bucket(series, 1e9)?),
         "" | "total" => (CALLED, Measure::Calls { failed: is_failure }),
+        "failed_total" if is_answer => (CALLED, Measure::Answers),
         "failed_total" => (CALLED, Measure::Failures),
         _ => return None,
     };

@@ -3,7 +3,7 @@
 use super::parties::Party;
 use super::tags::{ADDRESSES, DEVICES, ENVIRONMENTS, HOSTS, NAMESPACE, NUMBERS, STATEMENTS, STORES, Tags, WORKLOADS};
 use crate::configured::Address;
-use crate::declared::{first_label, is_load_generator};
+use crate::declared::{first_label, is_load_generator, store};
 use std::net::IpAddr;
 
 /// Words in the names of hosts that are no service of their own.
@@ -30,10 +30,14 @@ impl Tags<'_> {
         if let Some(name) = self.first(&["peer.service"]) {
             return Some(self.peer_named(name, "", caller));
         }
-        let mut peer = party_at(self.host().unwrap_or_default(), caller);
-        let of_aws = self
-            .first(&["rpc.service"])
-            .filter(|_| peer.name.is_empty() && self.first(&["rpc.system"]) == Some("aws-api"));
+        let peer = self.with_product(party_at(self.host().unwrap_or_default(), caller));
+        (!peer.name.is_empty()).then_some(peer)
+    }
+
+    /// Adds the product of a store to a name that does not show it, so that it is not taken for a program with that name.
+    fn with_product(&self, mut peer: Party) -> Party {
+        let is_of_aws = peer.name.is_empty() && self.first(&["rpc.system"]) == Some("aws-api");
+        let of_aws = self.first(&["rpc.service"]).filter(|_| is_of_aws);
         match self.first(STORES).or(self.first(STATEMENTS).map(|_| "database")).or(of_aws) {
             Some(product) if peer.name.is_empty() => {
                 product.clone_into(&mut peer.name);
@@ -44,19 +48,24 @@ impl Tags<'_> {
             }
             _ => {}
         }
-        (!peer.name.is_empty()).then_some(peer)
+        peer
     }
 
     /// The same if a tracer has given it a name, and perhaps an IP address. It often names each database after its product.
     pub(super) fn peer_named(&self, name: &str, number: &str, caller: &Party) -> Party {
         let mut peer = party_at(self.host().unwrap_or(number), caller);
+        // The name may be that of one database among several on a server.
+        let is_of_database = self.is_query() && store(name).is_none();
+        if is_of_database && !peer.name.is_empty() {
+            return self.with_product(peer);
+        }
         let host = std::mem::replace(&mut peer.name, name.to_owned());
         if host != name && !host.is_empty() {
             peer.home = if peer.home.is_empty() { host } else { format!("{host}.{}", peer.home) };
             peer.is_in_cluster = false;
             peer.is_one_server = true;
         }
-        peer
+        if is_of_database { self.with_product(peer) } else { peer }
     }
 
     pub(super) fn host(&self) -> Option<&str> {

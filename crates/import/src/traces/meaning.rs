@@ -86,17 +86,21 @@ impl Tags<'_> {
         self.first(STORES).or(self.first(STATEMENTS)).is_some()
     }
 
+    /// Whether it calls a store other than a broker.
+    pub(super) fn is_query(&self) -> bool {
+        self.calls_store() && self.first(&["messaging.system"]).is_none()
+    }
+
     /// Which end of a call a span with this name really is. Tracers mark steps of a call as clients, and queries as nothing.
     pub(super) fn corrected(&self, side: Side, operation: &str) -> Side {
         if !matches!(side, Side::Client | Side::Inside) {
             return side;
         }
         let is_local = self.host().is_none() && self.first(STORES).is_some_and(is_embedded);
-        let is_query = self.calls_store() && self.first(&["messaging.system"]).is_none();
         let is_step = STEPS.contains(&operation) || self.first(CAUSES).is_some_and(|cause| cause.contains(SKIPPED));
         if is_local || is_step {
             Side::Inside
-        } else if is_query {
+        } else if self.is_query() {
             Side::Client
         } else {
             side

@@ -23,7 +23,7 @@ pub(super) const ADDRESSES: &[&str] = &["url.full", "http.url", "db.connection_s
 const INSTANCES: &[&str] =
     &["k8s.pod.name", "container.id", "service.instance.id", "host.name", "hostname", "ip", "host.id"];
 pub(super) const PATHS: &[&str] = &["url.path", "http.target", "http.path", "http.route"];
-pub(super) const STATEMENTS: &[&str] = &["db.query.text", "db.statement"];
+pub(super) const STATEMENTS: &[&str] = &["db.query.text", "db.statement", "sql.query", "jdbc.query[0]"];
 pub(super) const AGENTS: &[&str] = &["user_agent.original", "http.user_agent", "user_agent"];
 pub(super) const NAMESPACE: &str = "k8s.namespace.name";
 pub(super) const ENVIRONMENTS: &[&str] = &["deployment.environment.name", "deployment.environment"];

@@ -3,7 +3,7 @@
 use super::Name;
 use super::operations::Operations;
 use super::retries::{self, Attempts, Habit};
-use super::visits::{Made, TOLERANCE, To, Visit};
+use super::visits::{LATE, Made, TOLERANCE, To, Visit};
 use crate::graph::MOST_TURNS;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
@@ -52,6 +52,8 @@ pub(super) struct Calls {
     pub(super) survived: u64,
     /// How many of them their visits left behind.
     detached: u64,
+    /// How many of the others ended after a visit that succeeded.
+    pub(super) late: u64,
     /// How long after the beginning of the visit the first one began, added up.
     offsets: u64,
 }
@@ -111,6 +113,8 @@ impl Tally {
             made.entry(call.turn).or_insert((call.begin, false)).1 |= call.failed;
             let counted = self.turns.entry(call.turn).or_default();
             counted.count += 1;
+            let is_late = visit.length > 0 && call.end > visit.begin + visit.length + LATE;
+            counted.late += u64::from(is_late && !call.turn.is_queued && !visit.failed && !visit.is_abandoned);
             counted.detached += u64::from(call.is_detached);
             counted.in_successes += u64::from(!visit.failed);
         }

@@ -13,7 +13,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 pub(super) const TOLERANCE: u64 = 2_000;
 
 /// A call that ends so much later than its visit was not waited for, even by a clock of milliseconds.
-const LATE: u64 = 1_000_000;
+pub(super) const LATE: u64 = 1_000_000;
 
 /// A request to a service.
 #[derive(Debug)]

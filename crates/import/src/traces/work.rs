@@ -233,7 +233,13 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
             "Calls of {name} end after its requests, so they go through a queue that may fail without harm.{others}"
         )
     });
+    let late = tally.turns.iter().filter(|(_, calls)| calls.late * 100 > calls.count && !calls.is_optional());
+    let late = late.map(|(turn, _)| {
+        let name = names.get(turn.to.0);
+        format!("Some calls of {name} end a little after its requests. If it does not need them, set `optional`.")
+    });
     retries
+        .chain(late)
         .chain(rows)
         .chain(in_a_row)
         .chain(detached)

@@ -77,6 +77,9 @@ fn take(mut span: Written<'_>, recording: &mut Recording) {
     let begin = recording.time(&span.timestamp, 1_000);
     let length = recording.time(&span.duration, 1_000);
     if !first_version {
+        if let Some(product) = product(span.remote_endpoint.port.number()).filter(|_| span.tags.is_query()) {
+            span.tags.add("db.type".into(), product.into());
+        }
         return add(recording, &span, side(&span.kind), begin, length, &span.local_endpoint);
     }
     let ends = [(Side::Client, client), (Side::Server, server)].map(|(side, (from, to))| {

@@ -2,6 +2,7 @@
 
 use super::System;
 use super::hints::NAME;
+use super::settings::Address;
 use crate::declared::products::{self, Role};
 use crate::declared::{Component, Route, addresses};
 use crate::graph::{Graph, Way};
@@ -47,11 +48,11 @@ impl System<'_> {
             let component = &self.components[place];
             // Beside a known host, another word of the same setting is more likely a part of a password.
             let known = self.addresses.held_by(place).filter(|address| address.target.is_some());
-            let known: OrderedSet<&str> = known.map(|address| address.name).collect();
+            let known: OrderedSet<_> = known.map(|address| (address.name, address.value)).collect();
             let undeclared = self.used_addresses(place).filter(|address| {
-                !known.contains(address.name)
+                !known.contains(&(address.name, address.value))
                     && address.target.is_none()
-                    && addresses::is_remote(address.name, address.value, &address.host)
+                    && addresses::is_remote(address.key, address.value, &address.host)
                     && products::tool(&address.host, &address.host, false).is_none()
                     && self.routing.reached(&address.host, Some(component)).is_empty()
             });
@@ -59,7 +60,7 @@ impl System<'_> {
                 .settings
                 .iter()
                 .filter(|(name, value)| !self.is_store(place) && addresses::is_unset(name, value));
-            for name in undeclared.map(|address| address.name).chain(unset.map(|(name, _)| name.as_str())) {
+            for name in undeclared.map(Address::shown).chain(unset.map(|(name, _)| name.as_str())) {
                 unknown.entry(name).or_default().push(component.name.clone());
             }
         }

@@ -1,6 +1,6 @@
 //! Which addresses each component has, after its settings have replaced each other.
 
-use crate::declared::addresses::{hosts, is_variable};
+use crate::declared::addresses::{hosts, is_variable, option_of};
 use crate::declared::directory::Directory;
 use crate::declared::{Component, SharedSettings, alias_on_machine, products};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -11,6 +11,9 @@ use std::rc::Rc;
 /// A host in a setting.
 pub(super) struct Address<'i> {
     pub(super) name: &'i str,
+    /// Its option in a command, or else the same as `name`.
+    pub(super) key: &'i str,
+    /// In a command, only the word in which it stands.
     pub(super) value: &'i str,
     /// For a store that runs elsewhere, this is its [`store_alias`](Self::store_alias).
     pub(super) host: Cow<'i, str>,
@@ -24,11 +27,18 @@ pub(super) struct Address<'i> {
     pub(super) holders: Vec<usize>,
 }
 
-impl Address<'_> {
+impl<'i> Address<'i> {
+    /// What a note calls its setting. A line of a file or a word of a command may have no name.
+    pub(super) fn shown(&self) -> &'i str {
+        let is_plain =
+            |key: &&str| key.len() > 1 && key.chars().all(|it| it.is_ascii_alphanumeric() || "-_./".contains(it));
+        [self.key, self.name].into_iter().find(is_plain).unwrap_or("an address")
+    }
+
     /// The product of the store that it leads to, and a name for that. One host may have a database and a cache.
     pub(super) fn store_alias(&self) -> Option<(&'static str, String)> {
         let scheme = self.value.split_once("://").map_or("", |(scheme, _)| scheme);
-        let product = [scheme, &self.host, self.name].into_iter().find_map(products::store)?;
+        let product = [scheme, &self.host, self.key].into_iter().find_map(products::store)?;
         let host = match self.host.split_once(".svc") {
             Some((short, _)) => short.to_owned(),
             None if self.host.contains('.') => self.host.to_string(),
@@ -91,10 +101,11 @@ impl<'i> Addresses<'i> {
         let first = self.all.len();
         for (name, value) in settings {
             for host in hosts(name, value) {
+                let (key, value) = option_of(host, name, value).unwrap_or((name, value));
                 let published = value.find(host).and_then(|start| alias_on_machine(&value[start..]));
                 let host: Cow<str> = published.filter(|alias| find(alias).is_some()).map_or(host.into(), Cow::Owned);
                 let mut address =
-                    Address { name, value, target: find(&host), host, namespace, source, holders: Vec::new() };
+                    Address { name, key, value, target: find(&host), host, namespace, source, holders: Vec::new() };
                 if address.target.is_none()
                     && let Some((_, alias)) = address.store_alias()
                     && let Some(store) = find(&alias)
