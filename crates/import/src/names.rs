@@ -80,14 +80,13 @@ pub(super) fn folder_of(path: &str) -> &str {
 }
 
 /// Names of environments. A reader most likely asks about the first.
-const ENVIRONMENTS: &str =
-    "prod production prd live pro docker stage staging stg preprod pre uat qa sit test dev develop development local";
+const ENVIRONMENTS: &str = "prod production prd live pro docker stage staging stg preprod pre uat qa sit sandbox testing test dev develop development local";
 
-/// A path without the names of environments, and the place of the last of these in their list. They are searched among its
-/// folders, and perhaps `in_file_name` too.
-pub(super) fn without_environment(path: &str, in_file_name: bool) -> (Vec<&str>, Option<usize>) {
-    let rank = |word: &str| ENVIRONMENTS.split(' ').position(|known| known.eq_ignore_ascii_case(word));
-    let of_name = file_name(path).split(|letter| in_file_name && matches!(letter, '.' | '-' | '_'));
-    let words = folder_of(path).split(['/', '\\']).filter(|step| !matches!(*step, "" | ".")).chain(of_name);
-    (words.clone().filter(|word| rank(word).is_none()).collect(), words.filter_map(rank).last())
+/// A path without the names of environments, and the place of the last of these in their list. They are whole folders, or with
+/// `by_words` any word of the path.
+pub(super) fn without_environment(path: &str, by_words: bool) -> (Vec<&str>, Option<usize>) {
+    let rank = |word: &str| ENVIRONMENTS.split_whitespace().position(|known| known.eq_ignore_ascii_case(word));
+    let words = path.split(|letter| matches!(letter, '/' | '\\') || by_words && matches!(letter, '.' | '-' | '_'));
+    let words = words.filter(|word| !matches!(*word, "" | "."));
+    (words.clone().filter(|word| rank(word).is_none()).collect(), words.filter_map(rank).next_back())
 }

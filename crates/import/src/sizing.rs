@@ -5,6 +5,7 @@
 //! of ten is enough for most.
 
 use super::graph::{ALWAYS, Call, Graph, Row, Service, Takes, Target, Way, Work};
+use super::numbers::length;
 use faultlab_core::engine::Span;
 
 /// The defaults of the pattern.
@@ -190,6 +191,20 @@ pub(super) fn own(work: &Work) -> (f64, f64) {
             (mean, p99 - mean)
         }
     }
+}
+
+/// A note if a median and a p99 give quite another amount of work than the `recorded` mean, which is in nanoseconds.
+pub(super) fn note_of_other_mean(recorded: f64, time: Takes) -> Option<String> {
+    let (simulated, _) = own(&Work { time: Some(time), ..Work::default() });
+    let [less, more] = [recorded.min(simulated), recorded.max(simulated)];
+    (more > 1.3 * less && more > less + 1e6).then(|| {
+        let capacity = if simulated < recorded { "high" } else { "low" };
+        let [recorded, simulated] = [recorded, simulated].map(|mean| length(mean as u64));
+        format!(
+            "Its requests took {recorded} on average, and take {simulated} here, since a median and a p99 do not describe them. \
+             So its capacity is too {capacity}: give the slow ones an endpoint."
+        )
+    })
 }
 
 fn answer(work: &Work, hop: f64, called: impl Fn(&Call) -> Answer) -> Answer {

@@ -837,3 +837,18 @@ fn a_container_runs_the_module_that_it_is_built_from() {
         assert_eq!(table["config"]["services"].as_table().unwrap().len(), 1, "{scenario}");
     }
 }
+
+#[test]
+fn a_container_completes_the_settings_of_spring() {
+    let scenario = |container: &str, settings: &str| {
+        let others = "mongo1: {image: mongo}, mongo2: {image: mongo}, pay: {image: a, ports: ['8082:80']}";
+        let compose = format!("services: {{shop: {{image: a, {container}}}, {others}}}");
+        scenario_of(&[("compose.yml", &compose), ("application.properties", &format!("{SHOP}{settings}"))])
+    };
+    let unset = scenario("environment: ['SERVER_TOMCAT_THREADS_MAX=${THREADS}']", "");
+    assert!(unset.contains("threads.max (its variable has no value"), "{unset}");
+    let replicas = scenario("depends_on: [mongo1, mongo2]", "spring.data.mongodb.uri=mongodb://mongo1,mongo2/a");
+    assert!(replicas.contains("No request reaches these: mongo2."), "{replicas}");
+    let published = scenario("", "spring.cloud.gateway.routes[0].uri=http://localhost:8082");
+    assert!(published.contains(r#"to = "pay""#), "{published}");
+}

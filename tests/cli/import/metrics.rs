@@ -559,3 +559,9 @@ fn a_service_graph_fails_no_request_that_is_not_found() {
     assert!(!scenario(r#","client_http_response_status_code":"404""#).contains("errors"));
     assert!(scenario("").contains(r#"errors = "50%""#) && scenario("").contains("such as 404"));
 }
+
+#[test]
+fn times_of_hits_and_misses_are_named() {
+    assert!(imported("file", &timed([60, 60, 60, 100, 100], [1; 5])).contains("capacity is too high"));
+    assert!(!imported("file", &timed([20, 60, 99, 100, 100], [1; 5])).contains("on average"));
+}

@@ -513,6 +513,8 @@ fn the_manifest_for_production_counts() {
     let mut importer = faultlab::import::Importer::new(None);
     importer.add("prod/web.yaml", &workload("web", "").replace("replicas: 2", "replicas: 8")).unwrap();
     importer.add("staging/web.yaml", &workload("web", "")).unwrap();
+    let autoscaler = object("HorizontalPodAutoscaler", "it", "scaleTargetRef: {name: web}, maxReplicas: 2");
+    importer.add("staging/hpa.yaml", &autoscaler).unwrap();
     assert_at(&importer.finish(&|_| None).unwrap().parse().unwrap(), "config.services.web.instances", "8");
 }
 

@@ -285,8 +285,8 @@ fn callers_that_are_not_in_the_file_are_clients() {
 #[test]
 fn a_circle_loses_its_rarest_call() {
     let mut spans =
-        vec![span(1, 0, "a", "SERVER", 0, 90), span(2, 1, "b", "SERVER", 10, 70), span(3, 2, "a", "SERVER", 20, 50)];
-    spans.push(span(4, 1, "b", "SERVER", 82, 5));
+        vec![span(1, 0, "a", "SERVER", 0, 90), span(2, 1, "b", "SERVER", 10, 70), span(4, 1, "b", "SERVER", 82, 5)];
+    spans.extend([span(5, 0, "b", "SERVER", 100, 70), span(6, 5, "a", "SERVER", 110, 50)]);
     let text = imported("traces.json", &zipkin(&spans));
     assert!(
         text.contains("# Calls a as well. That is left out, because it would close a cycle of calls.\nb"),
@@ -748,4 +748,14 @@ fn a_cancelled_request_shows_neither_failures_nor_optional_calls() {
         let query = described(1, [2, 1], "client", "service.name=web", &format!("db.system=redis {of_query}"));
         assert_at(&table_of(&[&(request + &query)]), "config.services.web.calls", "['redis']");
     }
+}
+
+#[test]
+fn a_call_through_the_gateway_is_no_request_of_a_client() {
+    let chain = ["gateway", "orders", "gateway", "users"].into_iter().zip(1..);
+    let spans =
+        Vec::from_iter(chain.map(|(service, id)| span(id, id - 1, service, "SERVER", id * 100, 9_000 - id * 1_000)));
+    let table = table_of(&[&zipkin(&spans)]);
+    assert_at(&table, "config.services.gateway.endpoints.work.calls", "['orders']");
+    assert_at(&table, "config.services.orders.calls", "['gateway/work-inner']");
 }

@@ -117,7 +117,9 @@ pub(super) fn subject(name: &str) -> String {
 
 /// What the names of the servers of one cluster have in common.
 pub(super) fn without_replica(name: &str) -> String {
-    without(&without_digits(name), |word| word.len() == 1 || is(word, "primary secondary master slave replica"))
+    let name = without_digits(name);
+    let is_letter = |word: &str| word.len() == 1 && name.contains(['-', '_']);
+    without(&name, |word| is_letter(word) || is(word, "primary secondary master slave replica"))
 }
 
 fn without_digits(name: &str) -> String {

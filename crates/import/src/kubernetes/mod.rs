@@ -6,12 +6,13 @@
 //! | `pods`, `settings`, `volumes`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
 //! | `ingress`, `controllers`, `gateway_api`, `istio`, `linkerd` | how it is reached; `matching` has what their routes share |
 //!
-//! `harmless.txt` lists the fields that cannot affect calls.
+//! `environments` chooses among files for production and for staging. `harmless.txt` lists the fields that cannot affect calls.
 
 mod autoscalers;
 mod called;
 mod controllers;
 mod dapr;
+mod environments;
 mod gateway_api;
 mod ingress;
 mod injection;
@@ -26,7 +27,6 @@ mod workloads;
 
 use super::declared::{Follows, Inventory};
 use super::document::{Harmless, Ledger, Node};
-use super::names::without_environment;
 use super::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -78,11 +78,6 @@ impl Object {
     }
 }
 
-fn is_nearer_production(one: &Object, other: &Object) -> bool {
-    let [(path, rank), (other_path, other_rank)] = [one, other].map(|it| without_environment(&it.file, true));
-    path == other_path && rank.is_some() && rank < other_rank
-}
-
 /// An annotation of an object or a pod. Its key has dots, so it is no path.
 fn annotation<'n>(owner: &'n Node, key: &str) -> Option<&'n Rc<Node>> {
     owner.at("metadata.annotations")?.get(key)
@@ -115,6 +110,7 @@ impl Manifests {
     /// Adds what the objects declare.
     pub(super) fn declare(mut self, inventory: &mut Inventory) {
         inventory.about.extend(self.fill_in_namespaces());
+        inventory.about.extend(environments::keep_one(&mut self.objects));
         self.keep_one_of_each();
         let meshes = injection::Meshes::of(&self);
         // Of two routes for one host, the first counts.
@@ -171,8 +167,6 @@ impl Manifests {
             let earlier = self.places.get(&key).map(|place| &mut self.objects[*place]);
             if workloads::is_patch(&object) || earlier.as_ref().is_some_and(|it| wholeness(it) > wholeness(&object)) {
                 object.node.ignore("it is only a patch: import what `kubectl kustomize` prints");
-            } else if earlier.as_ref().is_some_and(|earlier| is_nearer_production(earlier, &object)) {
-                object.node.ignore("an object with the same name seems to be for production, and counts in its place");
             } else if let Some(earlier) = earlier {
                 std::mem::replace(earlier, object).node.ignore("a later object with the same name replaces it");
             } else {

@@ -63,15 +63,12 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
         let ports = hosts.iter().filter_map(|host| services::main_port(manifests.service(host)?));
         let targets = ports.filter_map(|port| port.text_at("targetPort").or(port.text_at("port")));
         let main = pods::main_container(pod, &owner.name, &Vec::from_iter(targets));
-        let mut component = component(owner, pod, main, autoscaler.copied());
+        // A cluster adds sidecars and the limits of a LimitRange to pods, and not to their template.
+        let admitted = running.get(&[&*owner.kind, &owner.namespace, &owner.name]).copied();
+        let mut component = component(owner, pod, admitted, main, autoscaler.copied());
         maps.read(pod, main, object, &mut component, &mut missing);
         component.follows = controllers::follows(pod, &labels, &classes);
         dapr::add_stores(manifests, pod, &mut component);
-        // A cluster adds sidecars and the limits of a LimitRange to pods, and not to their template.
-        let admitted = running.get(&[&*owner.kind, &owner.namespace, &owner.name]).copied();
-        let same = admitted.and_then(|it| pods::containers(it).find(|it| it.text_at("name") == main.text_at("name")));
-        let limit = || pods::millicores(same?, "resources.limits.cpu");
-        component.operation.millicores = component.operation.millicores.or_else(limit);
         let assumed = || {
             let mesh = meshes.assumed(pod, &object.namespace).filter(|_| admitted.is_none() || meshes.has_waypoint());
             mesh.inspect(|mesh| assumed_mesh = Some(*mesh))
@@ -236,7 +233,14 @@ pub(super) fn template(object: &Object) -> Option<&Node> {
     (!pod.items_at("spec.containers").is_empty()).then_some(pod)
 }
 
-fn component(object: &Object, pod: &Node, main: &Node, autoscaler: Option<&Object>) -> Component {
+/// `admitted` is one of its pods as it runs.
+fn component(
+    object: &Object,
+    pod: &Node,
+    admitted: Option<&Node>,
+    main: &Node,
+    autoscaler: Option<&Object>,
+) -> Component {
     let replicas =
         object.node.number_at("spec.replicas").or_else(|| object.node.number_at("status.desiredNumberScheduled"));
     let is_gateway = pods::containers(pod).next().is_none();
@@ -263,6 +267,9 @@ fn component(object: &Object, pod: &Node, main: &Node, autoscaler: Option<&Objec
         sources: autoscaler.into_iter().chain([object]).map(|source| Rc::clone(&source.node)).collect(),
         ..Component::default()
     };
+    let same = admitted.and_then(|it| pods::containers(it).find(|it| it.text_at("name") == main.text_at("name")));
+    let limit = || pods::millicores(same?, "resources.limits.cpu");
+    component.operation.millicores = component.operation.millicores.or_else(limit);
     if component.image.is_empty() && !is_gateway {
         component.notes.push("It has no image. If this is a patch, import what `kubectl kustomize` prints.".to_owned());
     }
@@ -280,7 +287,7 @@ fn component(object: &Object, pod: &Node, main: &Node, autoscaler: Option<&Objec
     } else if let Some(object) = autoscaler.filter(|object| object.kind == KEDA) {
         autoscalers::keda(&mut component, &object.node);
     } else if let Some(autoscaler) = autoscaler {
-        autoscalers::horizontal(&mut component, &autoscaler.node, pod, main);
+        autoscalers::horizontal(&mut component, &autoscaler.node, admitted.unwrap_or(pod), same.unwrap_or(main));
     } else if object.kind == "DaemonSet" && replicas.is_none() {
         component
             .notes

@@ -40,6 +40,20 @@ impl Edge {
         if self.calls > 0.0 { (self.failed / self.calls).min(1.0) } else { 0.0 }
     }
 
+    /// How long calls took on average, with those of a bucket in its middle. Those above the greatest bound count as that.
+    pub(super) fn mean(&self) -> f64 {
+        let mut sum = 0.0;
+        let mut lower = 0.0;
+        let mut below = 0.0;
+        for (bound, calls) in &self.buckets {
+            let upper = if *bound == u64::MAX { lower } else { *bound as f64 };
+            sum += (calls - below).max(0.0) * (lower + upper) / 2.0;
+            lower = upper;
+            below = calls.max(below);
+        }
+        sum / below
+    }
+
     /// The time within which this part of the calls ended, in nanoseconds. Within a bucket, calls are taken to be spread evenly.
     pub(super) fn quantile(&self, part: f64) -> Option<f64> {
         if self.buckets.len() < 2 || !self.buckets.contains_key(&u64::MAX) {

@@ -92,6 +92,10 @@ pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], name
     if counts.next().zip(counts.next()).is_some_and(|(all, bounded)| *bounded < 0.99 * all) {
         notes.push("Over 1% of its requests outlast the greatest bucket, so they are slower than here.".to_owned());
     }
+    if let Some((median, p99)) = requests.quantile(0.5).zip(requests.quantile(0.99)) {
+        let time = Takes::LongTail { median: length(median as u64), p99: length(p99 as u64) };
+        notes.extend(crate::sizing::note_of_other_mean(requests.mean(), time));
+    }
     for (to, edge) in made {
         let Some(call) = work.stages.iter().flatten().find(|call| call.to.service == *to) else { continue };
         let name = names[*to];

@@ -1,6 +1,6 @@
 //! What the reader should know about a recording as a whole.
 
-use super::graph::{ENOUGH, asked, recorded};
+use super::graph::{ENOUGH, asked, inner_rate, recorded};
 use super::tally::{Kind, Peer, Tally};
 use super::visits::{Caller, To, Visit};
 use super::work::ENOUGH_TO_FAIL;
@@ -22,6 +22,10 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]
         count(requests, "request"),
         if requests > 1 { format!(" in {}", length(time.as_nanos())) } else { String::new() }
     )];
+    let is_stretched =
+        inner_rate(visits).is_some_and(|rate| rate * time.as_nanos() as f64 / 1e9 > 1.5 * requests as f64);
+    let stretched = "A few requests lie long before or after the others, and make the rate too low. Export one period without gaps.";
+    about.extend(is_stretched.then(|| stretched.to_owned()));
     about.extend(sampling(&recording.sampled));
     about.extend(recording.notes.iter().cloned());
     let name = |service: &Name| recording.names.get(*service);

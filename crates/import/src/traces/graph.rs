@@ -172,7 +172,7 @@ fn seen(visits: &[Visit], way: u64) -> Recorded {
 
 /// The rate without the first and the last twentieth of the requests. The scenario's rate rests on the times of the very
 /// first and last, so one stray trace can spoil it.
-fn inner_rate(visits: &[Visit]) -> Option<f64> {
+pub(super) fn inner_rate(visits: &[Visit]) -> Option<f64> {
     let mut begins: Vec<u64> = asked(visits).map(|visit| visit.begin).filter(|begin| *begin > 0).collect();
     begins.sort_unstable();
     let margin = begins.len() / 20;

@@ -206,6 +206,7 @@ impl Recording {
         self.sort();
         let tree = visits::top_down(&self.spans);
         hosts::resolve(&mut self.spans, &tree);
+        operations::name_inner_requests(self, &tree);
         unasked::remove(self, &tree);
     }
 

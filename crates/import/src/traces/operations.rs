@@ -5,7 +5,7 @@
 
 use super::tally::Kind;
 use super::visits::Visit;
-use super::{Name, Names, quantile, retries};
+use super::{Name, Names, Recording, Side, quantile, retries};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
 
@@ -61,6 +61,27 @@ fn failing(visits: &[Visit]) -> OrderedSet<(Name, Name)> {
         operation.filter(|_| failed >= OFTEN as u64 && is_worse).map(|operation| (service, operation))
     };
     counts.iter().filter_map(stands_out).collect()
+}
+
+/// Gives a request that comes back to an operation another name, as when services call each other through their gateway. With
+/// one name the two would be a cycle.
+pub(super) fn name_inner_requests(Recording { spans, names, .. }: &mut Recording, tree: &[(usize, Option<usize>)]) {
+    /// How many requests above one are searched.
+    const SEARCHED: usize = 16;
+    let mut outer: Vec<Option<usize>> = vec![None; spans.len()];
+    let mut inner = Vec::new();
+    for &(place, parent) in tree {
+        let Some(parent) = parent else { continue };
+        outer[place] = if spans[parent].side == Side::Server { Some(parent) } else { outer[parent] };
+        let span = &spans[place];
+        let is_same =
+            |other: &usize| (spans[*other].service, spans[*other].operation) == (span.service, span.operation);
+        let mut above = std::iter::successors(outer[place], |other| outer[*other]).take(SEARCHED);
+        inner.extend((span.side == Side::Server && above.any(|other| is_same(&other))).then_some(place));
+    }
+    for place in inner {
+        spans[place].operation = names.of(&format!("{}-inner", names.get(spans[place].operation)));
+    }
 }
 
 /// Finds them.

@@ -25,16 +25,7 @@ fn takes(lengths: &[u64]) -> Takes {
 /// A note if a few requests are so slow that a median and a p99 give quite another amount of work.
 pub(super) fn other_mean(lengths: &[u64]) -> Option<String> {
     let recorded = lengths.iter().map(|length| *length as f64).sum::<f64>() / lengths.len() as f64;
-    let (simulated, _) = sizing::own(&Work { time: Some(takes(lengths)), ..Work::default() });
-    let [less, more] = [recorded.min(simulated), recorded.max(simulated)];
-    (more > 1.5 * less && more > less + 1e6).then(|| {
-        let capacity = if simulated < recorded { "high" } else { "low" };
-        let [recorded, simulated] = [recorded, simulated].map(|mean| length(mean as u64));
-        format!(
-            "Its requests took {recorded} on average, and take {simulated} here, since a median and a p99 do not describe them. \
-             So its capacity is too {capacity}: give the slow ones an endpoint."
-        )
-    })
+    sizing::note_of_other_mean(recorded, takes(lengths))
 }
 
 /// A note if many requests failed by themselves after their calls. In a scenario those make none.

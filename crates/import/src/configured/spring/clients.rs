@@ -5,7 +5,7 @@ use super::resilience::{self, Instance, Module};
 use super::setting::Setting;
 use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
-use crate::declared::{Backend, Component, hosts};
+use crate::declared::{Backend, Component, hosts, published_alias};
 use crate::words::{has, states_purpose};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -63,7 +63,8 @@ impl Peers {
         let address = Address::of(url);
         let mut backend = address.service(name);
         let at_host = self.only(&relaxed(&backend.host)).filter(|peer| *peer != caller || !address.is_remote_number());
-        if let Some(peer) = at_host.or(self.named(name).filter(|_| !address.is_named())) {
+        let published = || self.only(&relaxed(&published_alias(address.port.filter(|_| !address.is_remote_number())?)));
+        if let Some(peer) = at_host.or(self.named(name).or_else(published).filter(|_| !address.is_named())) {
             backend.name = peer.to_owned();
         }
         if !address.is_named() {

@@ -245,6 +245,10 @@ impl<'s> Setting<'s> {
                     format!("{} (Spring does not take this spelling for `{}`)", name.to_uppercase(), self.path);
                 self.environment.ignored.borrow_mut().insert(report);
             }
+            if self.path.contains('.') && self.environment.empty.contains(&key) && self.variable().is_none() {
+                let report = format!("{} (its variable has no value, so a file or the default applies)", self.path);
+                self.environment.ignored.borrow_mut().insert(report);
+            }
             self.mark(|node| _ = node.text());
         }
         let written = self.variable().or_else(|| self.tree?.values.last()?.peek())?;

@@ -86,7 +86,10 @@ impl<'i> System<'i> {
             return true;
         }
         if self.is_store(to) {
-            return self.keeps_no_data(from) && others_are_told;
+            // A program waits for all servers of a cluster, and its configuration has been read for the first.
+            let stem = |place: usize| products::without_replica(self.name(place));
+            let has_peer = self.stated[from].iter().any(|other| self.is_store(*other) && stem(*other) == stem(to));
+            return has_peer && self.roles[to] != Role::Broker || self.keeps_no_data(from) && others_are_told;
         }
         // A proxy that leads only to stores stands for those.
         if self.components[to].is_proxy && self.stated[to].iter().all(|next| self.is_store(*next)) {
