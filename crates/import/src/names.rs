@@ -82,6 +82,9 @@ pub(super) fn folder_of(path: &str) -> &str {
 /// Names of environments. A reader most likely asks about the first.
 const ENVIRONMENTS: &str = "prod production prd live pro docker stage staging stg preprod pre uat qa sit sandbox testing test dev develop development local";
 
+/// The place of the last name for production.
+pub(super) const PRODUCTION: usize = 4;
+
 /// A path without the names of environments, and the place of the last of these in their list. They are whole folders, or with
 /// `by_words` any word of the path.
 pub(super) fn without_environment(path: &str, by_words: bool) -> (Vec<&str>, Option<usize>) {

@@ -852,3 +852,16 @@ fn a_container_completes_the_settings_of_spring() {
     let published = scenario("", "spring.cloud.gateway.routes[0].uri=http://localhost:8082");
     assert!(published.contains(r#"to = "pay""#), "{published}");
 }
+
+#[test]
+fn a_library_is_no_service_and_an_empty_address_no_call() {
+    let scenario = scenario_of(&[
+        ("compose.yml", "services: {shop: {build: ./shop}, stock: {image: a}}"),
+        ("shop/src/main/resources/application.properties", &format!("{SHOP}spring.profiles.include=db\nstock.url=")),
+        ("common/src/main/resources/application-db.properties", "spring.datasource.url=jdbc:mysql://main/a"),
+    ]);
+    let table: toml::Table = scenario.parse().unwrap();
+    assert_at(&table, "config.services.common", "");
+    let calls = table["config"]["services"]["shop"]["calls"].to_string();
+    assert!(calls.contains("main") && !calls.contains("stock"), "{scenario}");
+}

@@ -305,3 +305,17 @@ fn a_budget_without_a_floor_runs() {
     place.write("a.toml", scenario);
     place.run(&["run", "a.toml", "--no-files", "--set", "duration=1s"]).exits(code::PASSED);
 }
+
+#[test]
+fn nginx_loads_only_what_its_image_or_its_command_renders() {
+    for (folder, command, called) in [("templates", "", "a"), ("conf.d", "", "b"), ("conf.d", "command: envsubst", "a")]
+    {
+        let place = Place::new();
+        let edge = format!("image: nginx, volumes: ['./site:/etc/nginx/{folder}'], {command}");
+        place.write("compose.yml", format!("services: {{edge: {{{edge}}}, a: {{image: a}}, b: {{image: a}}}}"));
+        place.write("site/default.conf.template", "server { location / { proxy_pass http://a; } }");
+        place.write("site/default.conf", "server { location / { proxy_pass http://b; } }");
+        let table = place.run(&["import", ".", "--no-check"]).exits(code::PASSED).out.parse().unwrap();
+        assert_at(&table, "config.services.edge.calls", &format!("[{{ to = '{called}', timeout = '60s' }}]"));
+    }
+}

@@ -510,12 +510,14 @@ fn keda_gives_the_fewest_pods() {
 
 #[test]
 fn the_manifest_for_production_counts() {
-    let mut importer = faultlab::import::Importer::new(None);
-    importer.add("prod/web.yaml", &workload("web", "").replace("replicas: 2", "replicas: 8")).unwrap();
-    importer.add("staging/web.yaml", &workload("web", "")).unwrap();
-    let autoscaler = object("HorizontalPodAutoscaler", "it", "scaleTargetRef: {name: web}, maxReplicas: 2");
-    importer.add("staging/hpa.yaml", &autoscaler).unwrap();
-    assert_at(&importer.finish(&|_| None).unwrap().parse().unwrap(), "config.services.web.instances", "8");
+    for production in ["prod/web.yaml", "web.yaml"] {
+        let mut importer = faultlab::import::Importer::new(None);
+        importer.add(production, &workload("web", "").replace("replicas: 2", "replicas: 8")).unwrap();
+        importer.add("staging/web.yaml", &workload("web", "")).unwrap();
+        let autoscaler = object("HorizontalPodAutoscaler", "it", "scaleTargetRef: {name: web}, maxReplicas: 2");
+        importer.add("staging/hpa.yaml", &autoscaler).unwrap();
+        assert_at(&importer.finish(&|_| None).unwrap().parse().unwrap(), "config.services.web.instances", "8");
+    }
 }
 
 #[test]
@@ -524,4 +526,12 @@ fn a_port_for_metrics_takes_no_requests() {
     let mailer = workload("mailer", broker).replace("{port: 80}", "{name: metrics, port: 80}");
     let table = table_of(&[&(workload("web", broker) + &workload("kafka", "") + &mailer)]);
     assert_at(&table, "config.queues.mailer-queue.consumer", "'mailer'");
+}
+
+#[test]
+fn a_canary_without_a_known_caller_keeps_its_share() {
+    let routes = "{destination: {host: orders}, weight: 95}, {destination: {host: canary}, weight: 5}";
+    let split = object("VirtualService", "it", &format!("hosts: [orders], http: [{{route: [{routes}]}}]"));
+    let table = table_of(&[&(workload("orders", "") + &workload("canary", "") + &split)]);
+    assert_at(&table, "workload.ask", "{ orders = 95, canary = 5 }");
 }

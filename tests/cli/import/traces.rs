@@ -448,6 +448,7 @@ fn stores_are_one_service_only_if_they_have_one_address() {
     for (second_caller, one, other, names) in [
         (b, "main.one.rds.amazonaws.com", "main.two.rds.amazonaws.com", "a b main-one-redis main-two-redis"),
         (b, "cache", "cache", "a b cache-x cache-y"),
+        (b, "cache.data", "cache.data.svc.cluster.local", "a b cache"),
         (b, "cache", "cache.x.svc.cluster.local", "a b cache"),
         (b, "10.0.0.1", "10.0.0.2", "a b redis-10-0-0-1 redis-10-0-0-2"),
         (a, "10.0.0.1", "10.0.0.2", "a redis"),
@@ -758,4 +759,26 @@ fn a_call_through_the_gateway_is_no_request_of_a_client() {
     let table = table_of(&[&zipkin(&spans)]);
     assert_at(&table, "config.services.gateway.endpoints.work.calls", "['orders']");
     assert_at(&table, "config.services.orders.calls", "['gateway/work-inner']");
+}
+
+#[test]
+fn a_call_without_an_answer_shows_a_timeout() {
+    for has_errors in [true, false] {
+        let trace = |trace| {
+            let is_slow = trace < 4;
+            let length = if is_slow { 100_000 } else { 5_000 };
+            let own = |span| Written { trace, failed: is_slow, ..span };
+            let status = match (is_slow, has_errors) {
+                (false, _) => r#""http.status_code":"200","#,
+                (true, true) => r#""error":"context deadline exceeded","#,
+                (true, false) => "",
+            };
+            let tags = format!(r#""tags":{{{status}"http.url":"http://search/"}}"#);
+            let client = zipkin(&[Written { trace, ..span(2, 1, "web", "CLIENT", 0, length) }]);
+            let server = Written { failed: is_slow && has_errors, ..own(span(3, 2, "search", "SERVER", 0, length)) };
+            client.replace(r#""tags":{}"#, &tags) + &zipkin(&[own(span(1, 0, "web", "SERVER", 0, length)), server])
+        };
+        let table = table_of(&[&(1..30).map(trace).collect::<String>()]);
+        assert_at(&table, "config.services.web.calls", "[{ to = 'search', timeout = '100ms' }]");
+    }
 }

@@ -5,7 +5,7 @@ use crate::Kind;
 use crate::declared::{Component, Inventory};
 use crate::document::{Harmless, Ledger, Node};
 use crate::kind::{self, Found};
-use crate::names::file_name;
+use crate::names::{file_name, folder_of};
 use crate::numbers::listing;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -84,6 +84,7 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
     match file.kind {
         Kind::GoZero => is_alone || file.is_argument_of(container),
         Kind::Spring => is_alone || !words::has(&container.name, "config configserver configuration"),
+        Kind::Nginx if !is_loaded_by_nginx(file, all, container) => false,
         _ if !file.is_main() => true,
         _ => {
             let mains = || all.iter().filter(|other| other.kind == file.kind && other.is_main());
@@ -95,6 +96,20 @@ fn is_own(file: &File, all: &[File], container: &Component) -> bool {
                 || started.iter().any(|it| it.target == file.target)
         }
     }
+}
+
+/// The image of nginx renders the templates in one folder, and a command may render others. That replaces files with their names.
+fn is_loaded_by_nginx(file: &File, all: &[File], container: &Component) -> bool {
+    let is_template = |file: &File| file.target.ends_with(".template");
+    let is_among_templates = |file: &File| file.target.contains("nginx/templates/");
+    let is_rendered =
+        |file: &File| is_among_templates(file) || container.commands().any(|line| line.contains("envsubst"));
+    if is_template(file) {
+        let is_beside = |other: &File| !is_template(other) && folder_of(&other.target) == folder_of(&file.target);
+        return is_rendered(file) || !(folder_of(&file.target).ends_with("conf.d/") && all.iter().any(is_beside));
+    }
+    let template = format!("{}.template", file_name(&file.target));
+    !is_among_templates(file) && !all.iter().any(|other| file_name(&other.target) == template && is_rendered(other))
 }
 
 /// A template with the numbers, times and known hosts that its container sets, as in `${TIMEOUT}`. Other values could be secrets.

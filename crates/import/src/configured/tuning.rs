@@ -16,8 +16,12 @@ const WORDS: &str = "timeout deadline retry retries attempts poolsize poolmax ma
 /// The ends of the names of files that hold no settings.
 const CODE: [&str; 4] = [".sh", ".sql", ".html", ".css"];
 
+fn plain(name: &str) -> String {
+    name.to_lowercase().replace(['_', '-', '.'], "")
+}
+
 fn is_tuning(name: &str) -> bool {
-    let name = name.to_lowercase().replace(['_', '-', '.'], "");
+    let name = plain(name);
     WORDS.split(' ').any(|word| name.contains(word)) && !name.starts_with("otel") && !spring::is_about_calls(&name)
 }
 
@@ -31,6 +35,8 @@ pub(crate) fn report_tuning(name: &str, node: &Node) {
             .or(word.strip_prefix('-'))
             .or(matches!(word, "max_connections" | "retryPolicy").then_some(word))
     });
+    // The reader of Spring reports what it leaves of a URL.
+    let of_url = of_url.filter(|_| !spring::is_about_calls(&plain(name)));
     if [name].into_iter().chain(of_url).chain(of_command).any(is_tuning) {
         node.ignore(REASON);
     }

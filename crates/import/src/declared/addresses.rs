@@ -139,7 +139,7 @@ pub(super) fn prefers_first(url: &str) -> bool {
 }
 
 /// Whether a host has a full name in a domain that is not that of a cluster or of Docker.
-pub(super) fn is_outside(host: &str) -> bool {
+pub(crate) fn is_outside(host: &str) -> bool {
     let domain = host.rsplit_once('.').map_or("", |(_, last)| last);
     is(domain, "com net org io co cloud tech dev internal") && !host.contains(".docker.")
 }

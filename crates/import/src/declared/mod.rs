@@ -13,7 +13,7 @@ mod products;
 mod replicas;
 mod routing;
 
-pub(super) use addresses::{hosts, is_path_of_probes, lines};
+pub(super) use addresses::{hosts, is_outside, is_path_of_probes, lines};
 pub(super) use directory::{first_label, is_alike};
 pub(super) use joining::{alias_on_machine, published_alias};
 pub(super) use products::{

@@ -22,6 +22,8 @@ pub(super) struct Routing<'i> {
     directory: Directory,
     /// The routes that have destinations, by the first label of their host.
     directing: OrderedMap<&'i str, Vec<&'i Route>>,
+    /// The first route that sends calls to each component, as to a canary with a Service of its own.
+    leading: OrderedMap<usize, &'i Route>,
     /// The other routes, by the components that they are about.
     policies: OrderedMap<usize, Vec<&'i Route>>,
 }
@@ -31,8 +33,12 @@ impl<'i> Routing<'i> {
         let directory = Directory::of(components);
         let mut directing: OrderedMap<&str, Vec<&Route>> = OrderedMap::new();
         let mut policies: OrderedMap<usize, Vec<&Route>> = OrderedMap::new();
+        let mut leading = OrderedMap::new();
         for route in routes {
             if !route.to.is_empty() {
+                let reached =
+                    route.to.iter().filter(|(_, weight)| *weight > 0).flat_map(|(host, _)| directory.find(host, ""));
+                reached.for_each(|place| _ = leading.entry(place).or_insert(route));
                 directing.entry(first_label(&route.host)).or_default().push(route);
                 continue;
             }
@@ -41,7 +47,7 @@ impl<'i> Routing<'i> {
                 .into_iter()
                 .for_each(|place| policies.entry(place).or_default().push(route));
         }
-        Self { components, directory, directing, policies }
+        Self { components, directory, directing, leading, policies }
     }
 
     /// The components that get the calls which a caller makes of a host. Without a caller, all rules apply.
@@ -117,9 +123,11 @@ impl<'i> Routing<'i> {
         let component = &self.components[place];
         let names = component.aliases.iter().chain([&component.name]);
         let routes = names.filter_map(|name| self.directing.get(name.as_str())).flatten();
+        let by = |route: &&Route| self.reached(&route.host, None).into_iter().find(|to| to.place == place);
+        let directly = || Destination { place, share: ALWAYS, policy: self.policy_of(place, &|_| true) };
         match routes.into_iter().find(|route| self.directory.find(&route.host, "").contains(&place)) {
-            Some(route) => self.reached(&route.host, None).into_iter().find(|to| to.place == place),
-            None => Some(Destination { place, share: ALWAYS, policy: self.policy_of(place, &|_| true) }),
+            Some(route) => by(route),
+            None => Some(self.leading.get(&place).and_then(by).unwrap_or_else(directly)),
         }
     }
 
@@ -174,6 +182,16 @@ pub(super) fn report_loose_ends(inventory: &mut Inventory) {
         }
     }
     inventory.routes.retain(|route| !is_misplaced(route, &directory));
+    let is_absent = |host: &&String| {
+        let found = directory.find(host, "");
+        !found.is_empty() && found.iter().all(|place| inventory.components[*place].absent.is_some())
+    };
+    let stated = inventory.entries.iter().filter(|entry| entry.policy != Policy::default());
+    let hosts =
+        stated.flat_map(|entry| &entry.to).map(|(host, _)| host).filter(is_absent).map(|host| first_label(host));
+    let title = "Routes lead clients to these, which are left out. So the timeouts and retries of those routes are too";
+    let note = listing(title, OrderedSet::from_iter(hosts));
+    inventory.about.extend(note);
     let lost = inventory.destinations().filter(|(host, weight)| *weight > 0 && !runs(host));
     let lost: OrderedSet<String> =
         lost.map(|(host, _)| host.strip_suffix(".svc").map_or(&**host, first_label).replace('#', " subset ")).collect();

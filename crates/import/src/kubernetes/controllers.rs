@@ -81,7 +81,11 @@ pub(super) fn pass_through(
     let [controller] = &mut *controllers else {
         return controllers.iter_mut().for_each(|it| it.absent = Some("one of several controllers of routes"));
     };
-    for Entry { to, policy } in entries.extract_if(.., |entry| entry.to.iter().all(|(host, _)| hosts.contains(host))) {
+    // The Ingress of another controller may lead to this one.
+    let own = controller.aliases.clone();
+    let leads_here = |entry: &Entry| entry.to.iter().all(|(host, _)| own.contains(host));
+    let is_its = |entry: &mut Entry| entry.to.iter().all(|(host, _)| hosts.contains(host)) && !leads_here(entry);
+    for Entry { to, policy } in entries.extract_if(.., is_its) {
         let total = to.iter().map(|(_, weight)| u128::from(*weight)).sum::<u128>().max(1);
         for (host, weight) in to {
             let weight = (u128::from(weight) * u128::from(ROUTE) / total) as u64;
@@ -91,7 +95,7 @@ pub(super) fn pass_through(
     controller.is_proxy = !controller.backends.is_empty();
     if controller.is_proxy {
         let policy = Policy { timeout: Some(NO_TIMEOUT), ..Policy::default() };
-        entries.push(Entry::to(controller.name.clone(), policy));
+        entries.extend((!entries.iter().any(leads_here)).then(|| Entry::to(controller.name.clone(), policy)));
     } else {
         controller.absent = Some("a controller whose Ingresses or routes lead to none of these services");
     }

@@ -2,7 +2,7 @@
 //! rule of one must not reach the workloads of another.
 
 use super::Object;
-use crate::names::{folder_of, without_environment};
+use crate::names::{PRODUCTION, folder_of, without_environment};
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
@@ -23,6 +23,9 @@ pub(super) fn keep_one(objects: &mut Vec<Object>) -> Option<String> {
         for key in [path.clone(), vec![&object.kind, &object.name]] {
             ranks.entry((&object.namespace, key)).or_default().extend(*rank);
         }
+        // A file without an environment may be for all. It is that for production if `orders-dev.yaml` repeats its object.
+        let key = [&path[..], &[&object.kind, &object.name]].concat();
+        ranks.entry((&object.namespace, key)).or_default().insert(rank.unwrap_or(PRODUCTION));
     }
     let others = ranks
         .iter()

@@ -3,7 +3,7 @@
 use super::parties::Party;
 use super::tags::{ADDRESSES, DEVICES, ENVIRONMENTS, HOSTS, NAMESPACE, NUMBERS, STATEMENTS, STORES, Tags, WORKLOADS};
 use crate::configured::Address;
-use crate::declared::{first_label, is_load_generator, store};
+use crate::declared::{first_label, is_load_generator, is_outside, store};
 use std::net::IpAddr;
 
 /// Words in the names of hosts that are no service of their own.
@@ -99,9 +99,12 @@ fn party_at(host: &str, caller: &Party) -> Party {
         (_, Some((name, domain))) => match format!("{domain}.").split_once(".svc.") {
             // The name of a pod has that of its Service before the namespace.
             Some((home, _)) => Party { home: home.to_owned(), is_in_cluster: first_label(home) == home, ..near(name) },
-            None if caller.is_in_cluster && domain == caller.home => party_at(name, caller),
             None if PRIVATE.iter().any(|end| host.ends_with(end)) => {
                 Party { home: domain.to_owned(), ..Party::named(name) }
+            }
+            // The short form `db.shop`. The domains of countries have two letters.
+            None if !domain.contains('.') && (domain == caller.home || domain.len() > 2 && !is_outside(host)) => {
+                Party { home: domain.to_owned(), is_in_cluster: true, ..near(name) }
             }
             None => Party::named(host),
         },

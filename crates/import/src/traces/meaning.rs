@@ -66,6 +66,12 @@ impl Tags<'_> {
             || self.first(CAUSES).is_some_and(|cause| cause.contains("context canceled"))
     }
 
+    /// If it is a request over HTTP, whether it has the status of an answer.
+    pub(super) fn is_answered(&self) -> Option<bool> {
+        let is_http = self.first(ADDRESSES).is_some_and(|url| url.starts_with("http")) && !self.calls_store();
+        (is_http || self.status().is_some()).then(|| self.status().is_some())
+    }
+
     /// Whether the work failed. `is_marked` tells whether its span has the status of an error.
     pub(super) fn failed(&self, is_marked: bool) -> bool {
         let is_marked = is_marked

@@ -105,6 +105,8 @@ pub(super) struct Span {
     /// Whether its answer says that the request is wrong.
     blames_request: bool,
     is_cancelled: bool,
+    /// Of a request over HTTP, whether it has the status of an answer.
+    is_answered: Option<bool>,
     calls_store: bool,
     /// The port that a client called, if the span says.
     port: Option<u16>,
@@ -187,6 +189,8 @@ impl Recording {
                 is_probe: side != Side::Client && tags.is_of_probe(operation),
                 blames_request: tags.blames_request(),
                 is_cancelled: tags.is_cancelled(),
+                is_answered: tags.is_answered(),
+                peer: span.peer.filter(|_| side != Side::Consumer),
                 port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
                 calls_store: tags.calls_store(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
@@ -204,6 +208,7 @@ impl Recording {
         workloads::tell_workers_apart(self);
         sidecars::remove(self);
         self.sort();
+        retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
         hosts::resolve(&mut self.spans, &tree);
         operations::name_inner_requests(self, &tree);

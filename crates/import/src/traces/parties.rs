@@ -3,6 +3,7 @@
 //! A party keeps its short name unless another one has it too. Then it gets as much of its address as tells them apart.
 
 use super::{Name, Recording, Span};
+use crate::declared::store;
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
@@ -130,6 +131,8 @@ pub(super) fn name(recording: &mut Recording) {
     let has_environments =
         groups.values().any(|group| stated(group.traced.iter().map(|it| &*it.environment)).len() > 1);
     let mut renamed = OrderedMap::new();
+    // The names of the stores of each product, and whether one has no name of a host.
+    let mut stores: OrderedMap<&str, (OrderedSet<String>, bool)> = OrderedMap::new();
     let [mut split, mut merged, mut shared] = [const { Vec::new() }; 3];
     for (short, group) in &groups {
         let is_traced = !group.traced.is_empty();
@@ -141,6 +144,11 @@ pub(super) fn name(recording: &mut Recording) {
         shared.extend((stated(hostless.flatten().map(|[name, ..]| &***name)).len() > 1).then_some(short));
         for ((party, number), name) in group.all.iter().zip(full_names) {
             renamed.insert(*number, names.of(&name));
+            if let Some(product) = store(short).filter(|_| !is_traced && callers.contains_key(number)) {
+                let (all, lacks_name) = stores.entry(product).or_default();
+                all.insert(name.clone());
+                *lacks_name |= party.lacks_host || party.home.parse::<IpAddr>().is_ok();
+            }
             if is_traced == services.contains(number) {
                 identities.entry(name).or_default().learn(party, is_traced);
             }
@@ -150,6 +158,17 @@ pub(super) fn name(recording: &mut Recording) {
     notes.extend(listing(title, split));
     notes.extend(listing("One caller uses several addresses of these, which are taken to be one store", merged));
     notes.extend(listing("No span has the host of these, so all their callers are guessed to share one", shared));
+    let doubtful =
+        stores.into_values().filter(|(all, lacks_name)| *lacks_name && all.len() > 1).flat_map(|(all, _)| all);
+    notes.extend(listing(
+        "Guessed to be separate stores, although some have no host name and may be one of the others",
+        doubtful,
+    ));
+    let unnamed = groups.keys().filter(|name| name.starts_with("unknown_service"));
+    notes.extend(listing(
+        "Each of these may be several programs, since SDKs give that name to all without one",
+        unnamed,
+    ));
     for span in spans {
         span.service = renamed[&span.service];
         span.peer = span.peer.map(|peer| renamed[&peer]);

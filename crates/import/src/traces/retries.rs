@@ -3,12 +3,25 @@
 //! A loop that goes on after a failure looks the same. But in a loop the failure is sometimes the last call, and a first attempt that is
 //! retried never is. So all visits of one kind decide together.
 
-use super::Name;
 use super::visits::{Made, TOLERANCE, To, Visit};
+use super::{Name, Side, Span};
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// The attempts of one call, in their order.
 pub(super) type Attempts<'v> = Vec<&'v Made>;
+
+/// Some tracers mark a call that its program has aborted only by leaving out the status that most of its kind have.
+pub(super) fn fail_aborted_calls(spans: &mut [Span]) {
+    let may_be_aborted = |span: &Span| span.side == Side::Client && !span.failed && !span.is_cancelled;
+    let mut answered: OrderedMap<_, i64> = OrderedMap::new();
+    for span in spans.iter().filter(|span| may_be_aborted(span)) {
+        let Some(is_answered) = span.is_answered else { continue };
+        *answered.entry((span.service, span.operation, span.peer)).or_default() += if is_answered { 1 } else { -1 };
+    }
+    for span in spans.iter_mut().filter(|span| may_be_aborted(span) && span.is_answered == Some(false)) {
+        span.failed = answered[&(span.service, span.operation, span.peer)] > 0;
+    }
+}
 
 /// The service that a call goes to.
 pub(super) fn service(call: &Made, visits: &[Visit]) -> Name {

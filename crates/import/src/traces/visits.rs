@@ -340,6 +340,7 @@ impl<'r> Tree<'r> {
                         request: span.request,
                         is_queued,
                         is_detached: is_queued,
+                        timed_out: failed && span.is_answered == Some(false),
                         ..Made::new(To::Peer(peer), whole, failed)
                     };
                     visits[visit].calls.push(made);
@@ -386,7 +387,9 @@ fn made(visit: usize, span: &Span, client: &Span, is_own: bool, origin: Caller, 
     if (is_left_behind || goes_on) && !caller.failed {
         return Made::queued(visit, around.0.min(callers_end), is_left_behind);
     }
-    let timed_out = client.failed && !span.failed && span.length + span.length / 10 >= client.length;
+    // A server may answer with an error when it sees that its client is gone.
+    let has_given_up = client.failed && (!span.failed || client.is_answered == Some(false));
+    let timed_out = has_given_up && span.length + span.length / 10 >= client.length;
     let made = Made::new(To::Visit(visit), around, span.failed || client.failed);
     Made { served: Some(span.length), timed_out, request: client.request, ..made }
 }

@@ -131,7 +131,9 @@ fn branch(tally: &Tally) -> Vec<Turn> {
             .filter(|turn| may_belong(turn) && tally.turns[turn].needs(&tally.turns[first]))
             .collect()
     };
-    let groups = occasional.iter().filter(|turn| turn.number == 1).map(with);
+    // A loop may be long in only some of the requests that have it.
+    let begins = |turn: &&Turn| !occasional.contains(&Turn { number: turn.number - 1, ..**turn });
+    let groups = occasional.iter().filter(begins).map(with);
     groups.filter(|group| group.len() > 1).max_by_key(Vec::len).unwrap_or_default()
 }
 

@@ -200,6 +200,9 @@ fn find_runners(all: &mut Vec<Application>, inventory: &Inventory) {
         // The container with its name runs another module, so it is an old or a spare one.
         application.runner.is_some() || named.is_none_or(|named| !builders.contains(&Some(named)))
     });
+    if !taken.is_empty() {
+        share_libraries(all);
+    }
     if let [only] = &**all
         && only.runner.is_none()
         && only.first().is_standard()
@@ -216,6 +219,16 @@ fn find_runners(all: &mut Vec<Application>, inventory: &Inventory) {
             }
         }
     }
+}
+
+/// A module without a container, a name and a port is a library. Others may activate its profiles, such as `db`.
+fn share_libraries(all: &mut Vec<Application>) {
+    let is_of_library =
+        |Layer { parsed, .. }: &Layer| parsed.is_in_jar() && parsed.name.is_none() && !parsed.has("server.port");
+    let libraries = all.extract_if(.., |it| it.runner.is_none() && it.layers.iter().all(is_of_library));
+    let is_for_others = |layer: &Layer| layer.profile.is_some_and(|own| PROFILES.split(' ').all(|usual| usual != own));
+    let layers = Vec::from_iter(libraries.flat_map(|library| library.layers).filter(is_for_others));
+    all.iter_mut().for_each(|application| application.layers.extend_from_slice(&layers));
 }
 
 /// Adds the containers that only their environment shows to run Spring.
@@ -333,8 +346,12 @@ impl<'f> Application<'f> {
 
     /// Whether its files have a placeholder for this variable.
     pub(super) fn mentions(&self, variable: &str) -> bool {
-        let forms = [format!("${{{variable}}}"), format!("${{{variable}:")];
-        self.layers.iter().any(|layer| forms.iter().any(|form| layer.parsed.file.text.contains(form)))
+        // `POOL_SIZE` also fills in `${pool.size}`.
+        let is_meant = |rest: &str| {
+            let name = rest.split(['}', ':']).next().unwrap_or_default();
+            name == variable || name.len() == variable.len() && name.to_uppercase().replace(['.', '-'], "_") == variable
+        };
+        self.layers.iter().any(|layer| layer.parsed.file.text.split("${").skip(1).any(is_meant))
     }
 
     /// All its active documents as one.

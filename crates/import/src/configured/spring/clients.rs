@@ -240,6 +240,10 @@ impl Calls<'_> {
         let is_client = signs.iter().any(|word| path.contains(word));
         let is_call = is_address && (is_peer || address.host.contains(".svc"))
             || is_url && (is_internal || is_client && !has(&setting.path, "doc docs documentation"));
+        if is_call && value.is_empty() {
+            setting.ignore("it is empty, so no call is guessed");
+            return None;
+        }
         // A scenario's gateway chooses its route by chance, and would lead back to the caller.
         let is_routed =
             backend.name.contains("gateway") && self.peers.named(name).is_some_and(|peer| peer != backend.name);

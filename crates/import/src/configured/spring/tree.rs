@@ -136,7 +136,9 @@ impl Tree {
     /// Adds a document that counts more. Its maps are merged, and its lists replace the earlier ones.
     pub(super) fn merge(&mut self, other: &Self, is_own: bool) {
         if other.is_list() || self.is_list() {
-            std::mem::take(self).nodes().for_each(|node| node.ignore("another document replaces this list"));
+            // Each document has been chosen by its own condition.
+            let replaced = Some(std::mem::take(self)).filter(|_| relaxed(&other.name) != "onprofile");
+            replaced.iter().flat_map(Self::nodes).for_each(|node| node.ignore("another document replaces this list"));
         }
         self.name.clone_from(&other.name);
         self.is_own |= is_own;

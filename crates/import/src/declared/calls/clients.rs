@@ -50,7 +50,9 @@ impl System<'_> {
             !entered.contains(root)
                 && (self.is_worker(*root) || tells && is_silent(root) && !(is_alone && calls_backend(root)))
         };
-        let answers = |root: &usize| !self.roles[*root].is_store() && !is_job(root) && is_routed_to(*root);
+        let answers = |root: &usize| {
+            !self.roles[*root].is_store() && !is_job(root) && (entered.contains(root) || is_routed_to(*root))
+        };
         let (mut asked, mut idle): (Vec<usize>, Vec<usize>) = roots.iter().copied().partition(answers);
         asked.extend(entries.iter().map(|entry| entry.place).filter(|entry| !self.roles[*entry].is_store()));
         // What only jobs call has callers that the files do not show.
