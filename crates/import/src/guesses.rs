@@ -3,8 +3,9 @@
 //! An imported scenario proposes a question: what happens if the service that most depends on is slow for ten seconds? Each guess comes with
 //! that question under another plausible value. This crate runs nothing: the command does, and compares the answers.
 
-use super::graph::{ALWAYS, Graph, Takes, Way};
+use super::graph::{ALWAYS, Call, Graph, Takes, Way};
 use super::numbers::rate;
+use super::policy::Policy;
 use super::sizing::{self, Sizes};
 use super::write;
 use faultlab_core::engine::Span;
@@ -103,12 +104,25 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
             sizes.timeout = Some(sizes.timeout.unwrap_or(sizing::TIMEOUT).times(5));
         });
     }
+    if calls().any(|call| waits_for_sidecar(call, graph.mesh)) {
+        guess("timeout", "no timeout where the mesh has none", "one in the program", |graph, sizes| {
+            let mesh = graph.mesh;
+            let calls = graph.calls_mut().filter(|call| call.way != Way::Queued && waits_for_sidecar(call, mesh));
+            calls.for_each(|call| call.policy.timeout = sizes.timeout.or(Some(sizing::TIMEOUT)));
+        });
+    }
     if graph.mesh.is_none() && calls().any(|call| call.policy.retries.is_none()) {
         guess("retries", "no retries where none is stated", "two retries", |graph, _| {
             graph.calls_mut().for_each(|call| call.policy.retries = call.policy.retries.or(Some(2)));
         });
     }
     all
+}
+
+/// A sidecar has no timeout by default. Its program may well have one.
+fn waits_for_sidecar(call: &Call, mesh: Option<&str>) -> bool {
+    let Policy { profile, timeout, total_timeout, .. } = call.policy;
+    matches!(profile.or(mesh), Some("istio" | "linkerd")) && timeout.or(total_timeout).is_none()
 }
 
 fn work_longer(graph: &mut Graph) {

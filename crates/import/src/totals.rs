@@ -42,7 +42,7 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
     graph.about.extend(other_errors(graph, &counted));
     graph.about.extend(other_loads(graph, sums));
     // Their first note is about their calls, and the others are about what their rate rests on.
-    graph.about.extend(counted.about.into_iter().skip(1));
+    graph.about.extend(counted.about.iter().skip(1).map(|note| format!("About the metrics alone: {note}")));
 }
 
 /// The traced service that a counted one is. Namesakes in a namespace that the traces do not have are other systems.

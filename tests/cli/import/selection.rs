@@ -535,3 +535,32 @@ fn a_canary_without_a_known_caller_keeps_its_share() {
     let table = table_of(&[&(workload("orders", "") + &workload("canary", "") + &split)]);
     assert_at(&table, "workload.ask", "{ orders = 95, canary = 5 }");
 }
+
+#[test]
+fn secrets_that_may_hold_addresses_are_read_or_named() {
+    let mounting = |name| {
+        workload(
+            "web",
+            &format!(
+                "volumeMounts: [{{name: v, mountPath: /a}}]}}], volumes: [{{name: v, secret: {{secretName: {name}}}"
+            ),
+        )
+    };
+    assert!(imported("file", &mounting("web-config")).contains("from them: web-config."));
+    assert!(!imported("file", &mounting("web-tls")).contains("web-tls"));
+    let template =
+        "annotations: {vault.hashicorp.com/agent-inject-template-db: 'URL=mysql://{{ .Data.user }}@db/a'}, labels:";
+    let scenario = imported("file", &(workload("web", "").replace("labels:", template) + &workload("db", "")));
+    assert!(scenario.contains("Calls: 1 from addresses"), "{scenario}");
+}
+
+#[test]
+fn the_timeout_of_a_program_in_a_mesh_is_a_guess() {
+    let mut importer = faultlab::import::Importer::new(None);
+    let rule = object("DestinationRule", "it", "host: orders");
+    importer.add("file", &(workload("web", "args: ['http://orders']") + &workload("orders", "") + &rule)).unwrap();
+    let guesses = importer.import(&|_| None).unwrap().guesses();
+    assert!(
+        guesses.iter().any(|guess| guess.assumed.contains("no timeout") && guess.trial.contains(r#"timeout = "1s""#))
+    );
+}

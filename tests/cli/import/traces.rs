@@ -782,3 +782,16 @@ fn a_call_without_an_answer_shows_a_timeout() {
         assert_at(&table, "config.services.web.calls", "[{ to = 'search', timeout = '100ms' }]");
     }
 }
+
+#[test]
+fn the_wait_for_a_message_is_no_work() {
+    let sent = zipkin(&[span(1, 0, "shop", "SERVER", 90_000, 3_000), span(2, 1, "shop", "PRODUCER", 91_000, 1_000)]);
+    let poll = zipkin(&[span(3, 2, "worker", "CONSUMER", 0, 95_000)]);
+    let poll = poll.replace(r#""tags":{}"#, r#""tags":{"messaging.operation":"receive"}"#);
+    let work = zipkin(&[Written { operation: "process", ..span(4, 2, "worker", "CONSUMER", 95_000, 9_000) }]);
+    for (work, time) in [("", "'4ms'"), (&*work, "'9ms'")] {
+        let table = table_of(&[&[&*sent, &poll, work].concat()]);
+        assert_at(&table, "config.services.worker.time", time);
+        assert_at(&table, "config.services.shop.calls", "['worker-queue']");
+    }
+}

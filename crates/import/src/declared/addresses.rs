@@ -86,7 +86,10 @@ pub(super) fn is_unset(name: &str, value: &str) -> bool {
     let behind_scheme = value.split_once("://").map_or(value, |(_, rest)| rest);
     let host = behind_scheme.rsplit('@').next().unwrap_or_default();
     // `:8080` alone is where a program listens.
-    let is_missing = host.is_empty() || host.starts_with(['$', '{', '<']) || host.starts_with(':') && host != value;
+    let is_missing = host.is_empty()
+        || host.starts_with(['$', '{', '<'])
+        || value.starts_with("vault:") && value.contains('#')
+        || host.starts_with(':') && host != value;
     is_missing && names_address(name) && !is_no_call(name, "") && !is_link(name)
 }
 

@@ -53,7 +53,8 @@ impl Inventory {
                 self.only(|container| directory::is_named(spelled(container), name) && !container.role().is_store())
             })
         });
-        exact.or_else(|| names.find_map(by_end))
+        let by_alias = |name: &str| self.only(|it| it.is_program() && it.aliases.iter().any(|alias| alias == name));
+        exact.or_else(|| names.clone().find_map(by_alias)).or_else(|| names.find_map(by_end))
     }
 
     /// The containers that have the innermost of the folders around a file. An empty folder is the outermost.

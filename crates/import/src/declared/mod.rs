@@ -12,6 +12,7 @@ mod measured;
 mod products;
 mod replicas;
 mod routing;
+mod sentinels;
 
 pub(super) use addresses::{hosts, is_outside, is_path_of_probes, lines};
 pub(super) use directory::{first_label, is_alike};

@@ -216,6 +216,8 @@ pub(crate) fn is_telemetry(name: &str) -> bool {
         || ends_with(name, "otelcol jaeger zipkin prometheus fluentd fluent-bit")
         || name.starts_with("prometheus")
         || is(name, "tempo loki alloy")
+        || has(name, "tempo loki mimir") && has(name, "distributor gateway ingester write")
+        || has(name, "grafana-agent grafana-alloy apm-server otlp signoz newrelic dynatrace victoria-metrics vmagent")
 }
 
 /// Whether people or their browsers reach a service first.

@@ -82,7 +82,7 @@ pub(super) fn native_sidecars(pod: &Node) -> impl Iterator<Item = &Node> {
 
 pub(super) fn operation(pod: &Node, container: &Node) -> Operation {
     if native_sidecars(pod).any(|container| injection::sidecar(container).is_none()) {
-        pod.ignore_at("spec.initContainers", "one keeps running as a sidecar, and its calls and probes are not read");
+        pod.ignore_at("spec.initContainers", "one keeps running as a sidecar, and its addresses and probes are not read, except for a proxy of Cloud SQL");
     }
     let limits = [millicores(container, "resources.limits.cpu"), millicores(pod, "spec.resources.limits.cpu")];
     Operation {

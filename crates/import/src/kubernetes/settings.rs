@@ -172,6 +172,7 @@ impl<'m> Maps<'m> {
         for mount in volumes::mounts(pod, &containers) {
             find(mount.kind, Some(mount.reference), mount.is_needed).inspect(|map| map.mount(&mount, component));
         }
+        read_vaults(pod, component, missing);
         // Two containers may mount one file.
         let mut files = OrderedSet::new();
         component
@@ -183,6 +184,20 @@ impl<'m> Maps<'m> {
             own.into_iter().flat_map(|map| &map.files).filter(|file| file.target.starts_with("application"));
         component.mounted.extend(of_spring.cloned());
     }
+}
+
+/// Adds the templates of Vault's agent to the settings. What a store of secrets fills in is `missing`.
+fn read_vaults(pod: &Node, component: &mut Component, missing: &mut OrderedSet<String>) {
+    for (key, value) in pod.at("metadata.annotations").map_or(&[][..], Node::entries) {
+        let Some(key) = key.strip_prefix("vault.hashicorp.com/agent-inject-") else { continue };
+        if key.starts_with("template-") {
+            component.settings.extend(crate::declared::lines(value.peek().unwrap_or_default()));
+        }
+        missing.extend(key.strip_prefix("secret-").map(|name| format!("{name} in Vault")));
+    }
+    let classes =
+        pod.items_at("spec.volumes").iter().filter_map(|it| it.text_at("csi.volumeAttributes.secretProviderClass"));
+    missing.extend(classes.map(|class| format!("the secrets of {class}")));
 }
 
 /// Addresses for the databases that a program reaches on `localhost` through a sidecar of Google Cloud. Its arguments name each

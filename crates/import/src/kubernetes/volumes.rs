@@ -1,7 +1,11 @@
 //! Which keys of a ConfigMap or a Secret the containers of a pod see, and under which paths.
 
 use crate::document::Node;
+use crate::words::has;
 use faultlab_core::engine::ordered::OrderedMap;
+
+/// Words in the names of Secrets that hold no addresses.
+const KEYS: &str = "tls ssl cert certs certificate crt ca key keys keystore truststore token jwt ssh";
 
 /// A ConfigMap or a Secret in a volume, as one container mounts it.
 pub(super) struct Mount<'p> {
@@ -53,8 +57,10 @@ pub(super) fn mounts<'p>(pod: &'p Node, containers: &[&'p Node]) -> Vec<Mount<'p
             mount.text_at("subPath").map(|path| path.trim_start_matches("./")).filter(|path| !path.is_empty());
         for source in std::iter::once(volume).chain(volume.items_at("projected.sources")) {
             for (kind, key) in [("ConfigMap", "configMap"), ("Secret", "secret")] {
-                let is_needed = kind == "ConfigMap" && source.get("name").is_some();
                 let Some(reference) = source.at(key) else { continue };
+                let has_keys = reference.text_at("secretName").is_some_and(|name| has(name, KEYS));
+                // A projected volume usually holds what the cluster gives to each pod.
+                let is_needed = source.get("name").is_some() && !has_keys;
                 let items = reference.items_at("items").iter();
                 let items = items.filter_map(|item| item.text_at("key").zip(item.text_at("path"))).collect();
                 all.push(Mount { kind, reference, is_needed, items, sub_path, folder });

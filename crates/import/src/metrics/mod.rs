@@ -15,7 +15,7 @@ pub(super) use series::is_exposition;
 pub(super) use work::finish;
 
 use super::Refusal;
-use super::numbers::list;
+use super::numbers::{list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use parties::Party;
 use scrapes::Scrapes;
@@ -48,6 +48,8 @@ pub(super) struct Metrics {
     cluster: Option<String>,
     /// How series without names were read, and which labels they lack.
     notes: OrderedSet<&'static str>,
+    /// The services whose series are left out, because they only watch the others.
+    monitoring: OrderedSet<String>,
     /// How many series were not used, by reason and name.
     unused: OrderedMap<&'static str, OrderedMap<String, u64>>,
 }
@@ -197,8 +199,9 @@ impl Metrics {
         if is_rate && self.scrapes.repeats(series, pod, reading) {
             return Err("repeat an earlier one");
         }
-        if [&reading.from, &reading.to].iter().any(|party| crate::declared::is_telemetry(&party.service)) {
-            return Err("count the calls of monitoring");
+        if let Some(party) = [&reading.from, &reading.to].into_iter().find(|party| party.is_monitoring()) {
+            self.monitoring.insert(party.service.clone());
+            return Ok(());
         }
         // The connector writes a time of zero for these.
         let is_virtual = series.label(&["connection_type"]) == Some("virtual_node") && !reading.from.service.is_empty();
@@ -270,6 +273,7 @@ impl Metrics {
     fn notes(&self) -> Vec<String> {
         let mut notes: Vec<String> = self.notes.iter().map(|note| (*note).to_owned()).collect();
         notes.extend(self.scrapes.have_sums_beside_parts().then(|| SUMMED.to_owned()));
+        notes.extend(listing("Left out, the calls of monitoring", &self.monitoring));
         for (reason, names) in &self.unused {
             let named = names.iter().map(|(name, count)| match name.as_str() {
                 "" => format!("{count} without a name"),

@@ -1,8 +1,9 @@
 //! Which callers and servers of the series are one service. Labels give each a name, and often a namespace and a workload.
 
 use super::series::Series;
-use crate::declared::first_label;
+use crate::declared::{first_label, is_telemetry};
 use crate::numbers::list;
+use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// One end of a call. What no label says is empty.
@@ -19,6 +20,10 @@ impl Party {
     pub(super) fn of(service: &str, series: &Series, namespace: &[&str], workload: &[&str]) -> Self {
         let label = |names| series.label(names).unwrap_or_default().to_owned();
         Self { service: service.to_owned(), namespace: label(namespace), workload: label(workload), is_database: false }
+    }
+
+    pub(super) fn is_monitoring(&self) -> bool {
+        is_telemetry(&self.service) || words::is(&self.namespace, "monitoring observability telemetry tracing logging")
     }
 }
 

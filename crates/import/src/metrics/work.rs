@@ -12,6 +12,9 @@ use faultlab_core::engine::ordered::OrderedMap;
 /// Rarer failures of a call do not show that requests go on without it: a scrape may have missed those of the requests.
 const RARE: f64 = 0.005;
 
+/// A first bucket of so many nanoseconds hides how long requests take.
+const COARSE: u64 = 50_000_000;
+
 /// Few requests make more calls of one service than these.
 pub(super) const MANY_CALLS: u64 = 20;
 
@@ -92,6 +95,15 @@ pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], name
     if counts.next().zip(counts.next()).is_some_and(|(all, bounded)| *bounded < 0.99 * all) {
         notes.push("Over 1% of its requests outlast the greatest bucket, so they are slower than here.".to_owned());
     }
+    let first = requests.buckets.iter().next().filter(|(bound, _)| (COARSE..u64::MAX).contains(bound));
+    if let Some((bound, _)) =
+        first.filter(|(bound, _)| requests.quantile(0.5).is_some_and(|median| median < **bound as f64))
+    {
+        notes.push(format!(
+            "Most of its requests are in the first bucket, up to {}, so they may be far quicker.",
+            length(*bound)
+        ));
+    }
     if let Some((median, p99)) = requests.quantile(0.5).zip(requests.quantile(0.99)) {
         let time = Takes::LongTail { median: length(median as u64), p99: length(p99 as u64) };
         notes.extend(crate::sizing::note_of_other_mean(requests.mean(), time));
@@ -104,7 +116,7 @@ pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], name
             notes.push(format!("Each of its requests calls {name} {} times. {cure}.", call.times));
         }
         let outlasts = requests.quantile(0.99).is_some_and(|slowest| edge.quantile(0.5) > Some(2.0 * slowest));
-        if outlasts && call.way != Way::Queued && call.share > ALWAYS / 10 {
+        if outlasts && !edge.is_queued && call.share > ALWAYS / 10 {
             notes.push(format!(
                 "Its call of {name} takes longer than its requests, so they cannot wait for it. Here they do."
             ));

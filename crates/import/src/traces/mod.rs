@@ -2,7 +2,7 @@
 //!
 //! 1. `otlp`, `jaeger` and `zipkin` read their notations into the same [`Span`]s. `tags` keeps their attributes, and
 //!    `meaning` and `ends` interpret those.
-//! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh, and `unasked` those of probes and jobs.
+//! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh, `unasked` those of probes and jobs, and `polls` the wait for messages.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `operations` finds the endpoints of services, `retries` the attempts of a call, and `tally` counts and measures.
 //! 5. `work` and `graph` make services of it, and `about` says what is uncertain.
@@ -16,6 +16,7 @@ mod meaning;
 mod operations;
 pub(super) mod otlp;
 mod parties;
+mod polls;
 mod retries;
 mod sidecars;
 mod tags;
@@ -108,6 +109,8 @@ pub(super) struct Span {
     /// Of a request over HTTP, whether it has the status of an answer.
     is_answered: Option<bool>,
     calls_store: bool,
+    /// Whether it may only wait for messages.
+    is_poll: bool,
     /// The port that a client called, if the span says.
     port: Option<u16>,
     /// A number for what a client asked, if the span says.
@@ -193,6 +196,7 @@ impl Recording {
                 peer: span.peer.filter(|_| side != Side::Consumer),
                 port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
                 calls_store: tags.calls_store(),
+                is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
                 ..span
             });
@@ -208,6 +212,7 @@ impl Recording {
         workloads::tell_workers_apart(self);
         sidecars::remove(self);
         self.sort();
+        polls::shorten(self);
         retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
         hosts::resolve(&mut self.spans, &tree);

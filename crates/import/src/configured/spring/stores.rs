@@ -73,7 +73,7 @@ fn url_of<'s>(source: &Setting<'s>) -> Setting<'s> {
 pub(super) fn redis(root: &Setting) -> Option<Backend> {
     let redis = root.any(&["spring.data.redis", "spring.redis"]);
     let lettuce = Policy { timeout: redis.at("timeout").timeout().or(Some(Span::from_secs(60))), ..Policy::default() };
-    store(&redis, &["url", "cluster.nodes", "host"], "redis", lettuce)
+    store(&redis, &["sentinel.nodes", "url", "cluster.nodes", "host"], "redis", lettuce)
 }
 
 /// Whether an application has settings to read messages, and none to send them.
