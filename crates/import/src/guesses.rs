@@ -111,12 +111,17 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
             calls.for_each(|call| call.policy.timeout = sizes.timeout.or(Some(sizing::TIMEOUT)));
         });
     }
-    if graph.mesh.is_none() && calls().any(|call| call.policy.retries.is_none()) {
+    if graph.mesh.is_none() && calls().any(lacks_retries) {
         guess("retries", "no retries where none is stated", "two retries", |graph, _| {
-            graph.calls_mut().for_each(|call| call.policy.retries = call.policy.retries.or(Some(2)));
+            graph.calls_mut().filter(|call| lacks_retries(call)).for_each(|call| call.policy.retries = Some(2));
         });
     }
     all
+}
+
+/// Istio retries by default.
+fn lacks_retries(call: &Call) -> bool {
+    call.policy.retries.is_none() && call.policy.profile != Some("istio")
 }
 
 /// A sidecar has no timeout by default. Its program may well have one.

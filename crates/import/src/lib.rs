@@ -184,6 +184,7 @@ impl Importer {
             project.declare(beside, &mut inventory, ledger)?;
         }
         self.manifests.declare(&mut inventory);
+        inventory.note_two_deployments();
         inventory.replace_sentinels();
         self.configured.declare(&mut inventory, ledger)?;
         inventory.components.iter_mut().for_each(Component::forget_switched_off);

@@ -783,6 +783,8 @@ fn files_for_other_environments_are_not_merged() {
     let threads = |count| format!("{SHOP}server.tomcat.threads.max={count}\n");
     for (used, other) in [
         ("shop/src/main/resources/application.properties", "shop/src/main/resources/sample/application.properties"),
+        ("shop/src/main/resources/application.properties", "shop/src/main/resources/application.example.properties"),
+        ("shop/src/main/resources-prod/application.properties", "shop/src/main/resources-local/application.properties"),
         ("config/prod/shop.properties", "config/staging/shop.properties"),
     ] {
         let scenario = scenario_of(&[(used, &threads(40)), (other, &threads(2))]);
@@ -864,4 +866,14 @@ fn a_library_is_no_service_and_an_empty_address_no_call() {
     assert_at(&table, "config.services.common", "");
     let calls = table["config"]["services"]["shop"]["calls"].to_string();
     assert!(calls.contains("main") && !calls.contains("stock"), "{scenario}");
+}
+
+#[test]
+fn the_endpoints_of_a_client_are_instances() {
+    let scenario = scenario_of(&[
+        ("compose.yml", "services: {api: {build: ./api}, user1: {build: ./user}, user2: {build: ./user}}"),
+        ("api/etc/api.yaml", "Name: api\nPort: 1\nUserRpc: {Endpoints: ['user1:2', 'user2:2']}"),
+        ("user/etc/user.yaml", "Name: user.rpc\nListenOn: :2"),
+    ]);
+    assert_at(&scenario.parse().unwrap(), "config.services.user.instances", "2");
 }

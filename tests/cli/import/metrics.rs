@@ -565,3 +565,13 @@ fn times_of_hits_and_misses_are_named() {
     assert!(imported("file", &timed([60, 60, 60, 100, 100], [1; 5])).contains("capacity is too high"));
     assert!(!imported("file", &timed([20, 60, 99, 100, 100], [1; 5])).contains("on average"));
 }
+
+#[test]
+fn calls_that_reach_no_pod_are_failures_of_the_service() {
+    let rate = |labels: &str, rate| {
+        (format!(r#""destination_service_name":"cart-svc",{labels}"#), format!(r#""value":[1,"{rate}"]"#))
+    };
+    let good = rate(r#""destination_app":"cart","destination_workload":"cart","response_code":"200""#, "4.5");
+    let table = table_of(&[&answer(&[good, rate(r#""destination_workload":"unknown","response_code":"503""#, "0.5")])]);
+    assert_at(&table, "config.services.cart.errors", "'10%'");
+}

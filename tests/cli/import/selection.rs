@@ -564,3 +564,11 @@ fn the_timeout_of_a_program_in_a_mesh_is_a_guess() {
         guesses.iter().any(|guess| guess.assumed.contains("no timeout") && guess.trial.contains(r#"timeout = "1s""#))
     );
 }
+
+#[test]
+fn a_sidecar_retries_no_message_of_a_broker() {
+    let broker = workload("rabbitmq", "").replace("{port: 80}", "{name: amqp, port: 80}");
+    let rule = object("DestinationRule", "it", "host: rabbitmq");
+    let table = table_of(&[&(workload("web", "args: ['amqp://rabbitmq']") + &broker + &rule)]);
+    assert_eq!(table["config"]["services"]["web"]["calls"][0]["retries"].as_integer(), Some(0), "{table}");
+}

@@ -795,3 +795,13 @@ fn the_wait_for_a_message_is_no_work() {
         assert_at(&table, "config.services.shop.calls", "['worker-queue']");
     }
 }
+
+#[test]
+fn the_time_of_slow_failures_is_named() {
+    let request = |trace| Written {
+        trace,
+        failed: trace == 1,
+        ..span(1, 0, "pay", "SERVER", 0, if trace == 1 { 900_000 } else { 10_000 })
+    };
+    assert!(services(&Vec::from_iter((1..30).map(request))).contains("took 40.7ms on average, and take 10ms"));
+}

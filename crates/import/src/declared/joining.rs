@@ -101,7 +101,7 @@ impl Inventory {
             // An image without a publisher, such as `openjdk`, runs whatever is mounted.
             let source = recipe.or(image.contains('/').then_some(image))?;
             let words = container.commands().flat_map(str::split_whitespace).filter(|word| !word.starts_with('-'));
-            Some((source, Vec::from_iter(words)))
+            Some((source, Vec::from_iter(words), container.is_of_compose()))
         };
         let Some(own) = program(place) else { return Vec::new() };
         (0..self.components.len()).filter(|other| *other != place && program(*other).as_ref() == Some(&own)).collect()

@@ -25,7 +25,7 @@ pub(super) use products::{
 use super::Refusal;
 use super::document::Node;
 use super::graph::{Failover, Graph};
-use super::numbers::list;
+use super::numbers::{list, listing};
 use super::operation::Operation;
 use super::policy::Policy;
 use super::words;
@@ -253,6 +253,17 @@ impl Inventory {
                 self.entries.push(entry);
             }
         }
+    }
+
+    /// A repository may describe one system twice, and nothing says which is meant.
+    pub(super) fn note_two_deployments(&mut self) {
+        let of_compose = self.components.iter().filter(|it| it.is_of_compose());
+        let of_compose: OrderedSet<&str> = of_compose.map(|it| &*it.name).collect();
+        let twice = self.components.iter().filter(|it| it.operation.pod.is_some() && of_compose.contains(&*it.name));
+        let title =
+            "Import either the compose file or the manifests. Both have these, so calls and settings are mixed here";
+        let note = listing(title, twice.map(|it| &it.name));
+        self.about.splice(..0, note);
     }
 
     /// The hosts to which routes and gateways lead, with their weights.

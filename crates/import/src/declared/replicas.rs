@@ -75,8 +75,12 @@ impl Inventory {
     /// Containers such as `cart-1` and `cart-2` with one program of a framework register under one name.
     pub(crate) fn merge_twins(&mut self) {
         let directory = Directory::of(&self.components);
-        // A route to one of them asks no registry.
-        let hosts = self.components.iter().flat_map(|caller| &caller.backends).map(|backend| backend.host.clone());
+        // A route to one of them asks no registry. A client with a list of them has only the host of the first.
+        let backends = self
+            .components
+            .iter()
+            .flat_map(|it| it.backends.iter().filter(|to| it.is_proxy || to.instances <= Some(1)));
+        let hosts = backends.map(|backend| backend.host.clone());
         let chosen: OrderedSet<String> = hosts.filter(|host| host.ends_with(|it: char| it.is_ascii_digit())).collect();
         for first in 0..self.components.len() {
             let own = &self.components[first];

@@ -57,10 +57,11 @@ pub(super) fn is_opaque(service: &Object) -> bool {
     let ports = annotation(&service.node, "config.linkerd.io/opaque-ports").and_then(|ports| ports.text());
     let number = |text: &str| text.trim().parse::<u16>().ok();
     let own = port.at("port").and_then(Node::peek).and_then(number);
-    ports.unwrap_or("25,587,3306,4444,5432,6379,9300,11211").split(',').any(|range| {
-        let (first, last) = range.split_once('-').unwrap_or((range, range));
-        number(first).is_some() && (number(first)..=number(last)).contains(&own)
-    })
+    services::has_own_protocol(port)
+        || ports.unwrap_or("25,587,3306,4444,5432,6379,9300,11211").split(',').any(|range| {
+            let (first, last) = range.split_once('-').unwrap_or((range, range));
+            number(first).is_some() && (number(first)..=number(last)).contains(&own)
+        })
 }
 
 pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {

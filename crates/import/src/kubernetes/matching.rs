@@ -2,7 +2,7 @@
 
 use super::Object;
 use super::istio::MESH;
-use crate::declared::Entry;
+use crate::declared::{Entry, is_path_of_probes};
 use crate::document::Node;
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ pub(super) enum Reach {
     All,
     /// Those for some paths or methods, which ordinary users ask for.
     Path,
-    /// Those with a header or from some caller, as for a test.
+    /// Those with a header or from some caller, as for a test, and those of probes.
     Few,
 }
 
@@ -26,6 +26,11 @@ impl Reach {
             }
             "path" if part.text_at("value").is_none_or(|it| it == "/") && part.text_at("type") != Some("Exact") => {
                 Self::All
+            }
+            "uri" | "path"
+                if ["prefix", "exact", "value"].iter().filter_map(|key| part.text_at(key)).any(is_path_of_probes) =>
+            {
+                Self::Few
             }
             "gateways" if part.items().iter().all(|gateway| gateway.text() == Some(MESH)) => Self::All,
             "uri" | "path" | "method" | "authority" | "scheme" | "port" | "sniHosts" | "gateways" => Self::Path,

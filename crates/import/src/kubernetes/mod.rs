@@ -32,8 +32,17 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
 /// Namespaces of the cluster's own programs.
-const PLATFORM: [&str; 6] =
-    ["kube-system", "istio-system", "linkerd", "linkerd-viz", "cert-manager", "local-path-storage"];
+const PLATFORM: [&str; 9] = [
+    "kube-system",
+    "istio-system",
+    "linkerd",
+    "linkerd-viz",
+    "cert-manager",
+    "local-path-storage",
+    "argocd",
+    "flux-system",
+    "keda",
+];
 
 const HARMLESS: Harmless = Harmless(include_str!("harmless.txt"));
 

@@ -70,7 +70,16 @@ pub(super) fn name<'p>(
     // A sum may keep the label `app` of only one end.
     let labelled = calls.keys().filter(|party| !party.workload.is_empty() && party.service != party.workload);
     let apps: OrderedMap<&str, &Party> = labelled.map(|party| (&*party.workload, *party)).collect();
-    for party in calls.keys() {
+    // Calls that reach no pod are known only by their Service, which may have another name than its pods.
+    let with_pods = asked.iter().filter(|(party, _)| !party.workload.is_empty());
+    let behind: OrderedMap<&str, &Party> = with_pods.map(|(party, host)| (first_label(host), *party)).collect();
+    for original in calls.keys() {
+        let is_same_home = |other: &&&Party| original.namespace.is_empty() || other.namespace == original.namespace;
+        let party = behind
+            .get(&*original.service)
+            .filter(|_| original.workload.is_empty())
+            .filter(is_same_home)
+            .unwrap_or(original);
         let is_near = |other: &&&Party| {
             other.namespace == party.namespace || other.namespace.is_empty() || party.namespace.is_empty()
         };
@@ -78,7 +87,7 @@ pub(super) fn name<'p>(
         let service = shared.get(&[&*party.namespace, &party.service]).copied();
         let service = app.map(|other| &*other.service).or(service).unwrap_or(&party.service);
         let ending = if party.is_database && programs.contains(service) { "-db" } else { "" };
-        services.entry(format!("{service}{ending}")).or_default().push(party);
+        services.entry(format!("{service}{ending}")).or_default().push(original);
     }
     let busiest = |parties: &[&'p Party], label: fn(&'p Party) -> &'p str| {
         let labelled = parties.iter().filter(|party| !label(party).is_empty());

@@ -66,17 +66,25 @@ impl Tags<'_> {
             || self.first(CAUSES).is_some_and(|cause| cause.contains("context canceled"))
     }
 
-    /// If it is a request over HTTP, whether it has the status of an answer.
+    /// Whether a request over HTTP or gRPC was answered, if its status tells. A proxy writes 504 or 0 in place of an answer.
     pub(super) fn is_answered(&self) -> Option<bool> {
+        if let Some(code) = self.first(GRPC_STATUS) {
+            return Some(!words::is(&code.replace('_', ""), "4 deadlineexceeded"));
+        }
         let is_http = self.first(ADDRESSES).is_some_and(|url| url.starts_with("http")) && !self.calls_store();
-        (is_http || self.status().is_some()).then(|| self.status().is_some())
+        match self.status() {
+            Some(0 | 504) => None,
+            Some(_) => Some(true),
+            None => is_http.then_some(false),
+        }
     }
 
     /// Whether the work failed. `is_marked` tells whether its span has the status of an error.
     pub(super) fn failed(&self, is_marked: bool) -> bool {
         let is_marked = is_marked
             || self.first(&["error"]).is_some_and(|error| error != "false")
-            || self.first(&["otel.status_code"]) == Some("ERROR");
+            || self.first(&["otel.status_code"]) == Some("ERROR")
+            || matches!(self.first(GRPC_STATUS), Some("2" | "4" | "8" | "13" | "14" | "15"));
         is_marked && !self.blames_request() && !self.is_cancelled() || self.status() >= Some(500)
     }
 

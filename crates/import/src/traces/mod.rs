@@ -106,7 +106,7 @@ pub(super) struct Span {
     /// Whether its answer says that the request is wrong.
     blames_request: bool,
     is_cancelled: bool,
-    /// Of a request over HTTP, whether it has the status of an answer.
+    /// Whether it was answered, if its status tells.
     is_answered: Option<bool>,
     calls_store: bool,
     /// Whether it may only wait for messages.

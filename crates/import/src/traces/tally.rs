@@ -94,6 +94,8 @@ impl Calls {
 struct Whole {
     turn: Turn,
     begin: u64,
+    /// That of its first attempt. A call between two attempts is not made at once with them.
+    first_end: u64,
     end: u64,
     failed: bool,
     is_detached: bool,
@@ -107,8 +109,11 @@ impl Tally {
         let mut at_once = OrderedSet::new();
         let mut made: OrderedMap<Turn, (u64, bool)> = OrderedMap::new();
         for (place, call) in calls.iter().enumerate() {
-            let later =
-                calls.iter().skip(place + 1).take(COMPARED).take_while(|later| later.begin + TOLERANCE < call.end);
+            let later = calls
+                .iter()
+                .skip(place + 1)
+                .take(COMPARED)
+                .take_while(|later| later.begin + TOLERANCE < call.first_end);
             at_once.extend(later.map(|later| (call.turn.min(later.turn), call.turn.max(later.turn))));
             made.entry(call.turn).or_insert((call.begin, false)).1 |= call.failed;
             let counted = self.turns.entry(call.turn).or_default();
@@ -145,6 +150,11 @@ impl Tally {
     /// How long visits worked by themselves. One that fails may have done less.
     pub(super) fn times(&self) -> &[u64] {
         if self.alone.is_empty() { &self.alone_failing } else { &self.alone }
+    }
+
+    /// The same on average, of those that failed too.
+    pub(super) fn mean_time(&self) -> f64 {
+        self.alone.iter().chain(&self.alone_failing).map(|time| *time as f64).sum::<f64>() / self.visits as f64
     }
 
     /// The turns in stages: those of a stage were made at once in most visits, and one stage followed the other.
@@ -193,7 +203,14 @@ fn turns(calls: &[Attempts<'_>], kind: impl Fn(&Made) -> Kind) -> Vec<Whole> {
         }
         *until = last.end.min(*until);
         let turn = Turn { to, is_queued: last.is_queued, number: *number };
-        Whole { turn, begin: first.begin, end: last.end, failed: last.failed, is_detached: last.is_detached }
+        Whole {
+            turn,
+            begin: first.begin,
+            first_end: first.end,
+            end: last.end,
+            failed: last.failed,
+            is_detached: last.is_detached,
+        }
     };
     calls.iter().map(whole).collect()
 }

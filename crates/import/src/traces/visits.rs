@@ -388,7 +388,7 @@ fn made(visit: usize, span: &Span, client: &Span, is_own: bool, origin: Caller, 
         return Made::queued(visit, around.0.min(callers_end), is_left_behind);
     }
     // A server may answer with an error when it sees that its client is gone.
-    let has_given_up = client.failed && (!span.failed || client.is_answered == Some(false));
+    let has_given_up = client.failed && !client.is_answered.unwrap_or(span.failed);
     let timed_out = has_given_up && span.length + span.length / 10 >= client.length;
     let made = Made::new(To::Visit(visit), around, span.failed || client.failed);
     Made { served: Some(span.length), timed_out, request: client.request, ..made }

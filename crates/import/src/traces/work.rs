@@ -237,7 +237,7 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
         .chain(in_a_row)
         .chain(detached)
         .chain(optional)
-        .chain(other_mean(tally.times()))
+        .chain(sizing::note_of_other_mean(tally.mean_time(), takes(tally.times())))
         .chain(lost_calls(tally))
         .collect()
 }

@@ -5,7 +5,7 @@ use super::tree::{self, Tree, relaxed};
 use crate::Refusal;
 use crate::configured::File;
 use crate::declared::Inventory;
-use crate::names::file_name;
+use crate::names::{PRODUCTION, file_name, without_environment};
 use crate::numbers::list;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
@@ -80,7 +80,7 @@ impl<'f> Parsed<'f> {
                 ["src", "test"]
                     | ["target", "classes" | "test-classes"]
                     | ["build", "resources"]
-                    | ["bin", "main" | "test"]
+                    | ["bin", "main" | "test" | "src"]
                     | ["out", "production" | "test"]
             )
         };
@@ -92,10 +92,24 @@ impl<'f> Parsed<'f> {
         self.is_standard() && self.folder.windows(2).any(|pair| pair == ["src", "main"])
     }
 
-    /// Whether it lies in a folder of the resources in which Spring does not look, unless a build copies it from there.
+    /// Whether it lies among the sources, but where Spring does not look unless a build copies it from there.
     fn is_off_classpath(&self) -> bool {
-        let start = self.folder.windows(2).rposition(|pair| pair == ["main", "resources"]);
-        start.is_some_and(|start| !matches!(self.folder[start + 2..], [] | ["config"]))
+        let start = self.folder.windows(2).rposition(|pair| pair == ["src", "main"]);
+        start.is_some_and(|start| !matches!(self.folder[start + 2..], ["resources"] | ["resources", "config"]))
+    }
+
+    /// Whether Spring loads it, among these files. Without any on the classpath, a build is taken to copy those for production.
+    fn is_loaded(&self, all: &[&Self]) -> bool {
+        let preference = |file: &&&Self| {
+            (file.is_off_classpath(), without_environment(&file.file.name, true).1.unwrap_or(PRODUCTION))
+        };
+        let best = || all.iter().filter(|other| other.module() == self.module()).min_by_key(preference);
+        !self.is_off_classpath() || best().is_some_and(|best| best.folder == self.folder)
+    }
+
+    /// Whether it is a copy such as `application.example.yml`, beside one of these files.
+    fn is_copy(&self, standard: &[&Self]) -> bool {
+        self.stem.starts_with("application") && standard.iter().any(|other| other.folder == self.folder)
     }
 
     fn is_standard(&self) -> bool {
@@ -139,7 +153,8 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     let (mounted, mut named): (Vec<_>, Vec<_>) = files.partition(|parsed| parsed.file.runner.is_some());
     // `orders.yml` must be known before `orders-prod.yml`, and a file with a name before the others of its folder.
     named.order_by_key(|file| (file.name.is_none(), file.stem.len(), !file.is_in_jar()));
-    let (standard, served): (Vec<_>, Vec<_>) = named.into_iter().partition(|file| file.is_standard());
+    let (standard, mut served): (Vec<_>, Vec<_>) = named.into_iter().partition(|file| file.is_standard());
+    served.retain(|file| !file.is_copy(&standard));
     let is_shared = |file: &&Parsed| {
         let is_repository = file.folder.last().is_some_and(|folder| folder.contains("config"))
             && standard.iter().any(|other| other.is_client())
@@ -150,11 +165,7 @@ pub(super) fn group<'f>(files: &'f [Parsed<'f>], inventory: &mut Inventory) -> V
     };
     let (shared, packaged): (Vec<_>, Vec<_>) = standard.iter().copied().partition(is_shared);
     let mut all = Vec::new();
-    let is_loaded = |file: &&&Parsed| {
-        !file.is_off_classpath()
-            || packaged.iter().all(|other| other.module() != file.module() || other.is_off_classpath())
-    };
-    packaged.iter().filter(is_loaded).for_each(|file| add_packaged(&mut all, file));
+    packaged.iter().filter(|file| file.is_loaded(&packaged)).for_each(|file| add_packaged(&mut all, file));
     // A file that another imports is no application.
     let imported: Vec<&String> = standard.iter().chain(&mounted).flat_map(|file| &file.imports).collect();
     let is_imported = |file: &Parsed| imported.iter().any(|name| *name == file_name(&file.file.name));
@@ -313,6 +324,9 @@ fn add_served<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>) {
         index = Some(base);
     }
     // Other files beside `application.yml` are loaded by code or by an import.
+    if index.is_some_and(|index| all[index].first().is_in_jar() && all[index].first().module() == file.module()) {
+        return;
+    }
     if index.is_some() || file.folder.last() != Some(&"resources") || all.is_empty() {
         add(all, index, layer, file.stem);
     }

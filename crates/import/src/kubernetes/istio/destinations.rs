@@ -6,7 +6,7 @@
 use crate::declared::{Inventory, Route};
 use crate::document::Node;
 use crate::kubernetes::injection::ISTIO;
-use crate::kubernetes::services::main_port;
+use crate::kubernetes::services::{has_own_protocol, main_port};
 use crate::kubernetes::{Manifests, Object};
 use crate::policy::{Budget, Ejection, Policy, Protocol};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -208,8 +208,8 @@ pub(crate) fn is_opaque(port: Option<&Node>) -> bool {
     let number = port.and_then(|port| port.at("port")?.peek());
     // Unless a port is declared as HTTP, a sidecar looks at the first bytes.
     let is_declared = speaks(port, &["http", "http2", "grpc", "kubernetes.io/h2c"]);
-    !is_declared && matches!(number, Some("443" | "8443" | "3306" | "5432" | "6379" | "27017"))
-        || speaks(port, &["tcp", "tls", "https", "mysql", "mongo", "mongodb", "redis", "postgres", "postgresql"])
+    !is_declared && (matches!(number, Some("443" | "8443")) || port.is_some_and(has_own_protocol))
+        || speaks(port, &["tcp", "tls", "https", "mysql", "mongo", "redis"])
 }
 
 /// A sidecar detects gRPC on a port that does not declare it. Its names may give that away.
