@@ -193,16 +193,17 @@ pub(super) fn own(work: &Work) -> (f64, f64) {
     }
 }
 
-/// A note if a median and a p99 give quite another amount of work than the `recorded` mean, which is in nanoseconds.
-pub(super) fn note_of_other_mean(recorded: f64, time: Takes) -> Option<String> {
+/// A note if a median and a p99 give quite another amount of work than the `recorded` mean. Both leave out the time for which a
+/// request `waits` for its calls. These are in nanoseconds.
+pub(super) fn note_of_other_mean(recorded: f64, time: Takes, waits: f64) -> Option<String> {
     let (simulated, _) = own(&Work { time: Some(time), ..Work::default() });
-    let [less, more] = [recorded.min(simulated), recorded.max(simulated)];
+    let [less, more] = [recorded.min(simulated), recorded.max(simulated)].map(|mean| mean + waits);
     (more > 1.3 * less && more > less + 1e6).then(|| {
         let capacity = if simulated < recorded { "high" } else { "low" };
         let [recorded, simulated] = [recorded, simulated].map(|mean| length(mean as u64));
         format!(
-            "Its requests took {recorded} on average, and take {simulated} here, since a median and a p99 do not describe them. \
-             So its capacity is too {capacity}: give the slow ones an endpoint."
+            "Its own work took {recorded} on average, and takes {simulated} here, since a median and a p99 do not describe it. \
+             So its capacity may be too {capacity}: correct `time`, or give the slow requests an endpoint."
         )
     })
 }

@@ -851,6 +851,11 @@ fn a_container_completes_the_settings_of_spring() {
     assert!(unset.contains("threads.max (its variable has no value"), "{unset}");
     let replicas = scenario("depends_on: [mongo1, mongo2]", "spring.data.mongodb.uri=mongodb://mongo1,mongo2/a");
     assert!(replicas.contains("No request reaches these: mongo2."), "{replicas}");
+    for settings in ["base=${ONE}/a\njwt.issuer-uri=${base}", "cors.origins=${ONE}", "swagger.one=http://localhost"] {
+        let variable = if settings.contains("swagger") { "SWAGGER_ONE" } else { "ONE" };
+        let scenario = scenario(&format!("environment: ['{variable}=http://pay']"), settings);
+        assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "");
+    }
     let published = scenario("", "spring.cloud.gateway.routes[0].uri=http://localhost:8082");
     assert!(published.contains(r#"to = "pay""#), "{published}");
 }

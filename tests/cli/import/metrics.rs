@@ -562,8 +562,10 @@ fn a_service_graph_fails_no_request_that_is_not_found() {
 
 #[test]
 fn times_of_hits_and_misses_are_named() {
-    assert!(imported("file", &timed([60, 60, 60, 100, 100], [1; 5])).contains("capacity is too high"));
-    assert!(!imported("file", &timed([20, 60, 99, 100, 100], [1; 5])).contains("on average"));
+    assert!(imported("file", &timed([60, 60, 60, 60, 100], [1; 5])).contains("on average"));
+    // The slow requests are those that make a slow call.
+    let scenario = imported("file", &timed([70, 70, 70, 100, 100], [0, 0, 0, 30, 30]));
+    assert!(!scenario.contains("on average"), "{scenario}");
 }
 
 #[test]

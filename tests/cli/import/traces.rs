@@ -612,7 +612,7 @@ fn rare_slow_requests_that_the_quantiles_miss_are_named() {
     };
     assert!(
         imported("file", &zipkin(&Vec::from_iter((1..=200).map(request))))
-            .contains("took 17ms on average, and take 2ms")
+            .contains("took 17ms on average, and takes 2ms")
     );
 }
 
@@ -702,7 +702,7 @@ fn a_message_that_is_delivered_again_is_one_message() {
 fn a_load_that_the_scenario_gets_wrong_is_named() {
     let query = span(0, 0, "db", "SERVER", 0, 500);
     let slow = requests(|trace| vec![Written { length: if trace <= 2 { 900_000 } else { 500 }, ..query }]);
-    assert!(imported("file", &slow).replace("\n# ", " ").contains("its capacity is too low"));
+    assert!(imported("file", &slow).replace("\n# ", " ").contains("its capacity may be too low"));
     let request = |trace| {
         [
             Written { trace, failed: trace % 5 == 0, ..span(1, 0, "web", "SERVER", 0, 900) },
@@ -803,5 +803,5 @@ fn the_time_of_slow_failures_is_named() {
         failed: trace == 1,
         ..span(1, 0, "pay", "SERVER", 0, if trace == 1 { 900_000 } else { 10_000 })
     };
-    assert!(services(&Vec::from_iter((1..30).map(request))).contains("took 40.7ms on average, and take 10ms"));
+    assert!(services(&Vec::from_iter((1..30).map(request))).contains("took 40.7ms on average, and takes 10ms"));
 }

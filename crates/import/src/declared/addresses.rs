@@ -41,7 +41,10 @@ const LONGEST_SECTION: usize = 64;
 
 /// Whether the name of a setting says that no request goes to a host in it.
 fn is_no_call(name: &str, host: &str) -> bool {
-    has(name, BACKGROUND) || words::ends_with(name, NO_HOSTS) || words::states_purpose(name, host, OTHERS)
+    // An `AUDIT_LOG_SERVICE_URL` is that of one of the project's services.
+    has(name, BACKGROUND) && !has(name, "log-service metrics-service")
+        || words::ends_with(name, NO_HOSTS)
+        || words::states_purpose(name, host, OTHERS)
 }
 
 /// Whether a path is that of a health check or of metrics, as `/actuator/health` is.

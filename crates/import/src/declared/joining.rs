@@ -236,7 +236,9 @@ impl Component {
             switches.insert(name.clone(), (start, is_on || was_on));
         }
         for (switch, (start, _)) in switches.into_iter().filter(|(_, (_, is_on))| !is_on) {
-            let is_address = |(name, value): &(String, String)| !addresses::hosts(name, value).is_empty();
+            let is_address = |(name, value): &(String, String)| {
+                addresses::hosts(name, value).iter().any(|host| !words::is(host, "true false"))
+            };
             let address = self.environment().find(|it| it.0.starts_with(&start) && is_address(it));
             if let Some((name, _)) = address {
                 self.notes.push(format!("{name} is guessed to be unused, because {switch} switches it off."));

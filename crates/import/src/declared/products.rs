@@ -336,7 +336,8 @@ pub(crate) fn is_proxy_image(image: &str) -> bool {
 
 /// Whether a recorded name is that of a service which sends requests on.
 pub(crate) fn is_gateway(name: &str) -> bool {
-    role(name, "") == Role::Proxy
+    // Istio names the pods of the Gateway `public` as in `public-istio`.
+    role(name, "") == Role::Proxy || last_is(name, "istio")
 }
 
 /// Whether an image is that of a store, a tool or a server of flags, and so not the project's own program.

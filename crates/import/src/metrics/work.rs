@@ -104,10 +104,7 @@ pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], name
             length(*bound)
         ));
     }
-    if let Some((median, p99)) = requests.quantile(0.5).zip(requests.quantile(0.99)) {
-        let time = Takes::LongTail { median: length(median as u64), p99: length(p99 as u64) };
-        notes.extend(crate::sizing::note_of_other_mean(requests.mean(), time));
-    }
+    notes.extend(other_mean(work, requests, made));
     for (to, edge) in made {
         let Some(call) = work.stages.iter().flatten().find(|call| call.to.service == *to) else { continue };
         let name = names[*to];
@@ -123,6 +120,17 @@ pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], name
         }
     }
     notes
+}
+
+/// The means of calls add up only if these follow each other, so there is no note otherwise.
+fn other_mean(work: &Work, requests: &Edge, made: &[(usize, &Edge)]) -> Option<String> {
+    let is_alone = |stage: &Vec<Call>| {
+        stage[0].way != Way::Waited || stage.len() == 1 && (stage[0].times == 1 || stage[0].in_a_row)
+    };
+    let time = work.time.filter(|_| work.stages.iter().all(is_alone))?;
+    let timed = made.iter().filter(|(_, edge)| !edge.is_queued && edge.quantile(0.5).is_some());
+    let waits: f64 = timed.map(|(_, edge)| edge.mean() * edge.calls / requests.calls).sum();
+    crate::sizing::note_of_other_mean((requests.mean() - waits).max(0.0), time, waits)
 }
 
 /// Completes a graph of metrics once the files have had their say about its calls.

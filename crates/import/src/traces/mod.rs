@@ -206,6 +206,7 @@ impl Recording {
     /// Leaves the spans that requests are made of, under the names of their services.
     fn prepare(&mut self) {
         parties::remove_clients(self);
+        parties::forget_outer_queries(&mut self.spans);
         parties::merge_rare_peers(self);
         workloads::tell_apart(self);
         parties::name(self);

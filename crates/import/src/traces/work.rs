@@ -25,7 +25,7 @@ fn takes(lengths: &[u64]) -> Takes {
 /// A note if a few requests are so slow that a median and a p99 give quite another amount of work.
 pub(super) fn other_mean(lengths: &[u64]) -> Option<String> {
     let recorded = lengths.iter().map(|length| *length as f64).sum::<f64>() / lengths.len() as f64;
-    sizing::note_of_other_mean(recorded, takes(lengths))
+    sizing::note_of_other_mean(recorded, takes(lengths), 0.0)
 }
 
 /// A note if many requests failed by themselves after their calls. In a scenario those make none.
@@ -237,7 +237,7 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
         .chain(in_a_row)
         .chain(detached)
         .chain(optional)
-        .chain(sizing::note_of_other_mean(tally.mean_time(), takes(tally.times())))
+        .chain(sizing::note_of_other_mean(tally.mean_time(), takes(tally.times()), 0.0))
         .chain(lost_calls(tally))
         .collect()
 }

@@ -14,8 +14,7 @@ use std::rc::Rc;
 const SKIPPED: &str = "spring server management eureka logging info springdoc feign resilience4j minio";
 
 /// Words of keys whose addresses are for telemetry, or asked only now and then.
-const BACKGROUND: &str =
-    "swagger openapi jwk jwks audience realm oauth oauth2 keycloak zipkin jaeger otlp tracing loki logstash frontend";
+const BACKGROUND: &str = "swagger openapi jwk jwks audience realm oauth oauth2 keycloak zipkin jaeger otlp tracing loki logstash frontend flyway liquibase boot-admin eureka logging springdoc";
 
 /// Words of keys whose addresses are for browsers, or for the case that another one fails.
 const LINKS: &str = "cors origin origins redirect callback fallback issuer license terms-of termsof";
@@ -72,6 +71,16 @@ impl Peers {
         }
         (!self.absent.contains(&backend.name) && address.port != Some(8761)).then_some(backend)
     }
+}
+
+/// Whether a key says that no request goes to the host in its value.
+pub(super) fn is_no_call(path: &str, host: &str) -> bool {
+    (has(path, BACKGROUND) || states_purpose(path, host, LINKS)) && !checks_tokens(path)
+}
+
+/// A resource server has the token of each request checked at these.
+fn checks_tokens(path: &str) -> bool {
+    ["resourceuserinfouri", "introspectionuri"].iter().any(|end| relaxed(path).ends_with(end))
 }
 
 fn stem(name: &str) -> String {
@@ -207,12 +216,9 @@ impl Calls<'_> {
     fn take_address(&mut self, setting: &Setting, port: Option<String>) -> Option<usize> {
         let value = setting.peek()?;
         let path = relaxed(&setting.path);
-        // A resource server has the token of each request checked here.
-        let checks_tokens = path.ends_with("resourceuserinfouri");
         let url = port.map_or_else(|| value.clone(), |port| format!("{value}:{port}"));
         let address = Address::of(&url);
-        let is_no_call = has(&setting.path, BACKGROUND) || states_purpose(&setting.path, address.host, LINKS);
-        if !checks_tokens && (!setting.is_own() || is_no_call) {
+        if is_no_call(&setting.path, address.host) || !setting.is_own() && !checks_tokens(&setting.path) {
             let is_of_peer = value.starts_with("http") && self.peers.applications.iter().any(|it| it == address.host);
             if setting.is_own() && is_of_peer && address.host != self.caller.name {
                 setting.ignore("by its key, no request is guessed to wait for this address");

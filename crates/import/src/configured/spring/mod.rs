@@ -22,15 +22,11 @@ use crate::document::{Harmless, Ledger};
 use crate::names::file_name;
 use crate::numbers::listing;
 use crate::operation::Operation;
-use crate::words::has;
-use applications::Parsed;
+use applications::{Application, Parsed};
 use clients::Peers;
 use faultlab_core::engine::ordered::OrderedSet;
 use setting::{Environment, Setting};
 use std::rc::Rc;
-
-/// Words of the keys that an application uses when it starts, or now and then.
-const IN_BACKGROUND: &str = "issuer jwk jwks flyway liquibase boot-admin eureka zipkin otlp logging springdoc";
 
 const REGISTRY: &str = "no request waits for them";
 
@@ -90,13 +86,13 @@ pub(super) fn declare<'f>(
         for source in &inventory.components[place].sources {
             source.dismiss_variables(&|variable| application.mentions(variable));
         }
-        let mut used = Vec::new();
-        find_values_in_use(&Setting::root(&tree, &environment), &mut used);
+        let mut values = Values::default();
+        values.find(&Setting::root(&tree, &environment), &application);
         inventory.components[place].forget(|(variable, value)| {
             let own = hosts(variable, value);
-            let is_unused =
-                || application.mentions(variable) && !own.iter().any(|host| used.iter().any(|it| it.contains(host)));
-            !own.is_empty() && (environment.overrides(variable, value) || is_unused())
+            let is_taken = || application.mentions(variable) || values.unused_keys.contains(&tree::relaxed(variable));
+            let is_used = || own.iter().any(|host| values.used.iter().any(|it| it.contains(host)));
+            !own.is_empty() && (environment.overrides(variable, value) || is_taken() && !is_used())
         });
         configured.push((place, tree, environment));
     }
@@ -137,14 +133,26 @@ pub(super) fn declare<'f>(
     Ok(())
 }
 
-/// Adds the values that requests may need. A variable that fills in only others is no call, whatever its name.
-fn find_values_in_use(setting: &Setting, found: &mut Vec<String>) {
-    setting
-        .children()
-        .iter()
-        .filter(|child| !child.is_switched_off())
-        .for_each(|child| find_values_in_use(child, found));
-    found.extend(setting.peek().filter(|_| !has(&setting.path, IN_BACKGROUND)));
+/// Which settings requests may need. A variable that only fills in or replaces the others is no call, whatever its name.
+#[derive(Default)]
+struct Values {
+    used: Vec<String>,
+    /// In their relaxed spelling.
+    unused_keys: OrderedSet<String>,
+}
+
+impl Values {
+    fn find(&mut self, setting: &Setting, application: &Application) {
+        let children = setting.children().into_iter().filter(|child| !child.is_switched_off());
+        children.for_each(|child| self.find(&child, application));
+        let Some(value) = setting.peek() else { return };
+        if clients::is_no_call(&setting.path, Address::of(&value).host) {
+            self.unused_keys.insert(tree::relaxed(&setting.path));
+        } else if !application.mentions(&setting.path) {
+            // If other settings refer to it, those say what it is for.
+            self.used.push(value);
+        }
+    }
 }
 
 /// An application as others see it.
@@ -156,7 +164,7 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
     let has_server =
         root.at("spring.main.web-application-type").text().is_none_or(|kind| kind.to_lowercase() != "none");
     let is_consumer = !has_server || !has_port && port.is_none_or(|port| port == 0) && stores::only_consumes(root);
-    for key in ["spring.config.location", "spring.config.name"] {
+    for key in ["spring.config.location", "spring.config.additional-location", "spring.config.name"] {
         root.at(key).ignore("the files of its module apply here, whichever it names");
     }
     let guess = "A guess: it only reads messages. If it also answers requests, set its `server.port`.";
