@@ -80,7 +80,8 @@ pub(super) fn folder_of(path: &str) -> &str {
 }
 
 /// Names of environments. A reader most likely asks about the first.
-const ENVIRONMENTS: &str = "prod production prd live pro docker stage staging stg preprod pre uat qa sit sandbox testing test dev develop development local";
+const ENVIRONMENTS: &str = "prod production prd live pro docker stage staging stg preprod pre uat qa sit \
+    sandbox testing test dev develop development local";
 
 /// The place of the last name for production.
 pub(super) const PRODUCTION: usize = 4;

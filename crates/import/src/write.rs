@@ -1,6 +1,7 @@
 //! From the graph to the text of a scenario, as a person would have written it.
 
 use super::branches::{self, Branches};
+use super::declared::is_broker;
 use super::graph::{ALWAYS, Call, Failover, Graph, Service, Takes, Target, Way, Work};
 use super::guesses;
 use super::names::distinct;
@@ -89,7 +90,11 @@ fn queues(graph: &Graph) -> Queues {
 /// Whether the messages for a consumer come from several brokers.
 fn is_in_cluster(graph: &Graph, consumer: Target) -> bool {
     let sends = |service: &&Service| service.calls().any(|call| call.way == Way::Queued && call.to == consumer);
-    let brokers = graph.services.iter().filter(|service| service.is_stateful).filter(sends);
+    // In a recording, the producer sends to the queue and calls the broker.
+    let called = graph.services.iter().filter(|service| !service.is_stateful).filter(sends).flat_map(Service::calls);
+    let called: OrderedSet<usize> = called.map(|call| call.to.service).collect();
+    let called = called.into_iter().map(|place| &graph.services[place]).filter(|service| is_broker(&service.known_as));
+    let brokers = graph.services.iter().filter(sends).chain(called).filter(|service| service.is_stateful);
     brokers.map(|broker| broker.instances.unwrap_or(1)).fold(0, u64::saturating_add) > 1
 }
 

@@ -173,6 +173,7 @@ fn links_and_inputs_are_not_calls() {
     let spring = format!("{SHOP}server.port=2\nspring.kafka.host=kafka\nspring.cloud.stream.bindings.x-in-0.group=g");
     for reader in ["Name: shop\nPort: 2\nIn: {Brokers: [kafka], Group: g}", &spring] {
         assert!(scenario_of(&[("a", writer), ("b", reader)]).contains("shop from kafka"), "{reader}");
+        assert_at(&table_of(&[reader]), "config.services.shop.calls", "");
     }
 }
 
@@ -881,4 +882,13 @@ fn the_endpoints_of_a_client_are_instances() {
         ("user/etc/user.yaml", "Name: user.rpc\nListenOn: :2"),
     ]);
     assert_at(&scenario.parse().unwrap(), "config.services.user.instances", "2");
+}
+
+#[test]
+fn the_address_of_a_front_on_this_machine_is_a_link() {
+    let scenario = scenario_of(&[
+        ("compose.yml", "services: {shop: {image: a}, web: {image: a, ports: ['3000:80']}}"),
+        ("application.properties", &format!("{SHOP}stripe.success-url=http://localhost:3000/done")),
+    ]);
+    assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "");
 }

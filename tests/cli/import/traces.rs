@@ -805,3 +805,26 @@ fn the_time_of_slow_failures_is_named() {
     };
     assert!(services(&Vec::from_iter((1..30).map(request))).contains("took 40.7ms on average, and takes 10ms"));
 }
+
+#[test]
+fn work_that_begins_after_its_request_is_not_waited_for() {
+    // A delay that is always the same may be that of a clock.
+    for (step, calls) in [(20_000, "[{ to = 'relay-queue', optional = true }]"), (0, "['relay']")] {
+        let trace = |trace| {
+            let relay = span(2, 1, "relay", "", 300_000 + trace * step, 1_000);
+            [span(1, 0, "web", "SERVER", 0, 9_000), relay].map(|span| Written { trace, ..span })
+        };
+        assert_at(&table_of(&[&zipkin(&Vec::from_iter((1..20).flat_map(trace)))]), "config.services.web.calls", calls);
+    }
+}
+
+#[test]
+fn a_host_that_only_passes_a_trace_on_is_named() {
+    let traces = |host| {
+        described(1, [1, 0], "server", "service.name=web", "")
+            + &described(1, [2, 1], "client", "service.name=web", &format!("server.address={host}"))
+            + &described(1, [3, 2], "server", "service.name=stock", "")
+    };
+    assert!(imported("file", &traces("orders")).contains("(stock)"));
+    assert!(!imported("file", &traces("stock-svc")).contains("(stock)"));
+}

@@ -65,6 +65,7 @@ pub(super) fn reported(file: &Mounted, lines: &[usize]) -> Rc<Node> {
         (file_name(&file.target).into(), node)
     };
     let document = Node::of_entries(file.lines_before + 1, lines.iter().map(field).collect());
+    // The ledger then reports its lines, and not the whole.
     document.entries();
     document
 }

@@ -235,15 +235,22 @@ impl Component {
             let was_on = !addresses::is_variable(name) && switches.get(name).is_some_and(|(_, is_on)| *is_on);
             switches.insert(name.clone(), (start, is_on || was_on));
         }
-        for (switch, (start, _)) in switches.into_iter().filter(|(_, (_, is_on))| !is_on) {
-            let is_address = |(name, value): &(String, String)| {
-                addresses::hosts(name, value).iter().any(|host| !words::is(host, "true false"))
-            };
-            let address = self.environment().find(|it| it.0.starts_with(&start) && is_address(it));
-            if let Some((name, _)) = address {
-                self.notes.push(format!("{name} is guessed to be unused, because {switch} switches it off."));
-                self.forget(|(name, _)| name.starts_with(&start));
+        let off = switches.iter().filter(|(_, (_, is_on))| !is_on);
+        let off: OrderedMap<&str, &String> = off.map(|(switch, (start, _))| (&**start, switch)).collect();
+        let switch_of =
+            |name: &str| name.match_indices(['_', '/', '.']).find_map(|(at, _)| off.get(&name[..=at]).copied());
+        let mut unused = OrderedMap::new();
+        for (name, value) in self.environment() {
+            let is_address = || addresses::hosts(name, value).iter().any(|host| !words::is(host, "true false"));
+            if let Some(switch) = switch_of(name).filter(|_| is_address()) {
+                unused
+                    .entry(switch)
+                    .or_insert_with(|| format!("{name} is guessed to be unused, because {switch} switches it off."));
             }
+        }
+        if !unused.is_empty() {
+            self.forget(|(name, _)| switch_of(name).is_some_and(|switch| unused.contains_key(switch)));
+            self.notes.extend(unused.into_values());
         }
     }
 

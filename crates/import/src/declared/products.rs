@@ -221,7 +221,7 @@ pub(crate) fn is_telemetry(name: &str) -> bool {
 }
 
 /// Whether people or their browsers reach a service first.
-pub(super) fn is_front(name: &str) -> bool {
+pub(crate) fn is_front(name: &str) -> bool {
     has(name, FRONTS)
 }
 
@@ -338,6 +338,10 @@ pub(crate) fn is_proxy_image(image: &str) -> bool {
 pub(crate) fn is_gateway(name: &str) -> bool {
     // Istio names the pods of the Gateway `public` as in `public-istio`.
     role(name, "") == Role::Proxy || last_is(name, "istio")
+}
+
+pub(crate) fn is_broker(name: &str) -> bool {
+    role(name, "") == Role::Broker
 }
 
 /// Whether an image is that of a store, a tool or a server of flags, and so not the project's own program.

@@ -1,11 +1,13 @@
 //! Which service is behind a host. A call that was refused has only the span of its client, which knows the host and not the
 //! name of the service. Other calls of that host show it.
 
-use super::{Name, Side, Span};
+use super::{Name, Recording, Side};
+use crate::declared::is_alike;
+use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// Gives the calls of a host and a port the service that others reached there. Behind a gateway, only calls of the same path count.
-pub(super) fn resolve(spans: &mut [Span], tree: &[(usize, Option<usize>)]) {
+pub(super) fn resolve(Recording { spans, names, notes, .. }: &mut Recording, tree: &[(usize, Option<usize>)]) {
     let services: OrderedSet<Name> = spans.iter().map(|span| span.service).collect();
     let mut reached: OrderedMap<_, OrderedSet<Name>> = OrderedMap::new();
     for (server, client) in tree.iter().filter_map(|(place, parent)| Some((&spans[*place], &spans[(*parent)?]))) {
@@ -16,6 +18,15 @@ pub(super) fn resolve(spans: &mut [Span], tree: &[(usize, Option<usize>)]) {
             }
         }
     }
+    // A proxy or a service that has no spans may still pass on the headers of traces.
+    let ends = reached
+        .iter()
+        .flat_map(|((host, ..), services)| services.iter().map(|service| [*host, *service].map(|it| names.get(it))));
+    let strangers =
+        ends.filter(|[host, service]| !host.contains(*service) && !service.contains(*host) && !is_alike(host, service));
+    let title =
+        "Calls of these hosts reach the spans of other services. If a program without spans runs there, it is missing";
+    notes.extend(listing(title, OrderedSet::from_iter(strangers.map(|[host, service]| format!("{host} ({service})")))));
     for span in spans {
         let Some(host) = span.peer else { continue };
         let only =

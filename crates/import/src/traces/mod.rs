@@ -2,7 +2,8 @@
 //!
 //! 1. `otlp`, `jaeger` and `zipkin` read their notations into the same [`Span`]s. `tags` keeps their attributes, and
 //!    `meaning` and `ends` interpret those.
-//! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh, `unasked` those of probes and jobs, and `polls` the wait for messages.
+//! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
+//!    `unasked` those of probes and jobs, and `polls` the wait for messages.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `operations` finds the endpoints of services, `retries` the attempts of a call, and `tally` counts and measures.
 //! 5. `work` and `graph` make services of it, and `about` says what is uncertain.
@@ -216,7 +217,7 @@ impl Recording {
         polls::shorten(self);
         retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
-        hosts::resolve(&mut self.spans, &tree);
+        hosts::resolve(self, &tree);
         operations::name_inner_requests(self, &tree);
         unasked::remove(self, &tree);
     }

@@ -6,7 +6,7 @@
 //! Clocks of two hosts differ, so the times of a child can lie outside its parent's. Where the client's span is missing, the child is moved
 //! into the parent, in the middle if there is room. What a service did between its calls is measured by its own clock alone.
 
-use super::{Name, Side, Span};
+use super::{Name, Side, Span, quantile};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
 /// Calls count as made at once if they overlap by more nanoseconds than clocks of microseconds err.
@@ -277,6 +277,21 @@ impl<'r> Tree<'r> {
         counts.into_iter().filter(|(_, (late, all))| late * 5 > *all).map(|(call, _)| call).collect()
     }
 
+    /// The callers and the services whose visits begin after the call for them, as the jobs of an outbox do. The clocks of two
+    /// hosts may differ too, but always by about the same time.
+    fn deferred(&self, visits: &[Visit], roots: &[u32]) -> OrderedSet<(Name, Name)> {
+        const VARYING: u64 = 100_000_000;
+        let mut delays: OrderedMap<(Name, Name), Vec<u64>> = OrderedMap::new();
+        for (visit, root) in visits.iter().zip(roots).filter(|(visit, _)| visit.caller == Caller::Service) {
+            let Some((_, parent)) = self.parent(*root).filter(|(_, parent)| parent.length > 0) else { continue };
+            let delay = visit.begin.saturating_sub(parent.begin + parent.length);
+            delays.entry((parent.service, visit.service)).or_default().push(delay);
+        }
+        let is_deferred =
+            |delays: &[u64]| quantile(delays, 25) > 0 && quantile(delays, 90) - quantile(delays, 10) > VARYING;
+        delays.into_iter().filter(|(_, delays)| is_deferred(delays)).map(|(services, _)| services).collect()
+    }
+
     /// The failed deliveries of messages that had another one. The queue of a scenario repeats those by itself.
     fn redeliveries(&self, visits: &[Visit], roots: &[u32]) -> OrderedSet<usize> {
         let mut messages: OrderedMap<(u32, Name, Name), Vec<usize>> = OrderedMap::new();
@@ -310,6 +325,7 @@ impl<'r> Tree<'r> {
             }
         }
         let unawaited = self.unawaited(visits);
+        let deferred = self.deferred(visits, roots);
         let redeliveries = self.redeliveries(visits, roots);
         for place in &self.order {
             let span = &self.spans[*place as usize];
@@ -323,7 +339,12 @@ impl<'r> Tree<'r> {
                 // A request that is told that it is wrong has not done without the answer, whatever its tracer calls that.
                 let is_answer = self.spans[roots[caller] as usize].blames_request;
                 let client = &Span { failed: client.failed && !is_answer, ..*client };
-                let made = made(visit, span, client, is_own, visits[visit].caller, &visits[caller]);
+                let made =
+                    if visits[visit].caller == Caller::Service && deferred.contains(&(client.service, span.service)) {
+                        Made::queued(visit, client.begin + client.length, true)
+                    } else {
+                        made(visit, span, client, is_own, visits[visit].caller, &visits[caller])
+                    };
                 visits[visit].failed |= made.failed && !made.timed_out;
                 visits[visit].is_abandoned |= made.timed_out || client.is_cancelled || visits[caller].is_abandoned;
                 if !redeliveries.contains(&visit) {
@@ -377,13 +398,18 @@ fn made(visit: usize, span: &Span, client: &Span, is_own: bool, origin: Caller, 
         let sent = if client.side == Side::Producer { around.1 } else { callers_end };
         return Made::queued(visit, sent, caller.length > 0 && sent > callers_end + LATE);
     }
+    // Whatever the clocks say, no request has waited for what is longer than itself.
+    let is_longer = caller.length > 0 && span.length > caller.length + LATE;
+    if !is_own && is_longer && !caller.failed {
+        return Made::queued(visit, callers_end, true);
+    }
     if !is_own {
         return Made::new(To::Visit(visit), moved_into((span.begin, span.begin + span.length), around), span.failed);
     }
     // Both times are of the caller's clock.
     let is_left_behind = around.1.saturating_sub(callers_end) > LATE.max(client.length / 2);
     // A workflow begins after the call that has started it. Clocks differ, so it must also be longer than the whole request.
-    let goes_on = !client.failed && span.begin >= around.1 && caller.length > 0 && span.length > caller.length + LATE;
+    let goes_on = !client.failed && span.begin >= around.1 && is_longer;
     if (is_left_behind || goes_on) && !caller.failed {
         return Made::queued(visit, around.0.min(callers_end), is_left_behind);
     }

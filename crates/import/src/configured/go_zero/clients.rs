@@ -25,9 +25,15 @@ pub(super) struct Clients<'c> {
 
 /// Whether a program has queues, and reads all of them as a member of a group.
 pub(super) fn only_consumes(root: &Node) -> bool {
-    let sections = root.entries().iter().map(|(_, node)| &**node).chain([root]);
-    let mut queues = sections.filter(|node| node.at("~Brokers").or(node.at("~Topic")).is_some()).peekable();
-    queues.peek().is_some() && queues.all(|queue| queue.at("~Group").is_some())
+    let sections = root.entries().iter().map(|(key, node)| (&**key, &**node)).chain([("", root)]);
+    let mut queues = sections.filter(|(_, node)| node.at("~Brokers").or(node.at("~Topic")).is_some()).peekable();
+    queues.peek().is_some() && queues.all(|(key, queue)| is_read(key, queue))
+}
+
+/// A producer may have the settings of a consumer, and leave its `Group` unused.
+fn is_read(key: &str, queue: &Node) -> bool {
+    let key = key.to_lowercase();
+    queue.text_at("~Group").is_some() && !["push", "producer", "sender", "writer"].iter().any(|word| key.contains(word))
 }
 
 impl Clients<'_> {
@@ -119,7 +125,7 @@ impl Clients<'_> {
         let brokers = node
             .at("~Brokers")
             .or(node.at("~Addrs").filter(|_| key.contains("kafka") || node.at("~Topic").is_some()))?;
-        if node.text_at("~Group").is_some() && self.listens && !self.reads_messages {
+        if is_read(key, node) && self.listens && !self.reads_messages {
             brokers.ignore("the service answers requests, so the messages that it also reads are left out");
             return None;
         }

@@ -24,6 +24,8 @@ pub(super) struct Parsed<'f> {
     asks_for: Vec<String>,
     /// The names of the files in its `spring.config.import`.
     imports: Vec<String>,
+    /// The names that fill in its placeholders.
+    placeholders: OrderedSet<String>,
 }
 
 /// Where a file comes from. A later place counts more.
@@ -69,7 +71,11 @@ impl<'f> Parsed<'f> {
         let imports = |tree| Setting::root(tree, &Environment::default()).at("spring.config.import").words();
         let last_part = |url: String| url.rsplit([':', '/']).next().unwrap_or_default().to_owned();
         let imports = documents.iter().flat_map(imports).map(last_part).collect();
-        Ok(Self { file, documents, folder, stem, name, asks_for, imports })
+        let written = file.text.split("${").skip(1).filter_map(|rest| rest.split(['}', ':']).next());
+        // `POOL_SIZE` also fills in `${pool.size}`.
+        let placeholders =
+            written.flat_map(|name| [name.to_owned(), name.to_uppercase().replace(['.', '-'], "_")]).collect();
+        Ok(Self { file, documents, folder, stem, name, asks_for, imports, placeholders })
     }
 
     /// Whether it is for tests, or a copy that a build has made.
@@ -360,12 +366,7 @@ impl<'f> Application<'f> {
 
     /// Whether its files have a placeholder for this variable.
     pub(super) fn mentions(&self, variable: &str) -> bool {
-        // `POOL_SIZE` also fills in `${pool.size}`.
-        let is_meant = |rest: &str| {
-            let name = rest.split(['}', ':']).next().unwrap_or_default();
-            name == variable || name.len() == variable.len() && name.to_uppercase().replace(['.', '-'], "_") == variable
-        };
-        self.layers.iter().any(|layer| layer.parsed.file.text.split("${").skip(1).any(is_meant))
+        self.layers.iter().any(|layer| layer.parsed.placeholders.contains(variable))
     }
 
     /// All its active documents as one.

@@ -5,7 +5,7 @@ use super::resilience::{self, Instance, Module};
 use super::setting::Setting;
 use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
-use crate::declared::{Backend, Component, hosts, published_alias};
+use crate::declared::{Backend, Component, hosts, is_front, published_alias};
 use crate::words::{has, states_purpose};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -14,7 +14,8 @@ use std::rc::Rc;
 const SKIPPED: &str = "spring server management eureka logging info springdoc feign resilience4j minio";
 
 /// Words of keys whose addresses are for telemetry, or asked only now and then.
-const BACKGROUND: &str = "swagger openapi jwk jwks audience realm oauth oauth2 keycloak zipkin jaeger otlp tracing loki logstash frontend flyway liquibase boot-admin eureka logging springdoc";
+const BACKGROUND: &str = "swagger openapi jwk jwks audience realm oauth oauth2 keycloak zipkin jaeger otlp tracing loki \
+    logstash frontend flyway liquibase boot-admin eureka logging springdoc";
 
 /// Words of keys whose addresses are for browsers, or for the case that another one fails.
 const LINKS: &str = "cors origin origins redirect callback fallback issuer license terms-of termsof";
@@ -248,6 +249,10 @@ impl Calls<'_> {
             || is_url && (is_internal || is_client && !has(&setting.path, "doc docs documentation"));
         if is_call && value.is_empty() {
             setting.ignore("it is empty, so no call is guessed");
+            return None;
+        }
+        if is_call && !address.is_named() && is_front(&backend.name) {
+            setting.ignore("it leads to a front, so it is guessed to be a link for browsers");
             return None;
         }
         // A scenario's gateway chooses its route by chance, and would lead back to the caller.

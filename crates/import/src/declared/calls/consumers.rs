@@ -34,11 +34,16 @@ impl System<'_> {
                 roots.contains(user) && is_its_queue && seems_to || is_broker && self.components[*user].reads_messages
             };
             let (readers, writers): (Vec<usize>, Vec<usize>) = users.iter().copied().partition(reads);
-            if writers.is_empty() {
-                continue;
-            }
-            for reader in readers {
+            let answers_too =
+                |reader: &usize| self.components[*reader].reads_messages && self.components[*reader].listens;
+            for reader in readers.into_iter().filter(|reader| !writers.is_empty() || answers_too(reader)) {
                 graph.services[reader].work.stages.retain(|stage| stage.iter().all(|call| call.to.service != store));
+                if writers.is_empty() {
+                    let note =
+                        format!("It only reads from {}, and no service is known to write there.", self.name(store));
+                    graph.services[reader].notes.push(note);
+                    continue;
+                }
                 // The writers send the messages, so that a reader which also uses the store makes none for itself.
                 let queued = Call { way: Way::Queued, ..Call::to(reader, BACKEND) };
                 let senders = if is_broker { std::slice::from_ref(&store) } else { &writers[..] };
