@@ -34,6 +34,8 @@ pub(super) struct Graph {
     pub(super) calls_are_guessed: bool,
     /// Whether each retry was recorded as a call of its own.
     pub(super) counts_attempts: bool,
+    /// Whether recorded calls are left out already, because they form cycles.
+    pub(super) lacks_cycles: bool,
     pub(super) recorded: Option<Recorded>,
 }
 

@@ -40,7 +40,12 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
     let recorded = counted.recorded.filter(|_| by_loads.is_none()).and_then(|it| Some(it.rate? * pace / all));
     graph.recorded.iter_mut().for_each(|own| own.rate = recorded);
     graph.about.extend(other_errors(graph, &counted));
-    graph.about.extend(other_loads(graph, sums));
+    let cycles = if counted.lacks_cycles {
+        " Calls in cycles may explain it: the numbers of the metrics lack them."
+    } else {
+        ""
+    };
+    graph.about.extend(other_loads(graph, sums).map(|note| note + cycles));
     // Their first note is about their calls, and the others are about what their rate rests on.
     graph.about.extend(counted.about.iter().skip(1).map(|note| format!("About the metrics alone: {note}")));
 }

@@ -892,3 +892,12 @@ fn the_address_of_a_front_on_this_machine_is_a_link() {
     ]);
     assert_at(&scenario.parse().unwrap(), "config.services.shop.calls", "");
 }
+
+#[test]
+fn a_file_beside_the_sources_is_named() {
+    let scenario = scenario_of(&[
+        ("shop/src/main/resources/application.properties", SHOP),
+        ("shop/config/application.properties", SHOP),
+    ]);
+    assert!(scenario.contains("Guessed to lie beside its jar"), "{scenario}");
+}

@@ -766,7 +766,8 @@ fn a_call_without_an_answer_shows_a_timeout() {
     for has_errors in [true, false] {
         let trace = |trace| {
             let is_slow = trace < 4;
-            let length = if is_slow { 100_000 } else { 5_000 };
+            // One timer is late.
+            let length = if is_slow { 100_000 + 50_000 * u64::from(trace == 1) } else { 5_000 };
             let own = |span| Written { trace, failed: is_slow, ..span };
             let status = match (is_slow, has_errors) {
                 (false, _) => r#""http.status_code":"200","#,
@@ -827,4 +828,11 @@ fn a_host_that_only_passes_a_trace_on_is_named() {
     };
     assert!(imported("file", &traces("orders")).contains("(stock)"));
     assert!(!imported("file", &traces("stock-svc")).contains("(stock)"));
+}
+
+#[test]
+fn a_span_of_two_exporters_counts_once() {
+    let spans = [span(1, 0, "shop", "SERVER", 0, 9_000), span(2, 1, "cart", "SERVER", 1_000, 2_000)];
+    let exact = otlp(&spans).replace(r#"000","#, r#"400","#);
+    assert_at(&table_of(&[&exact, &jaeger(&spans)]), "config.services.shop.calls", "['cart']");
 }

@@ -145,7 +145,12 @@ impl Metrics {
         let mut received = vec![Edge::default(); names.len()];
         let mut made: Vec<Vec<(usize, &Edge)>> = vec![Vec::new(); names.len()];
         let mut asked = Edge::default();
-        let mut graph = Graph { hop: Some(HOP), counts_attempts: self.counts_attempts, ..Graph::default() };
+        let mut graph = Graph {
+            hop: Some(HOP),
+            counts_attempts: self.counts_attempts,
+            lacks_cycles: !cut.is_empty(),
+            ..Graph::default()
+        };
         for (from, to, edge) in &edges {
             received[places[to]].add(edge);
             if *from == CLIENTS {

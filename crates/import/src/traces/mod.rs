@@ -149,6 +149,9 @@ pub(super) struct Recording {
 /// No time is greater: it is the year 2116 in nanoseconds. Sums of a few times cannot overflow.
 const LATEST: u64 = 1 << 62;
 
+/// Among how many spans that begin at once the copy of one is searched.
+const COPIES: usize = 100;
+
 /// No span is longer: about a year.
 const LONGEST: u64 = 1 << 55;
 
@@ -238,7 +241,20 @@ impl Recording {
             }
         }
         self.spans.sort_unstable();
-        self.spans.dedup();
+        // Two exporters may write one span, in nanoseconds and in microseconds.
+        let mut kept: Vec<Span> = Vec::with_capacity(self.spans.len());
+        for span in &self.spans {
+            let near = kept
+                .iter()
+                .rev()
+                .take(COPIES)
+                .take_while(|it| it.trace == span.trace && span.begin - it.begin <= 1_000);
+            let key = |it: &Span| (it.id, it.parent, it.side, it.service, it.operation);
+            if !near.into_iter().any(|other| key(other) == key(span)) {
+                kept.push(*span);
+            }
+        }
+        self.spans = kept;
     }
 }
 

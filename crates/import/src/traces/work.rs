@@ -148,9 +148,10 @@ fn policy(habit: &Habit) -> Policy {
         let most = (!grows && !habit.later_waits.is_empty()).then(|| length(wait));
         policy.backoff = (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, jitter: false });
     }
-    // Attempts that are given up after the same time have a timeout. If others take longer, they were cancelled.
+    // Attempts that are given up after the same time have a timeout, and a busy program notices some late. If successes take
+    // longer, they were cancelled.
     let shortest = quantile(&habit.timeouts, 10);
-    let longest = quantile(&habit.timeouts, 90).max(quantile(&habit.successes, 99));
+    let longest = quantile(&habit.timeouts, 55).max(quantile(&habit.successes, 99));
     if habit.timeouts.len() >= 3 && longest <= shortest + shortest / 10 {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));
     }
@@ -231,7 +232,17 @@ pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
         let name = names.get(turn.to.0);
         format!("Some calls of {name} end a little after its requests. If it does not need them, set `optional`.")
     });
+    let given_up =
+        tally.habits.iter().filter(|(_, habit)| habit.timeouts.len() >= 3 && policy(habit).timeout.is_none());
+    let given_up = given_up.map(|(service, habit)| {
+        let time = length(quantile(&habit.timeouts, 50));
+        format!(
+            "It gave up on some calls of {}, usually after {time}. If that is a `timeout`, set it.",
+            names.get(*service)
+        )
+    });
     retries
+        .chain(given_up)
         .chain(late)
         .chain(rows)
         .chain(in_a_row)

@@ -347,6 +347,13 @@ fn add_mounted<'f>(all: &mut Vec<Application<'f>>, file: &'f Parsed<'f>, invento
 }
 
 impl<'f> Application<'f> {
+    /// Its files in a folder `config` beside its sources. Spring reads these only where that is the working directory.
+    pub(super) fn files_beside(&self) -> impl Iterator<Item = &str> {
+        let is_packaged = self.layers.iter().any(|layer| layer.parsed.is_in_jar());
+        let files = self.layers.iter().map(|layer| layer.parsed);
+        files.filter(move |it| is_packaged && it.is_beside() && it.file.runner.is_none()).map(|it| &*it.file.name)
+    }
+
     fn first(&self) -> &'f Parsed<'f> {
         self.layers[0].parsed
     }

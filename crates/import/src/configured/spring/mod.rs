@@ -72,6 +72,8 @@ pub(super) fn declare<'f>(
         if application.lacks_served_files(&environment) {
             lacking.push(application.name.clone());
         }
+        let title = "Guessed to lie beside its jar, so they count more than the files in there";
+        program.notes.extend(listing(title, application.files_beside()));
         if application.is_twin {
             program.aliases.clear();
             program.notes.push(super::twin_of(&application.name));
