@@ -198,7 +198,7 @@ fn each_option_of_a_command_has_its_own_address() {
 fn sentinels_stand_for_their_primary() {
     let (table, _) = import(
         "shop: {image: a, environment: ['SPRING_DATA_REDIS_SENTINEL_NODES=sentinel1:26379,sentinel2:26379']}, \
-         other: {image: redis}, cache: {image: redis}, sentinel1: &it {image: redis, command: sentinel monitor m cache 6379}, sentinel2: *it",
+         lone: {image: bitnami/redis-sentinel}, other: {image: redis}, cache: {image: redis}, sentinel1: &it {image: redis, command: sentinel monitor m cache 6379}, sentinel2: *it",
     );
     assert_at(&table, "config.services.shop.calls", "[{ to = 'cache', timeout = '60s' }]");
     assert_at(&table, "config.services.sentinel2", "");

@@ -16,8 +16,9 @@ fn is_sentinel(component: &Component) -> bool {
 impl Inventory {
     /// Gives the names of each sentinel to the Redis that it watches.
     pub(crate) fn replace_sentinels(&mut self) {
-        while let Some(place) = self.components.iter().position(is_sentinel) {
-            let Some(primary) = self.watched_by(&self.components[place]) else { return };
+        for place in (0..self.components.len()).rev() {
+            let sentinel = Some(&self.components[place]).filter(|component| is_sentinel(component));
+            let Some(primary) = sentinel.and_then(|sentinel| self.watched_by(sentinel)) else { continue };
             let sentinel = self.components[place].clone();
             let primary = &mut self.components[primary];
             primary.aliases.extend(sentinel.aliases.into_iter().chain([sentinel.name]));

@@ -39,8 +39,10 @@ impl System<'_> {
             for reader in readers.into_iter().filter(|reader| !writers.is_empty() || answers_too(reader)) {
                 graph.services[reader].work.stages.retain(|stage| stage.iter().all(|call| call.to.service != store));
                 if writers.is_empty() {
-                    let note =
-                        format!("It only reads from {}, and no service is known to write there.", self.name(store));
+                    let note = format!(
+                        "Guessed to only read from {}, as its files name no output. If its code sends there, add that call.",
+                        self.name(store)
+                    );
                     graph.services[reader].notes.push(note);
                     continue;
                 }
