@@ -836,3 +836,34 @@ fn a_span_of_two_exporters_counts_once() {
     let exact = otlp(&spans).replace(r#"000","#, r#"400","#);
     assert_at(&table_of(&[&exact, &jaeger(&spans)]), "config.services.shop.calls", "['cart']");
 }
+
+#[test]
+fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {
+    let cases = [
+        ("url.path=/api/v1/{}/77", "work-api-prices"),
+        ("graphql.operation.name={}", "work-prices"),
+        ("", "work-for-work-for-web"),
+    ];
+    for (subject, endpoint) in cases {
+        let trace = |trace: u64| {
+            let [front, store] = [["web", "prices"], ["admin", "reports"]][trace as usize % 2];
+            let subject = subject.replace("{}", store);
+            described(trace, [1, 0], "server", &format!("service.name={front}"), "")
+                + &described(trace, [2, 1], "server", "service.name=proxy", "")
+                + &described(trace, [3, 2], "server", "service.name=catalog", &subject)
+                + &described(trace, [4, 3], "server", &format!("service.name={store}"), "")
+        };
+        let table = table_of(&[&(1..=40).map(trace).collect::<String>()]);
+        assert_at(&table, "config.services.web.calls", "['proxy/work-for-web']");
+        assert_at(&table, "config.services.proxy.endpoints.work-for-web.calls", &format!("['catalog/{endpoint}']"));
+        assert_at(&table, &format!("config.services.catalog.endpoints.{endpoint}.calls"), "['prices']");
+    }
+}
+
+#[test]
+fn the_way_between_services_is_not_taken_off_a_store() {
+    let call = [span(1, 0, "web", "SERVER", 0, 20_000), span(2, 1, "web", "CLIENT", 0, 14_000)];
+    let query = zipkin(&[span(4, 3, "cart", "CLIENT", 3_000, 8_000)]).replace("{}", r#"{"db.system":"redis"}"#);
+    let traces = zipkin(&call) + &zipkin(&[span(3, 2, "cart", "SERVER", 2_000, 10_000)]) + &query;
+    assert_at(&table_of(&[&traces]), "config.services.redis.time", "'7.2ms'");
+}

@@ -4,7 +4,7 @@ use super::operations::{Operations, operations};
 use super::tally::{Kind, Peer, peers, tallies};
 use super::visits::{Caller, To, Visit, visits};
 use super::work;
-use super::{Name, Recording, about, quantile};
+use super::{Name, Recording, about, quantile, variants};
 use crate::graph::{Call, Endpoint, Graph, Pace, Service, Target, Way};
 use crate::names::{self, distinct, valid};
 use crate::numbers::length;
@@ -37,6 +37,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
             .filter(|visit| visit.caller == Caller::Aside)
             .for_each(|visit| visit.caller = Caller::Outside);
     }
+    variants::tell_apart(&mut visits, &mut recording.names);
     let names = &recording.names;
     let operations = operations(&visits, names);
     let peers = peers(&visits);
@@ -113,8 +114,9 @@ fn instances(visits: &[Visit]) -> OrderedMap<Name, u64> {
 /// What other calls take more counts as time of their callers.
 fn hop(gaps: &OrderedMap<Name, u64>, peers: &OrderedMap<Name, Peer>) -> Span {
     let least = gaps.values().copied().min().unwrap_or(0);
-    // Even the quick answers of a database have travelled.
-    let quickest = peers.values().map(|peer| quantile(&peer.lengths, 50) / 2).min().unwrap_or(u64::MAX);
+    // The way is taken off the time of a store, so it must be a small part of that. A gap may be due to sidecars, which calls of
+    // stores do not pay for.
+    let quickest = peers.values().map(|peer| quantile(&peer.lengths, 50) / 10).min().unwrap_or(u64::MAX);
     length(least.min(quickest) / 2)
 }
 

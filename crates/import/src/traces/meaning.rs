@@ -2,8 +2,8 @@
 
 use super::Side;
 use super::tags::{
-    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRPC_STATUS, MESSAGING, PATHS, STATEMENTS, STATUS, STORES,
-    TRACE_STATE, Tags,
+    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRAPHQL, GRPC_STATUS, MESSAGING, METHODS, PATHS, STATEMENTS,
+    STATUS, STORES, TRACE_STATE, Tags,
 };
 use crate::declared::{is_embedded, is_path_of_probes};
 use crate::words;
@@ -88,12 +88,33 @@ impl Tags<'_> {
         is_marked && !self.blames_request() && !self.is_cancelled() || self.status() >= Some(500)
     }
 
+    fn path(&self) -> Option<&str> {
+        let of_url = self.first(ADDRESSES).and_then(|url| url.split('?').next()?.splitn(4, '/').nth(3));
+        of_url.or_else(|| self.first(PATHS)?.split('?').next())
+    }
+
     /// A number for the path or the statement of a call, which its retries have too.
     pub(super) fn request(&self, operation: &str) -> Option<u32> {
-        let path = || self.first(ADDRESSES)?.split('?').next()?.splitn(4, '/').nth(3);
-        let text = self.first(STATEMENTS).or_else(path).or_else(|| self.first(PATHS)?.split('?').next());
-        let text = text.or(self.calls_store().then_some(operation))?;
+        let text = self.first(STATEMENTS).or_else(|| self.path()).or(self.calls_store().then_some(operation))?;
         Some(Digest::of(&text) as u32)
+    }
+
+    /// What a request asks for beyond its name: an operation of GraphQL, or its method and the words of its path.
+    pub(super) fn subject(&self, side: Side, operation: &str) -> Option<String> {
+        /// A longer part of a path may be a token.
+        const LONGEST: usize = 20;
+        if let Some(name) = self.first(&[GRAPHQL]).filter(|_| side != Side::Client) {
+            return Some(name.to_owned());
+        }
+        let has_route = operation.split('/').skip(1).any(|part| part.contains(char::is_alphabetic));
+        let path = self.path().filter(|_| side == Side::Server && !has_route)?;
+        let is_word = |part: &&str| {
+            (1..=LONGEST).contains(&part.len())
+                && part.bytes().all(|it| it.is_ascii_alphabetic() || b"-_".contains(&it))
+        };
+        let method = self.first(METHODS).filter(|method| !operation.to_uppercase().contains(method));
+        let words = Vec::from_iter(method.into_iter().chain(path.split('/').filter(is_word).take(3)));
+        (!words.is_empty()).then(|| words.join("-"))
     }
 
     pub(super) fn calls_store(&self) -> bool {

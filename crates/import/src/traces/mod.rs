@@ -5,7 +5,8 @@
 //! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
 //!    `unasked` those of probes and jobs, and `polls` the wait for messages.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
-//! 4. `operations` finds the endpoints of services, `retries` the attempts of a call, and `tally` counts and measures.
+//! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `retries` finds the attempts
+//!    of a call, and `tally` counts and measures.
 //! 5. `work` and `graph` make services of it, and `about` says what is uncertain.
 
 mod about;
@@ -18,11 +19,13 @@ mod operations;
 pub(super) mod otlp;
 mod parties;
 mod polls;
+mod profile;
 mod retries;
 mod sidecars;
 mod tags;
 mod tally;
 mod unasked;
+mod variants;
 mod visits;
 mod work;
 mod workloads;
@@ -97,6 +100,8 @@ pub(super) struct Span {
     /// Until `parties` has named them, this and `peer` are the numbers of parties.
     service: Name,
     operation: Name,
+    /// What a request asks for, if the name of its span does not say.
+    subject: Option<Name>,
     /// The instance of the service, if the span names it.
     instance: Option<Name>,
     /// The other end of a call, if the span names it.
@@ -190,6 +195,7 @@ impl Recording {
         } else if !(tags.is_of_poll() && span.parent == 0 && span.link.is_none()) {
             let operation = self.names.get(span.operation);
             let side = tags.corrected(span.side, operation);
+            let subject = tags.subject(side, operation);
             self.spans.push(Span {
                 length: span.length.min(LONGEST),
                 side,
@@ -202,6 +208,7 @@ impl Recording {
                 calls_store: tags.calls_store(),
                 is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
+                subject: subject.map(|subject| self.names.of(&subject)),
                 ..span
             });
         }
@@ -221,7 +228,7 @@ impl Recording {
         retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
         hosts::resolve(self, &tree);
-        operations::name_inner_requests(self, &tree);
+        variants::name_inner_requests(self, &tree);
         unasked::remove(self, &tree);
     }
 
@@ -236,25 +243,25 @@ impl Recording {
         for span in &mut self.spans {
             (span.service, span.operation) = (new(span.service), new(span.operation));
             (span.instance, span.peer) = (span.instance.map(new), span.peer.map(new));
+            span.subject = span.subject.map(new);
             if self.outside.contains(&(span.trace, span.parent)) {
                 span.parent = 0;
             }
         }
         self.spans.sort_unstable();
         // Two exporters may write one span, in nanoseconds and in microseconds.
-        let mut kept: Vec<Span> = Vec::with_capacity(self.spans.len());
-        for span in &self.spans {
-            let near = kept
-                .iter()
-                .rev()
-                .take(COPIES)
-                .take_while(|it| it.trace == span.trace && span.begin - it.begin <= 1_000);
-            let key = |it: &Span| (it.id, it.parent, it.side, it.service, it.operation);
-            if !near.into_iter().any(|other| key(other) == key(span)) {
-                kept.push(*span);
+        let key = |it: &Span| (it.id, it.parent, it.side, it.service, it.operation);
+        let mut kept = 0;
+        for place in 0..self.spans.len() {
+            let span = self.spans[place];
+            let earlier = self.spans[..kept].iter().rev().take(COPIES);
+            let mut near = earlier.take_while(|it| it.trace == span.trace && span.begin - it.begin <= 1_000);
+            if !near.any(|other| key(other) == key(&span)) {
+                self.spans[kept] = span;
+                kept += 1;
             }
         }
-        self.spans = kept;
+        self.spans.truncate(kept);
     }
 }
 

@@ -1,23 +1,17 @@
-//! Which operations of a service differ: those that call other services than the rest, take much longer or fail far more often, become endpoints.
+//! Which operations of a service differ: those that lead to other services than the rest, take much longer or fail far more often, become endpoints.
 //!
 //! A service may have hundreds of operations, some with a number in their names. Those that call the same services are one endpoint, named by
 //! the most frequent of them.
 
+use super::profile::Profile;
 use super::tally::Kind;
 use super::visits::Visit;
-use super::{Name, Names, Recording, Side, quantile, retries};
+use super::{Name, Names, retries};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
 
 /// How many endpoints a service gets. The requests to others count as those without an endpoint.
 const MOST: usize = 12;
-
-/// An operation that was seen so often, and whose median is so many times that of another, differs from it.
-const OFTEN: usize = 10;
-const SLOWER: u64 = 3;
-
-/// So does one that has failed as often, at so many times the rate of the others.
-const WORSE: u64 = 3;
 
 /// The endpoints of the services.
 #[derive(Debug, Default)]
@@ -40,89 +34,54 @@ impl Operations {
     }
 }
 
-/// Operations that call the same services, each with how often it was asked for.
-type Alike = Vec<(u64, Name)>;
-
-/// What such operations have in common: the services that they call, the number of their group by time, and whether they often fail.
-type Likeness<'s> = (&'s OrderedSet<Name>, usize, bool);
-
-/// The operations that fail far more often than the others of their service.
-fn failing(visits: &[Visit]) -> OrderedSet<(Name, Name)> {
-    // Failures and visits, of each operation and of all.
-    let mut counts: OrderedMap<(Name, Option<Name>), [u64; 2]> = OrderedMap::new();
-    for (visit, operation) in visits.iter().flat_map(|visit| [(visit, Some(visit.operation)), (visit, None)]) {
-        let [failed, all] = counts.entry((visit.service, operation)).or_default();
-        *failed += u64::from(visit.failed);
-        *all += 1;
-    }
-    let stands_out = |(&(service, operation), &[failed, all]): (&(Name, Option<Name>), &[u64; 2])| {
-        let [failed_of_service, of_service] = counts[&(service, None)];
-        let is_worse = failed * (of_service - all) > WORSE * (failed_of_service - failed) * all;
-        operation.filter(|_| failed >= OFTEN as u64 && is_worse).map(|operation| (service, operation))
-    };
-    counts.iter().filter_map(stands_out).collect()
-}
-
-/// Gives a request that comes back to an operation another name, as when services call each other through their gateway. With
-/// one name the two would be a cycle.
-pub(super) fn name_inner_requests(Recording { spans, names, .. }: &mut Recording, tree: &[(usize, Option<usize>)]) {
-    /// How many requests above one are searched.
-    const SEARCHED: usize = 16;
-    let mut outer: Vec<Option<usize>> = vec![None; spans.len()];
-    let mut inner = Vec::new();
-    for &(place, parent) in tree {
-        let Some(parent) = parent else { continue };
-        outer[place] = if spans[parent].side == Side::Server { Some(parent) } else { outer[parent] };
-        let span = &spans[place];
-        let is_same =
-            |other: &usize| (spans[*other].service, spans[*other].operation) == (span.service, span.operation);
-        let mut above = std::iter::successors(outer[place], |other| outer[*other]).take(SEARCHED);
-        inner.extend((span.side == Side::Server && above.any(|other| is_same(&other))).then_some(place));
-    }
-    for place in inner {
-        spans[place].operation = names.of(&format!("{}-inner", names.get(spans[place].operation)));
-    }
+/// Operations that do the same, each with how often it was asked for.
+struct Alike {
+    profile: Profile,
+    operations: Vec<(u64, Name)>,
 }
 
 /// Finds them.
 pub(super) fn operations(visits: &[Visit], names: &Names) -> Operations {
-    let mut called: OrderedMap<(Name, Name), (Vec<u64>, OrderedSet<Name>)> = OrderedMap::new();
-    for visit in visits {
-        let (lengths, services) = called.entry((visit.service, visit.operation)).or_default();
-        lengths.push(visit.length);
-        services.extend(visit.calls.iter().map(|call| retries::service(call, visits)));
-    }
-    let failing = failing(visits);
-    // Rare operations tell no time, and count as the quickest.
-    let median = |lengths: &[u64]| if lengths.len() < OFTEN { 0 } else { quantile(lengths, 50) };
-    let mut by_time: Vec<_> =
-        called.iter().map(|(names, (lengths, services))| (median(lengths), names, lengths.len(), services)).collect();
-    by_time.order_by_key(|(median, ..)| *median);
-    let mut alike: OrderedMap<Name, OrderedMap<Likeness, Alike>> = OrderedMap::new();
-    // For operations that call the same: the number of the slowest group so far, and its least median.
-    let mut slowest: OrderedMap<(Name, &OrderedSet<Name>), (usize, u64)> = OrderedMap::new();
-    for (median, (service, operation), count, services) in by_time {
-        let (group, least) = slowest.entry((*service, services)).or_insert((0, 0));
-        if median > least.saturating_mul(SLOWER) {
-            *group += usize::from(*least > 0);
-            *least = median;
-        }
-        let key = (services, *group, failing.contains(&(*service, *operation)));
-        alike.entry(*service).or_default().entry(key).or_default().push((count as u64, *operation));
+    let mut services: OrderedMap<Name, OrderedMap<Name, Vec<usize>>> = OrderedMap::new();
+    for (place, visit) in visits.iter().enumerate() {
+        services.entry(visit.service).or_default().entry(visit.operation).or_default().push(place);
     }
     let mut operations = Operations::default();
-    for (service, groups) in alike.into_iter().filter(|(_, groups)| groups.len() > 1) {
-        let mut groups: Vec<Alike> = groups.into_values().collect();
-        for group in &mut groups {
-            group.order_by_key(|(count, name)| (Reverse(*count), names.get(*name)));
+    for (service, places) in services {
+        let mut groups = groups(&places, visits);
+        if groups.len() < 2 {
+            continue;
         }
-        let size = |group: &Alike| group.iter().map(|(count, _)| count).sum::<u64>();
-        groups.order_by_key(|group| (Reverse(size(group)), names.get(group[0].1)));
+        for group in &mut groups {
+            group.operations.order_by_key(|(count, name)| (Reverse(*count), names.get(*name)));
+        }
+        groups.order_by_key(|group| (Reverse(group.profile.requests), names.get(group.operations[0].1)));
         groups.truncate(MOST);
         for (place, group) in groups.iter().enumerate() {
-            operations.places.extend(group.iter().map(|(_, operation)| ((service, *operation), place)));
+            operations.places.extend(group.operations.iter().map(|(_, operation)| ((service, *operation), place)));
         }
-        operations.endpoints.insert(service, groups.iter().map(|group| group[0].1).collect());
+        operations.endpoints.insert(service, groups.iter().map(|group| group.operations[0].1).collect());
     }
     operations
+}
+
+/// Puts the operations of one service together, each of which comes with the places of its visits.
+fn groups(operations: &OrderedMap<Name, Vec<usize>>, visits: &[Visit]) -> Vec<Alike> {
+    let mut profiles = Vec::from_iter(operations.iter().map(|(name, places)| (*name, Profile::of(places, visits))));
+    // Rare operations come last, and join the quickest.
+    profiles.order_by_key(|(_, profile)| profile.median.unwrap_or(u64::MAX));
+    let mut by_calls: OrderedMap<OrderedSet<Name>, Vec<Alike>> = OrderedMap::new();
+    for (name, profile) in profiles {
+        let calls = operations[&name].iter().flat_map(|place| &visits[*place].calls);
+        let groups = by_calls.entry(calls.map(|call| retries::service(call, visits)).collect()).or_default();
+        let counted = (profile.requests, name);
+        match groups.iter_mut().take(MOST).find(|group| !group.profile.differs_from(&profile)) {
+            Some(group) => {
+                group.profile.add(&profile);
+                group.operations.push(counted);
+            }
+            None => groups.push(Alike { profile, operations: vec![counted] }),
+        }
+    }
+    by_calls.into_values().flatten().collect()
 }

@@ -28,6 +28,8 @@ pub(super) const AGENTS: &[&str] = &["user_agent.original", "http.user_agent", "
 pub(super) const NAMESPACE: &str = "k8s.namespace.name";
 pub(super) const ENVIRONMENTS: &[&str] = &["deployment.environment.name", "deployment.environment"];
 pub(super) const WORKLOADS: &[&str] = &["k8s.deployment.name", "k8s.statefulset.name", "k8s.daemonset.name"];
+pub(super) const METHODS: &[&str] = &["http.request.method", "http.method"];
+pub(super) const GRAPHQL: &str = "graphql.operation.name";
 /// Micrometer has the short names.
 pub(super) const STATUS: &[&str] = &["http.response.status_code", "http.status_code", "status"];
 pub(super) const GRPC_STATUS: &[&str] =
@@ -46,6 +48,7 @@ pub(super) const TRACE_STATE: &str = "w3c.tracestate";
 const OTHERS: &[&str] = &[
     CLIENT,
     "component",
+    GRAPHQL,
     "span.kind",
     "telemetry.sdk.language",
     "otel.status_code",
@@ -68,6 +71,7 @@ const KNOWN: &[&[&str]] = &[
     ADDRESSES,
     INSTANCES,
     PATHS,
+    METHODS,
     STATEMENTS,
     AGENTS,
     ENVIRONMENTS,

@@ -20,6 +20,8 @@ pub(super) const LATE: u64 = 1_000_000;
 pub(super) struct Visit {
     pub(super) service: Name,
     pub(super) operation: Name,
+    /// What it asks for, if its operation does not say.
+    pub(super) subject: Option<Name>,
     pub(super) instance: Option<Name>,
     /// When it began, by the clock of its host.
     pub(super) begin: u64,
@@ -31,6 +33,8 @@ pub(super) struct Visit {
     /// Who waited for it.
     pub(super) caller: Caller,
     pub(super) calls: Vec<Made>,
+    /// The services that its calls lead to, directly or not.
+    pub(super) reached: Vec<Name>,
     /// Whether one of its calls names nothing that it called.
     pub(super) has_nameless_call: bool,
 }
@@ -127,7 +131,26 @@ pub(super) fn visits(spans: &[Span]) -> Vec<Visit> {
     let mut tree = Tree::of(spans);
     let (mut visits, roots) = tree.begin_visits();
     tree.add_calls(&mut visits, &roots);
+    add_reached(&mut visits);
     visits
+}
+
+fn add_reached(visits: &mut [Visit]) {
+    /// So many are kept for each visit, so that a very long chain of services takes no memory.
+    const MOST: usize = 64;
+    // A visit comes before those that it calls.
+    for place in (0..visits.len()).rev() {
+        let mut reached = OrderedSet::new();
+        for call in &visits[place].calls {
+            match call.to {
+                To::Visit(called) => {
+                    reached.extend(visits[called].reached.iter().copied().chain([visits[called].service]))
+                }
+                To::Peer(name) => reached.extend([name]),
+            }
+        }
+        visits[place].reached = reached.into_iter().take(MOST).collect();
+    }
 }
 
 /// The place of each span with that of its parent, which has come before it.
@@ -231,14 +254,16 @@ impl<'r> Tree<'r> {
 
     /// The visits without their calls, and the span that each begins with.
     fn begin_visits(&mut self) -> (Vec<Visit>, Vec<u32>) {
-        let (mut visits, mut roots) = (Vec::new(), Vec::new());
+        let (mut visits, mut roots) = (Vec::<Visit>::new(), Vec::new());
         for at in 0..self.order.len() {
             let place = self.order[at];
+            let span = &self.spans[place as usize];
             if !self.begins(place) {
                 self.visits[place as usize] = self.visits[self.parents[place as usize] as usize];
+                let visit = &mut visits[self.visits[place as usize] as usize];
+                visit.subject = span.subject.or(visit.subject);
                 continue;
             }
-            let span = &self.spans[place as usize];
             let caller = match self.parent(place) {
                 Some(_) if self.is_aside(place) => Caller::Producer,
                 None if self.is_aside(place) => Caller::Aside,
@@ -251,6 +276,7 @@ impl<'r> Tree<'r> {
             visits.push(Visit {
                 service: span.service,
                 operation: span.operation,
+                subject: span.subject,
                 instance: span.instance,
                 begin: span.begin,
                 length: span.length,
@@ -258,6 +284,7 @@ impl<'r> Tree<'r> {
                 is_abandoned: span.is_cancelled,
                 caller,
                 calls: Vec::new(),
+                reached: Vec::new(),
                 has_nameless_call: false,
             });
         }
