@@ -51,6 +51,11 @@ pub(crate) fn states_purpose(setting: &str, host: &str, purposes: &str) -> bool 
     found(setting, purposes).any(|word| !has(host, word) && !has(setting, &format!("{word}-service")))
 }
 
+/// What all spellings of a name have in common.
+pub(crate) fn relaxed(name: &str) -> String {
+    name.chars().filter(|character| character.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+}
+
 /// Whether a name is one of these, and nothing more.
 pub(crate) fn is(name: &str, names: &str) -> bool {
     let name = words(name);

@@ -5,6 +5,7 @@ use super::spring;
 use crate::declared::Mounted;
 use crate::document::Node;
 use crate::names::file_name;
+use crate::words::relaxed;
 use std::rc::Rc;
 
 const REASON: &str = "it may set a timeout, retries or a pool, but only your program knows";
@@ -16,12 +17,8 @@ const WORDS: &str = "timeout deadline retry retries attempts poolsize poolmax ma
 /// The ends of the names of files that hold no settings.
 const CODE: [&str; 4] = [".sh", ".sql", ".html", ".css"];
 
-fn plain(name: &str) -> String {
-    name.to_lowercase().replace(['_', '-', '.'], "")
-}
-
 fn is_tuning(name: &str) -> bool {
-    let name = plain(name);
+    let name = relaxed(name);
     WORDS.split(' ').any(|word| name.contains(word)) && !name.starts_with("otel") && !spring::is_about_calls(&name)
 }
 
@@ -36,7 +33,7 @@ pub(crate) fn report_tuning(name: &str, node: &Node) {
             .or(matches!(word, "max_connections" | "retryPolicy").then_some(word))
     });
     // The reader of Spring reports what it leaves of a URL.
-    let of_url = of_url.filter(|_| !spring::is_about_calls(&plain(name)));
+    let of_url = of_url.filter(|_| !spring::is_about_calls(&relaxed(name)));
     if [name].into_iter().chain(of_url).chain(of_command).any(is_tuning) {
         node.ignore(REASON);
     }

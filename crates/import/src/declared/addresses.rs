@@ -176,6 +176,11 @@ pub(super) fn without_host(component: &Component) -> Vec<(String, bool)> {
 
 /// The words of a setting that stand where a host does. An empty name is for command lines and the lines of files.
 pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
+    hosts_with_places(name, value).into_iter().map(|(_, host)| host).collect()
+}
+
+/// The same, each with its place in the value.
+pub(super) fn hosts_with_places<'v>(name: &str, value: &'v str) -> Vec<(usize, &'v str)> {
     let key = name.rsplit('/').next().unwrap_or_default();
     // `firstBrokerLoginFlow: first broker login` is no list of brokers.
     let is_prose =
@@ -215,19 +220,18 @@ pub(crate) fn hosts<'v>(name: &str, value: &'v str) -> Vec<&'v str> {
             && !is_placeholder
             && !is_background()
         {
-            found.push(word);
+            found.push((at, word));
         }
         *(if is_scheme { &mut scheme } else { &mut previous }) = word;
     }
     found
 }
 
-/// If a setting is a command or a list of options: the option that has one of its `hosts`, and the value of that.
-pub(super) fn option_of<'v>(host: &'v str, name: &str, command: &'v str) -> Option<(&'v str, &'v str)> {
+/// If a setting is a command or a list of options: the option that has the host at a place, and the value of that.
+pub(super) fn option_of<'v>(at: usize, name: &str, command: &'v str) -> Option<(&'v str, &'v str)> {
     if !name.is_empty() && !command.starts_with('-') && !command.contains(" -") {
         return None;
     }
-    let at = host.as_ptr() as usize - command.as_ptr() as usize;
     let start = command[..at].rfind([' ', '\n']).map_or(0, |space| space + 1);
     let word = command[start..].split([' ', '\n']).next()?;
     let previous =

@@ -63,11 +63,13 @@ pub(super) fn main_port(service: &Object) -> Option<&Node> {
 
 /// Whether a port is that of a store or a broker with a protocol of its own, which a sidecar only passes on.
 pub(super) fn has_own_protocol(port: &Node) -> bool {
-    const NUMBERS: &str = "1433 1883 3306 4222 5432 5672 6379 6650 9042 9092 11211 27017";
     const NAMES: &str =
         "amqp amqps cql kafka memcache memcached mongo mongodb mqtt mysql nats postgres postgresql redis";
     let text = |key| port.at(key).and_then(Node::peek).unwrap_or_default();
-    words::is(text("port"), NUMBERS) || ["name", "appProtocol"].into_iter().any(|key| words::last_is(text(key), NAMES))
+    let store = text("port").parse().ok().and_then(crate::declared::store_at);
+    // Elasticsearch speaks HTTP.
+    store.is_some_and(|store| store != "elasticsearch")
+        || ["name", "appProtocol"].into_iter().any(|key| words::last_is(text(key), NAMES))
 }
 
 /// Whether one of these ports is for more than metrics.

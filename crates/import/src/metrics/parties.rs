@@ -22,6 +22,11 @@ impl Party {
         Self { service: service.to_owned(), namespace: label(namespace), workload: label(workload), is_database: false }
     }
 
+    /// Whether both may be in one namespace.
+    fn is_near(&self, other: &Self) -> bool {
+        self.namespace == other.namespace || self.namespace.is_empty() || other.namespace.is_empty()
+    }
+
     pub(super) fn is_monitoring(&self) -> bool {
         is_telemetry(&self.service) || words::is(&self.namespace, "monitoring observability telemetry tracing logging")
     }
@@ -74,16 +79,13 @@ pub(super) fn name<'p>(
     let with_pods = asked.iter().filter(|(party, _)| !party.workload.is_empty());
     let behind: OrderedMap<&str, &Party> = with_pods.map(|(party, host)| (first_label(host), *party)).collect();
     for original in calls.keys() {
-        let is_same_home = |other: &&&Party| original.namespace.is_empty() || other.namespace == original.namespace;
         let party = behind
             .get(&*original.service)
             .filter(|_| original.workload.is_empty())
-            .filter(is_same_home)
+            .filter(|other| other.is_near(original))
             .unwrap_or(original);
-        let is_near = |other: &&&Party| {
-            other.namespace == party.namespace || other.namespace.is_empty() || party.namespace.is_empty()
-        };
-        let app = apps.get(&*party.service).filter(|_| party.service == party.workload).filter(is_near);
+        let app =
+            apps.get(&*party.service).filter(|_| party.service == party.workload).filter(|other| other.is_near(party));
         let service = shared.get(&[&*party.namespace, &party.service]).copied();
         let service = app.map(|other| &*other.service).or(service).unwrap_or(&party.service);
         let ending = if party.is_database && programs.contains(service) { "-db" } else { "" };

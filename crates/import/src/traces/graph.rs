@@ -4,7 +4,7 @@ use super::operations::{Operations, operations};
 use super::tally::{Kind, Peer, peers, tallies};
 use super::visits::{Caller, To, Visit, visits};
 use super::work;
-use super::{Name, Recording, about, quantile, variants};
+use super::{Name, Recording, about, notes, quantile, variants};
 use crate::graph::{Call, Endpoint, Graph, Pace, Service, Target, Way};
 use crate::names::{self, distinct, valid};
 use crate::numbers::length;
@@ -64,9 +64,9 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
         let mut notes = OrderedSet::new();
         let mut work = |kind: Kind| {
             let Some(tally) = tallies.get(&kind) else { return crate::graph::Work::default() };
-            notes.extend(work::notes(tally, names));
+            notes.extend(notes::of_tally(tally, names));
             let work = work::of_visits(tally, peers.get(name).filter(|_| kind == operations.usual_kind(*name)), target);
-            notes.extend(work::reached_too_often(tally, &work, names, |service| places[&service]));
+            notes.extend(notes::reached_too_often(tally, &work, names, |service| places[&service]));
             work
         };
         service.work = work((*name, None));
@@ -77,7 +77,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
             named.map(|(place, word)| Endpoint { name: word, work: work((*name, Some(place))) }).collect();
         if !instances.contains_key(name) {
             service.work = work::of_peer(&peers[name], hop.as_nanos());
-            notes.extend(work::other_mean(&peers[name].lengths));
+            notes.extend(notes::other_mean(&peers[name].lengths));
         }
         service.notes = notes.into_iter().collect();
         graph.services.push(service);

@@ -7,7 +7,7 @@
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `retries` finds the attempts
 //!    of a call, and `tally` counts and measures.
-//! 5. `work` and `graph` make services of it, and `about` says what is uncertain.
+//! 5. `work` and `graph` make services of it, and `notes` and `about` say what is uncertain.
 
 mod about;
 mod ends;
@@ -15,6 +15,7 @@ mod graph;
 mod hosts;
 pub(super) mod jaeger;
 mod meaning;
+mod notes;
 mod operations;
 pub(super) mod otlp;
 mod parties;

@@ -1,13 +1,11 @@
 //! From a tally to what a request does: its time, its errors, and its calls with their retries.
 
+use super::quantile;
 use super::retries::Habit;
 use super::tally::{Kind, Peer, Tally, Turn};
-use super::{Name, Names, quantile};
-use crate::graph::{ALWAYS, Call, MOST_TURNS, Takes, Target, Way, Work, note_of_lost_calls};
-use crate::numbers::{count, length};
+use crate::graph::{ALWAYS, Call, Takes, Target, Way, Work};
+use crate::numbers::length;
 use crate::policy::{Backoff, Policy};
-use crate::sizing;
-use faultlab_core::engine::ordered::OrderedMap;
 
 /// Of fewer requests, the share that failed says nothing: often a trace was exported because it failed.
 pub(super) const ENOUGH_TO_FAIL: u64 = 20;
@@ -18,27 +16,12 @@ const ENOUGH_TO_CHOOSE: u64 = 10;
 /// A shorter wait before a retry is the time that the code takes.
 const SHORTEST_BACKOFF: u64 = 1_000_000;
 
-fn takes(lengths: &[u64]) -> Takes {
+pub(super) fn takes(lengths: &[u64]) -> Takes {
     Takes::LongTail { median: length(quantile(lengths, 50)), p99: length(quantile(lengths, 99)) }
 }
 
-/// A note if a few requests are so slow that a median and a p99 give quite another amount of work.
-pub(super) fn other_mean(lengths: &[u64]) -> Option<String> {
-    let recorded = lengths.iter().map(|length| *length as f64).sum::<f64>() / lengths.len() as f64;
-    sizing::note_of_other_mean(recorded, takes(lengths), 0.0)
-}
-
-/// A note if many requests failed by themselves after their calls. In a scenario those make none.
-fn lost_calls(tally: &Tally) -> Option<String> {
-    let failed = tally.failed_alone();
-    let have_calls =
-        tally.turns.values().any(|calls| (calls.count - calls.in_successes) * 2 > tally.failures.len() as u64);
-    let errors = errors(failed, tally.visits);
-    (have_calls && errors > ALWAYS / 100 * 3).then(|| note_of_lost_calls(errors))
-}
-
 /// The share of requests that fail.
-fn errors(failed: u64, all: u64) -> u64 {
+pub(super) fn errors(failed: u64, all: u64) -> u64 {
     if all < ENOUGH_TO_FAIL { 0 } else { failed * ALWAYS / all }
 }
 
@@ -138,7 +121,7 @@ fn branch(tally: &Tally) -> Vec<Turn> {
 }
 
 /// The retries and the timeout that were seen.
-fn policy(habit: &Habit) -> Policy {
+pub(super) fn policy(habit: &Habit) -> Policy {
     let mut policy = Policy::default();
     if habit.retries() {
         policy.retries = Some(habit.needed_retries());
@@ -156,99 +139,4 @@ fn policy(habit: &Habit) -> Policy {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));
     }
     policy
-}
-
-/// Notes on the services that more requests reach than in the traces, because a scenario draws each call by itself. `place` is that
-/// of a service in the graph.
-pub(super) fn reached_too_often(
-    tally: &Tally,
-    work: &Work,
-    names: &Names,
-    place: impl Fn(Name) -> usize,
-) -> Vec<String> {
-    let note = |(service, habit): (&Name, &Habit)| {
-        let own =
-            work.stages.iter().flatten().filter(|call| call.to.service == place(*service) && call.way == Way::Waited);
-        let (in_branch, alone): (Vec<&Call>, Vec<&Call>) = own.partition(|call| call.is_in_branch);
-        let drawn = alone.into_iter().chain(in_branch.into_iter().max_by_key(|call| call.share));
-        let simulated = 1.0 - drawn.map(|call| libm::pow(1.0 - sizing::part(call), call.times as f64)).product::<f64>();
-        let recorded = habit.visits as f64 / tally.visits as f64;
-        let [here, there] = [simulated, recorded].map(|share| (share * 100.0).round());
-        // Requests that failed early may have made no call.
-        (here > there + 10.0 && habit.visits + (tally.failures.len() as u64) < tally.visits * 9 / 10).then(|| {
-            let name = names.get(*service);
-            format!(
-                "Each call is drawn by itself, so {here}% of its requests need {name} here, and {there}% in the traces."
-            )
-        })
-    };
-    tally.habits.iter().filter_map(note).collect()
-}
-
-/// What the reader should know about the calls of a tally.
-pub(super) fn notes(tally: &Tally, names: &Names) -> Vec<String> {
-    let unbounded = tally.habits.iter().filter(|(_, habit)| habit.retries() && !habit.was_exhausted);
-    let retries = unbounded.map(|(service, habit)| {
-        let attempts = count(habit.longest, "attempt");
-        let service = names.get(*service);
-        format!("Each call of {service} succeeded within {attempts}, so the limit on its retries is a guess.")
-    });
-    let long = tally.turns.keys().filter(|turn| turn.number == MOST_TURNS);
-    let rows = long.map(|turn| {
-        format!("After {MOST_TURNS} calls of {} in a row, the rest are made at once.", names.get(turn.to.0))
-    });
-    let mut failures: OrderedMap<&str, (u64, u64)> = OrderedMap::new();
-    for (turn, calls) in tally.turns.iter().filter(|(turn, calls)| calls.is_optional() && !turn.is_queued) {
-        let (survived, all) = failures.entry(names.get(turn.to.0)).or_default();
-        *survived += calls.survived;
-        *all += calls.failed;
-    }
-    let optional = failures.into_iter().map(|(service, (survived, all))| {
-        let others = if survived < all {
-            format!(" {} failed with it, and may need it.", all - survived)
-        } else {
-            String::new()
-        };
-        format!(
-            "Its call of {service} is guessed to be optional, as requests went on after {}.{others}",
-            count(survived, "failure")
-        )
-    });
-    let in_a_row = tally.put_in_a_row().map(|(one, other)| {
-        let [one, other] = [one, other].map(|turn| names.get(turn.to.0));
-        format!("Its calls of {one} and {other} overlap in the traces, and follow each other here. So it takes longer.")
-    });
-    let detached = tally.turns.iter().filter(|(_, calls)| calls.is_detached()).map(|(turn, _)| {
-        let name = names.get(turn.to.0);
-        let is_awaited_too = tally.turns.keys().any(|other| other.to.0 == turn.to.0 && !other.is_queued);
-        let others = " It waits for other calls of it: if it gives up after some time, set `timeout` and `optional`.";
-        let others = if is_awaited_too { others } else { "" };
-        format!(
-            "Calls of {name} end after its requests, so they go through a queue that may fail without harm.{others}"
-        )
-    });
-    let late = tally.turns.iter().filter(|(_, calls)| calls.late * 100 > calls.count && !calls.is_optional());
-    let late = late.map(|(turn, _)| {
-        let name = names.get(turn.to.0);
-        format!("Some calls of {name} end a little after its requests. If it does not need them, set `optional`.")
-    });
-    let given_up =
-        tally.habits.iter().filter(|(_, habit)| habit.timeouts.len() >= 3 && policy(habit).timeout.is_none());
-    let given_up = given_up.map(|(service, habit)| {
-        let time = length(quantile(&habit.timeouts, 50));
-        format!(
-            "It gave up on some calls of {}, usually after {time}. If that is a `timeout`, set it.",
-            names.get(*service)
-        )
-    });
-    retries
-        .chain(given_up)
-        .chain(late)
-        .chain(rows)
-        .chain(in_a_row)
-        .chain(detached)
-        .chain(optional)
-        .chain(sizing::note_of_other_mean(tally.mean_time(), takes(tally.times()), 0.0))
-        .chain(lost_calls(tally))
-        .collect()
 }

@@ -7,6 +7,7 @@ use super::meaning::side;
 use super::tags::Tags;
 use super::{Recording, Side, Span, id};
 use crate::Refusal;
+use crate::declared::store_at;
 use crate::json::{self, Many, Word};
 use serde::Deserialize;
 
@@ -77,7 +78,7 @@ fn take(mut span: Written<'_>, recording: &mut Recording) {
     let begin = recording.time(&span.timestamp, 1_000);
     let length = recording.time(&span.duration, 1_000);
     if !first_version {
-        if let Some(product) = product(span.remote_endpoint.port.number()).filter(|_| span.tags.is_query()) {
+        if let Some(product) = store_at(span.remote_endpoint.port.number()).filter(|_| span.tags.is_query()) {
             span.tags.add("db.type".into(), product.into());
         }
         return add(recording, &span, side(&span.kind), begin, length, &span.local_endpoint);
@@ -116,7 +117,7 @@ fn add(recording: &mut Recording, span: &Written<'_>, side: Side, begin: u64, le
     let remote = &span.remote_endpoint;
     // Some tracers give a database the name of its client; its port tells more.
     let name = match remote.service_name.to_lowercase() == party.name.to_lowercase() || remote.service_name.is_empty() {
-        true => product(remote.port.number()).map(|product| format!("{}-{product}", party.name)),
+        true => store_at(remote.port.number()).map(|product| format!("{}-{product}", party.name)),
         false => Some(remote.service_name.to_string()),
     };
     let peer = name.map(|name| tags.peer_named(&name, &remote.ipv4, &party)).or_else(|| tags.peer(&party));
@@ -139,20 +140,4 @@ fn add(recording: &mut Recording, span: &Written<'_>, side: Side, begin: u64, le
         ..Span::default()
     };
     recording.add(span, tags);
-}
-
-/// The product that usually listens there.
-fn product(port: u64) -> Option<&'static str> {
-    Some(match port {
-        3_306 => "mysql",
-        5_432 => "postgresql",
-        5_672 => "rabbitmq",
-        6_379 => "redis",
-        9_042 => "cassandra",
-        9_092 => "kafka",
-        9_200 => "elasticsearch",
-        11_211 => "memcached",
-        27_017 => "mongodb",
-        _ => return None,
-    })
 }

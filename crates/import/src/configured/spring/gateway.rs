@@ -3,11 +3,11 @@
 use super::clients::Peers;
 use super::resilience::{self, Instance, UNBOUNDED};
 use super::setting::{Setting, duration};
-use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
 use crate::document::SHADOWED;
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
+use crate::words::relaxed;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 

@@ -1,11 +1,13 @@
 //! The configuration of Spring Boot: `application.yml`, `application.properties`, and the files of a config server.
 //!
-//! `tree` parses the files, `applications` merges those of one service, and `setting` looks up values. The others know what settings mean.
+//! `tree` parses the files, `parsed` knows what their paths say, `applications` merges those of one service, and `setting` looks up
+//! values. The others know what settings mean.
 
 mod applications;
 mod clients;
 mod feign;
 mod gateway;
+mod parsed;
 mod resilience;
 mod setting;
 mod stores;
@@ -22,9 +24,11 @@ use crate::document::{Harmless, Ledger};
 use crate::names::file_name;
 use crate::numbers::listing;
 use crate::operation::Operation;
-use applications::{Application, Parsed};
+use crate::words::relaxed;
+use applications::Application;
 use clients::Peers;
 use faultlab_core::engine::ordered::OrderedSet;
+use parsed::Parsed;
 use setting::{Environment, Setting};
 use std::rc::Rc;
 
@@ -92,7 +96,7 @@ pub(super) fn declare<'f>(
         values.find(&Setting::root(&tree, &environment), &application);
         inventory.components[place].forget(|(variable, value)| {
             let own = hosts(variable, value);
-            let is_taken = || application.mentions(variable) || values.unused_keys.contains(&tree::relaxed(variable));
+            let is_taken = || application.mentions(variable) || values.unused_keys.contains(&relaxed(variable));
             let is_used = || own.iter().any(|host| values.used.iter().any(|it| it.contains(host)));
             !own.is_empty() && (environment.overrides(variable, value) || is_taken() && !is_used())
         });
@@ -149,7 +153,7 @@ impl Values {
         children.for_each(|child| self.find(&child, application));
         let Some(value) = setting.peek() else { return };
         if clients::is_no_call(&setting.path, Address::of(&value).host) {
-            self.unused_keys.insert(tree::relaxed(&setting.path));
+            self.unused_keys.insert(relaxed(&setting.path));
         } else if !application.mentions(&setting.path) {
             // If other settings refer to it, those say what it is for.
             self.used.push(value);

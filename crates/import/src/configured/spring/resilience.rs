@@ -3,9 +3,9 @@
 //! Its retry lies around all else, so a time limiter bounds one attempt.
 
 use super::setting::Setting;
-use super::tree::relaxed;
 use crate::declared::Backend;
 use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy, Window};
+use crate::words::relaxed;
 use faultlab_core::engine::Span;
 
 const DEFAULT_WAIT: Span = Span::from_millis(500);

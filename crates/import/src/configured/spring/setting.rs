@@ -1,7 +1,8 @@
 //! Settings as an application sees them: the environment overrides the files, and placeholders are filled in.
 
-use super::tree::{Key, Tree, relaxed};
+use super::tree::{Key, Tree};
 use crate::document::Node;
+use crate::words::relaxed;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cell::RefCell;

@@ -1,11 +1,11 @@
 //! The databases, caches and brokers of an application, with the defaults of the clients that Spring Boot chooses.
 
 use super::setting::{Setting, duration};
-use super::tree::relaxed;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
 use crate::policy::{NO_TIMEOUT, Policy, Pool};
 use crate::words::has;
+use crate::words::relaxed;
 use faultlab_core::engine::Span;
 
 /// What may stand before the product in the URL of a database.

@@ -2,6 +2,7 @@
 
 use crate::Refusal;
 use crate::document::{Field, Node, yaml};
+use crate::words::relaxed;
 use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
@@ -34,11 +35,6 @@ impl Key {
     pub(super) fn of(name: &str) -> Self {
         name.parse().map_or_else(|_| Self::Name(relaxed(name)), Self::Index)
     }
-}
-
-/// What all spellings of a name have in common.
-pub(super) fn relaxed(name: &str) -> String {
-    name.chars().filter(|character| character.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
 /// The documents of a file.

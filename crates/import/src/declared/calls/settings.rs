@@ -1,6 +1,6 @@
 //! Which addresses each component has, after its settings have replaced each other.
 
-use crate::declared::addresses::{hosts, is_variable, option_of};
+use crate::declared::addresses::{hosts_with_places, is_variable, option_of};
 use crate::declared::directory::Directory;
 use crate::declared::{Component, SharedSettings, alias_on_machine, products};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -100,8 +100,8 @@ impl<'i> Addresses<'i> {
     ) -> Range<usize> {
         let first = self.all.len();
         for (name, value) in settings {
-            for host in hosts(name, value) {
-                let (key, value) = option_of(host, name, value).unwrap_or((name, value));
+            for (at, host) in hosts_with_places(name, value) {
+                let (key, value) = option_of(at, name, value).unwrap_or((name, value));
                 let published = value.find(host).and_then(|start| alias_on_machine(&value[start..]));
                 let host: Cow<str> = published.filter(|alias| find(alias).is_some()).map_or(host.into(), Cow::Owned);
                 let mut address =
