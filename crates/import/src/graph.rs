@@ -65,6 +65,8 @@ pub(super) struct Service {
     pub(super) operation: Operation,
     /// The kind and the name of what declares it, as in `Deployment/shop`.
     pub(super) origin: Option<String>,
+    /// Whether traces have spans of its own.
+    pub(super) has_spans: bool,
     /// Whether it keeps data.
     pub(super) is_stateful: bool,
     /// How the rules of a mesh have it called, whoever calls it.

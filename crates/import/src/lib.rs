@@ -188,10 +188,11 @@ impl Importer {
         inventory.replace_sentinels();
         self.configured.declare(&mut inventory, ledger)?;
         inventory.components.iter_mut().for_each(Component::forget_switched_off);
+        const TRACES: &str = "the traces";
         const METRICS: &str = "the metrics";
         // The sources of calls, the one that tells most first.
         let sources = [
-            ("the traces", self.traces.map(traces::graph)),
+            (TRACES, self.traces.map(traces::graph)),
             (METRICS, self.metrics.map(|metrics| metrics.graph(&inventory.are_apart()))),
             ("the graph of dependencies", self.dependencies.map(|links| links.graph())),
             ("the topology of isotope", self.isotope.map(Ok)),
@@ -211,10 +212,21 @@ impl Importer {
             totals::take(&mut graph, other);
         }
         inventory.complete(&mut graph);
+        if best == TRACES || best == METRICS {
+            name_unknown_sizes(&mut graph);
+        }
         if best == METRICS {
             metrics::finish(&mut graph);
         }
         Ok(graph)
+    }
+}
+
+fn name_unknown_sizes(graph: &mut Graph) {
+    let unknown = graph.services.iter().filter(|service| service.instances.is_none() && service.origin.is_none());
+    let title = "Guessed to have one instance, because neither the recording nor a manifest tells";
+    if let Some(note) = numbers::listing(title, unknown.map(|service| &service.name)) {
+        graph.about.insert(1.min(graph.about.len()), note);
     }
 }
 

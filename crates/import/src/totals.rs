@@ -104,8 +104,7 @@ fn arrivals(traced: &Graph, counted: &Graph, loads: &[f64], places: &[Option<usi
     let queued = traced.services.iter().flat_map(Service::calls).filter(|call| call.way == Way::Queued);
     let mut consumers: OrderedSet<usize> = queued.map(|call| call.to.service).collect();
     traced.asked.keys().for_each(|target| _ = consumers.remove(&target.service));
-    // Only a service with spans has a number of instances so far.
-    let with_spans = |service: usize| places[service].filter(|place| traced.services[*place].instances.is_some());
+    let with_spans = |service: usize| places[service].filter(|place| traced.services[*place].has_spans);
     let mut arrived: OrderedMap<usize, f64> = OrderedMap::new();
     let weights: f64 = counted.asked.values().map(|weight| *weight as f64).sum();
     for (target, weight) in &counted.asked {

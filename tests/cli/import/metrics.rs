@@ -577,3 +577,10 @@ fn calls_that_reach_no_pod_are_failures_of_the_service() {
     let table = table_of(&[&answer(&[good, rate(r#""destination_workload":"unknown","response_code":"503""#, "0.5")])]);
     assert_at(&table, "config.services.cart.errors", "'10%'");
 }
+
+#[test]
+fn the_host_of_a_service_is_that_service() {
+    let rate = |server| (format!(r#""client":"web","server":"{server}""#), r#""value":[1,"2.5"]"#.to_owned());
+    let table = table_of(&[&answer(&["cart", "cart.shop.svc.cluster.local", "cart:8080"].map(rate))]);
+    assert_at(&table, "config.services.web.calls", "['cart']");
+}

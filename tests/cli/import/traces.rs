@@ -867,3 +867,34 @@ fn the_way_between_services_is_not_taken_off_a_store() {
     let traces = zipkin(&call) + &zipkin(&[span(3, 2, "cart", "SERVER", 2_000, 10_000)]) + &query;
     assert_at(&table_of(&[&traces]), "config.services.redis.time", "'7.2ms'");
 }
+
+#[test]
+fn a_query_within_another_hides_no_time() {
+    let query = |span: Written, text: &str| {
+        zipkin(&[span]).replace("{}", &format!(r#"{{"db.system":"mysql","db.statement":"{text}"}}"#))
+    };
+    let inner = |begin, length| span(3, 2, "web", "CLIENT", begin, length);
+    let cases = [
+        (query(inner(20_000, 500), "select items"), "['mysql', 'mysql']", "{ median = '498us', p99 = '20ms' }"),
+        (query(inner(100, 20_000), "select ?"), "['mysql']", "'20ms'"),
+        (query(inner(0, 500), "select orders"), "['mysql']", "'21ms'"),
+        (query(Written { operation: "prepare", ..inner(0, 500) }, ""), "['mysql']", "'21ms'"),
+    ];
+    for (inner, calls, time) in cases {
+        let outer = query(span(2, 1, "web", "CLIENT", 0, 21_000), "select orders");
+        let table = table_of(&[&(zipkin(&[span(1, 0, "web", "SERVER", 0, 22_000)]) + &outer + &inner)]);
+        assert_at(&table, "config.services.web.calls", calls);
+        assert_at(&table, "config.services.mysql.time", time);
+    }
+}
+
+#[test]
+fn instances_and_clusters_are_counted_or_named() {
+    let traces = |key: &str| {
+        let trace = |trace| described(trace, [1, 0], "server", &format!("service.name=web {key}={trace}"), "");
+        (1..=3).map(trace).collect::<String>()
+    };
+    assert_at(&table_of(&[&traces("host.name=localhost faas.instance")]), "config.services.web.instances", "3");
+    let clusters = imported("file", &traces("k8s.cluster.name"));
+    assert!(clusters.contains("several clusters") && clusters.contains("Guessed to have one instance"), "{clusters}");
+}

@@ -50,7 +50,7 @@ pub(super) struct Metrics {
     notes: OrderedSet<&'static str>,
     /// The services whose series are left out, because they only watch the others.
     monitoring: OrderedSet<String>,
-    /// How many series were not used, by reason and name.
+    /// How many series were not used, by reason, and by their name or the host that they call.
     unused: OrderedMap<&'static str, OrderedMap<String, u64>>,
 }
 
@@ -163,7 +163,9 @@ impl Metrics {
                 _ => "are not the calls or times of a service graph",
             });
             if let Err(reason) = reading.and_then(|reading| self.add(&series, &reading)) {
-                *self.unused.entry(reason).or_default().entry(series.name).or_default() += 1;
+                let host = series.label(&["destination_service", "authority"]).filter(|_| reason == OUTSIDE);
+                let name = host.unwrap_or(&series.name).to_owned();
+                *self.unused.entry(reason).or_default().entry(name).or_default() += 1;
             }
         })?;
         self.notes.extend(is_partial.then_some(PARTIAL));

@@ -88,6 +88,10 @@ pub(super) fn name<'p>(
             apps.get(&*party.service).filter(|_| party.service == party.workload).filter(|other| other.is_near(party));
         let service = shared.get(&[&*party.namespace, &party.service]).copied();
         let service = app.map(|other| &*other.service).or(service).unwrap_or(&party.service);
+        // A service graph names the server of a call by its host if it has missed the span of that.
+        let is_host = service.contains(".svc") || !service.contains('.') && service.contains(':');
+        let named = service.split(['.', ':']).next().filter(|name| is_host && programs.contains(name));
+        let service = named.unwrap_or(service);
         let ending = if party.is_database && programs.contains(service) { "-db" } else { "" };
         services.entry(format!("{service}{ending}")).or_default().push(original);
     }

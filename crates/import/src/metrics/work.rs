@@ -136,11 +136,6 @@ fn other_mean(work: &Work, requests: &Edge, made: &[(usize, &Edge)]) -> Option<S
 /// Completes a graph of metrics once the files have had their say about its calls.
 pub(crate) fn finish(graph: &mut Graph) {
     let names: Vec<String> = graph.services.iter().map(|service| service.name.clone()).collect();
-    let unknown = graph.services.iter().filter(|service| service.instances.is_none() && service.origin.is_none());
-    let title = "Guessed to have one instance, because neither a label `pod` nor a manifest tells";
-    if let Some(note) = listing(title, unknown.map(|service| &service.name)) {
-        graph.about.insert(1.min(graph.about.len()), note);
-    }
     let untimed = graph.services.iter().filter(|service| graph.has_times && service.work.time.is_none());
     let title = "No buckets with the labels of both ends give the times of these, so each works for 1 ms and its callers for the rest";
     graph.about.extend(listing(title, Vec::from_iter(untimed.map(|service| &service.name))));

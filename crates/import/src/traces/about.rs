@@ -71,6 +71,16 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]
     about
 }
 
+/// The services that run in several clusters.
+pub(super) fn clusters(recording: &Recording) -> Option<String> {
+    let is_spread = |party: &Name| recording.clusters.get(party).is_some_and(|clusters| clusters.len() > 1);
+    let spread = recording.parties.0.iter().filter(|(_, party)| is_spread(party)).map(|(party, _)| &party.name);
+    let title = "These run in several clusters or regions, which are added up";
+    let cure =
+        " Stores with one host name are then one server too. If each cluster has its own, export the traces of one.";
+    Some(listing(title, OrderedSet::from_iter(spread))? + cure)
+}
+
 /// `gaps` say how much longer callers wait for each service than it works.
 pub(super) fn far_away(gaps: &OrderedMap<Name, u64>, hop: Span, names: &Names) -> Option<String> {
     let far = gaps.iter().filter(|(_, gap)| **gap > 2 * hop.as_nanos() + FAR).map(|(name, _)| names.get(*name));

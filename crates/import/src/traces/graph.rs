@@ -54,8 +54,14 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     let mut graph = Graph { has_times: true, hop: Some(hop), ..Graph::default() };
     for (name, written) in known.iter().zip(written) {
         let known_as = names.get(*name).to_owned();
-        let mut service =
-            Service { name: written, known_as, instances: instances.get(name).copied(), ..Service::default() };
+        let seen = instances.get(name).copied();
+        let mut service = Service {
+            name: written,
+            known_as,
+            has_spans: seen.is_some(),
+            instances: seen.filter(|seen| *seen > 0),
+            ..Service::default()
+        };
         if let Some(identity) = recording.identities.remove(&service.known_as) {
             service.known_as = identity.host.unwrap_or(service.known_as);
             service.namespace = identity.namespace;
@@ -75,7 +81,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
         let named = distinct(named).into_iter().enumerate();
         service.endpoints =
             named.map(|(place, word)| Endpoint { name: word, work: work((*name, Some(place))) }).collect();
-        if !instances.contains_key(name) {
+        if !service.has_spans {
             service.work = work::of_peer(&peers[name], hop.as_nanos());
             notes.extend(notes::other_mean(&peers[name].lengths));
         }
@@ -101,13 +107,13 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     Ok(graph)
 }
 
-/// How many instances of each service were seen; at least one of each that has spans.
+/// For each service that has spans, how many instances they name.
 fn instances(visits: &[Visit]) -> OrderedMap<Name, u64> {
     let mut seen: OrderedMap<Name, OrderedSet<Name>> = OrderedMap::new();
     for visit in visits {
         seen.entry(visit.service).or_default().extend(visit.instance);
     }
-    seen.into_iter().map(|(service, instances)| (service, instances.len().max(1) as u64)).collect()
+    seen.into_iter().map(|(service, instances)| (service, instances.len() as u64)).collect()
 }
 
 /// How long a message travels: half of what callers waited longer than the called service worked, for the service where that is least.

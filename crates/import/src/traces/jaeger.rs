@@ -116,5 +116,6 @@ fn take(object: Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording
         link,
         ..Span::default()
     };
+    recording.add_cluster(span.service, &process.tags);
     recording.add(span, &tags);
 }

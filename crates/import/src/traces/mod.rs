@@ -3,7 +3,7 @@
 //! 1. `otlp`, `jaeger` and `zipkin` read their notations into the same [`Span`]s. `tags` keeps their attributes, and
 //!    `meaning` and `ends` interpret those.
 //! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
-//!    `unasked` those of probes and jobs, and `polls` the wait for messages.
+//!    `unasked` those of probes and jobs, `queries` those that wrap a query, and `polls` the wait for messages.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `retries` finds the attempts
 //!    of a call, and `tally` counts and measures.
@@ -21,6 +21,7 @@ pub(super) mod otlp;
 mod parties;
 mod polls;
 mod profile;
+mod queries;
 mod retries;
 mod sidecars;
 mod tags;
@@ -116,6 +117,7 @@ pub(super) struct Span {
     /// Whether it was answered, if its status tells.
     is_answered: Option<bool>,
     calls_store: bool,
+    has_statement: bool,
     /// Whether it may only wait for messages.
     is_poll: bool,
     /// The port that a client called, if the span says.
@@ -142,6 +144,8 @@ pub(super) struct Recording {
     has_replies: bool,
     /// How many of a million traces the samplers keep, as far as spans say.
     sampled: OrderedSet<u64>,
+    /// The clusters or regions in which each party has run.
+    clusters: OrderedMap<Name, OrderedSet<Name>>,
     /// What the reader should know about the spans.
     notes: Vec<String>,
     /// The traces and identifiers of spans outside of all services.
@@ -186,6 +190,13 @@ impl Recording {
         Err(Refusal::at(line, format!("`{shown}` cannot be read as a time"), help))
     }
 
+    /// Remembers where a party runs, by the attributes of its process.
+    fn add_cluster(&mut self, party: Name, resource: &tags::Tags) {
+        if let Some(cluster) = resource.first(tags::CLUSTERS) {
+            self.clusters.entry(party).or_default().insert(self.names.of(cluster));
+        }
+    }
+
     /// Adds a span, unless it lies outside of all services, or only waits for messages.
     fn add(&mut self, span: Span, tags: &tags::Tags) {
         self.proxies.extend(tags.is_of_proxy().then_some(span.service));
@@ -207,6 +218,7 @@ impl Recording {
                 peer: span.peer.filter(|_| side != Side::Consumer),
                 port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
                 calls_store: tags.calls_store(),
+                has_statement: tags.first(tags::STATEMENTS).is_some(),
                 is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
                 subject: subject.map(|subject| self.names.of(&subject)),
@@ -217,8 +229,9 @@ impl Recording {
 
     /// Leaves the spans that requests are made of, under the names of their services.
     fn prepare(&mut self) {
+        self.notes.extend(about::clusters(self));
         parties::remove_clients(self);
-        parties::forget_outer_queries(&mut self.spans);
+        queries::unnest(self);
         parties::merge_rare_peers(self);
         workloads::tell_apart(self);
         parties::name(self);

@@ -106,6 +106,7 @@ fn take(document: &mut Document<'_>, recording: &mut Recording) {
         let resource = &batch.resource.attributes;
         let party = resource.service(resource.first(&["service.name"]).unwrap_or_default());
         let service = recording.parties.of(party.clone());
+        recording.add_cluster(service, resource);
         let instance = resource.instance().map(|instance| recording.names.of(instance));
         for span in batch.scopes.0.iter_mut().flat_map(|scope| &mut scope.spans.0) {
             span.attributes.add(CAUSES[0].into(), std::mem::take(&mut span.status.message));

@@ -2,7 +2,7 @@
 //!
 //! A party keeps its short name unless another one has it too. Then it gets as much of its address as tells them apart.
 
-use super::{Name, Recording, Side, Span};
+use super::{Name, Recording, Span};
 use crate::declared::store;
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -86,18 +86,6 @@ pub(super) fn remove_clients(Recording { parties, spans, outside, notes, .. }: &
             "Taken to be clients, so each of their calls is a request",
             OrderedSet::from_iter(clients.values()),
         ));
-    }
-}
-
-/// An ORM may put a span without a host around that of its driver. Only the inner one names the store.
-pub(super) fn forget_outer_queries(spans: &mut [Span]) {
-    let outer: OrderedSet<_> = spans
-        .iter()
-        .filter(|span| span.calls_store && span.side == Side::Client)
-        .map(|span| (span.trace, span.parent))
-        .collect();
-    for span in spans.iter_mut().filter(|span| span.calls_store && outer.contains(&(span.trace, span.id))) {
-        span.peer = None;
     }
 }
 

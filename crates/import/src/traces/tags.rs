@@ -20,8 +20,20 @@ pub(super) const PORTS: &[&str] = &["server.port", "net.peer.port", "peer.port"]
 pub(super) const NUMBERS: &[&str] = &["network.peer.address", "net.peer.ip", "net.sock.peer.addr"];
 pub(super) const ADDRESSES: &[&str] = &["url.full", "http.url", "db.connection_string"];
 /// One pod may have several workers, each with a `service.instance.id`.
-const INSTANCES: &[&str] =
-    &["k8s.pod.name", "container.id", "service.instance.id", "host.name", "hostname", "ip", "host.id"];
+const INSTANCES: &[&str] = &[
+    "k8s.pod.name",
+    "k8s.pod.uid",
+    "faas.instance",
+    "aws.ecs.task.arn",
+    "container.id",
+    "service.instance.id",
+    "k8s.pod.ip",
+    "host.name",
+    "hostname",
+    "ip",
+    "host.id",
+];
+pub(super) const CLUSTERS: &[&str] = &["k8s.cluster.name", "cloud.region"];
 pub(super) const PATHS: &[&str] = &["url.path", "http.target", "http.path", "http.route"];
 pub(super) const STATEMENTS: &[&str] = &["db.query.text", "db.statement", "sql.query", "jdbc.query[0]"];
 pub(super) const AGENTS: &[&str] = &["user_agent.original", "http.user_agent", "user_agent"];
@@ -70,6 +82,7 @@ const KNOWN: &[&[&str]] = &[
     NUMBERS,
     ADDRESSES,
     INSTANCES,
+    CLUSTERS,
     PATHS,
     METHODS,
     STATEMENTS,
