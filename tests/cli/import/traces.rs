@@ -898,3 +898,18 @@ fn instances_and_clusters_are_counted_or_named() {
     let clusters = imported("file", &traces("k8s.cluster.name"));
     assert!(clusters.contains("several clusters") && clusters.contains("Guessed to have one instance"), "{clusters}");
 }
+
+#[test]
+fn slow_queries_of_a_store_are_an_endpoint() {
+    let traces = requests(|trace| {
+        let query = |operation, length| Written { operation, ..span(0, 0, "web", "CLIENT", 0, length) };
+        [query("GET key", 100), query("SCAN all", 5_000)][..if trace % 5 == 0 { 2 } else { 1 }].to_vec()
+    });
+    let table = table_of(&[&traces.replace("{}", r#"{"db.system":"redis"}"#)]);
+    assert_at(
+        &table,
+        "config.services.web.calls",
+        "['redis/GET-for-web', { to = 'redis/SCAN-for-web', share = '20%' }]",
+    );
+    assert_at(&table, "config.services.redis.endpoints.SCAN-for-web.time", "'5ms'");
+}

@@ -1,7 +1,8 @@
 //! What the reader should know about a recording as a whole.
 
 use super::graph::{ENOUGH, asked, inner_rate, recorded};
-use super::tally::{Kind, Peer, Tally};
+use super::peers::Peer;
+use super::tally::{Kind, Tally};
 use super::visits::{Caller, To, Visit};
 use super::work::ENOUGH_TO_FAIL;
 use super::{Name, Names, Recording, quantile};
@@ -90,7 +91,7 @@ pub(super) fn far_away(gaps: &OrderedMap<Name, u64>, hop: Span, names: &Names) -
 /// The services whose requests may be both calls of a service and requests of clients.
 pub(super) fn counted_twice(visits: &[Visit], peers: &OrderedMap<Name, Peer>, names: &Names) -> Option<String> {
     let asked: OrderedSet<Name> = asked(visits).map(|visit| visit.service).collect();
-    let torn = peers.iter().filter(|(name, peer)| peer.calls > peer.failed && asked.contains(name));
+    let torn = peers.iter().filter(|(name, peer)| peer.all.calls > peer.all.failed && asked.contains(name));
     let title = "Some calls of these reach none of their spans, and they have requests of clients";
     let cure = " If a caller passes on no headers of traces, those count twice: take them out of `ask` and the rate.";
     Some(listing(title, torn.map(|(name, _)| names.get(*name)))? + cure)
@@ -98,7 +99,7 @@ pub(super) fn counted_twice(visits: &[Visit], peers: &OrderedMap<Name, Peer>, na
 
 pub(super) fn rare_failures(tallies: &OrderedMap<Kind, Tally>, peers: &OrderedMap<Name, Peer>) -> Option<String> {
     let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
-    let counts = counts.chain(peers.values().map(|peer| (peer.failed, peer.calls)));
+    let counts = counts.chain(peers.values().flat_map(Peer::parts).map(|part| (part.failed, part.calls)));
     let failed: u64 = counts.filter(|(_, all)| *all < ENOUGH_TO_FAIL).map(|(failed, _)| failed).sum();
     let failures = (failed > 0).then(|| count(failed, "failure"))?;
     Some(format!(

@@ -1,7 +1,8 @@
 //! From what was counted to services.
 
 use super::operations::{Operations, operations};
-use super::tally::{Kind, Peer, peers, tallies};
+use super::peers::{Peer, peers};
+use super::tally::{Kind, tallies};
 use super::visits::{Caller, To, Visit, visits};
 use super::work;
 use super::{Name, Recording, about, notes, quantile, variants};
@@ -40,10 +41,10 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     variants::tell_apart(&mut visits, &mut recording.names);
     let names = &recording.names;
     let operations = operations(&visits, names);
-    let peers = peers(&visits);
+    let peers = peers(&visits, names);
     let gaps = gaps(&visits);
     let hop = hop(&gaps, &peers);
-    let tallies = tallies(&visits, &operations, hop.as_nanos());
+    let tallies = tallies(&visits, &operations, &peers, hop.as_nanos());
     let mut known: Vec<Name> = tallies.keys().map(|(service, _)| *service).chain(peers.keys().copied()).collect();
     known.order_by_key(|name| names.get(*name));
     known.dedup();
@@ -71,7 +72,8 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
         let mut work = |kind: Kind| {
             let Some(tally) = tallies.get(&kind) else { return crate::graph::Work::default() };
             notes.extend(notes::of_tally(tally, names));
-            let work = work::of_visits(tally, peers.get(name).filter(|_| kind == operations.usual_kind(*name)), target);
+            let unseen = peers.get(name).filter(|_| kind == operations.usual_kind(*name));
+            let work = work::of_visits(tally, unseen.map(|peer| &peer.all), target);
             notes.extend(notes::reached_too_often(tally, &work, names, |service| places[&service]));
             work
         };
@@ -82,8 +84,8 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
         service.endpoints =
             named.map(|(place, word)| Endpoint { name: word, work: work((*name, Some(place))) }).collect();
         if !service.has_spans {
-            service.work = work::of_peer(&peers[name], hop.as_nanos());
-            notes.extend(notes::other_mean(&peers[name].lengths));
+            set_work(&mut service, &peers[name], hop);
+            notes.extend(peers[name].parts().filter_map(|part| notes::other_mean(&part.lengths)));
         }
         service.notes = notes.into_iter().collect();
         graph.services.push(service);
@@ -107,6 +109,14 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     Ok(graph)
 }
 
+/// Gives a service without spans the times and errors that its callers saw.
+fn set_work(service: &mut Service, peer: &Peer, hop: Span) {
+    let names = distinct(peer.endpoints.iter().map(|(name, _)| name.clone()));
+    let mut works = peer.parts().map(|part| work::of_peer(part, hop.as_nanos()));
+    service.endpoints = names.into_iter().zip(&mut works).map(|(name, work)| Endpoint { name, work }).collect();
+    service.work = works.next().unwrap_or_default();
+}
+
 /// For each service that has spans, how many instances they name.
 fn instances(visits: &[Visit]) -> OrderedMap<Name, u64> {
     let mut seen: OrderedMap<Name, OrderedSet<Name>> = OrderedMap::new();
@@ -122,7 +132,8 @@ fn hop(gaps: &OrderedMap<Name, u64>, peers: &OrderedMap<Name, Peer>) -> Span {
     let least = gaps.values().copied().min().unwrap_or(0);
     // The way is taken off the time of a store, so it must be a small part of that. A gap may be due to sidecars, which calls of
     // stores do not pay for.
-    let quickest = peers.values().map(|peer| quantile(&peer.lengths, 50) / 10).min().unwrap_or(u64::MAX);
+    let quickest =
+        peers.values().flat_map(Peer::parts).map(|part| quantile(&part.lengths, 50) / 10).min().unwrap_or(u64::MAX);
     length(least.min(quickest) / 2)
 }
 

@@ -5,8 +5,8 @@
 //! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
 //!    `unasked` those of probes and jobs, `queries` those that wrap a query, and `polls` the wait for messages.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
-//! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `retries` finds the attempts
-//!    of a call, and `tally` counts and measures.
+//! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `peers` does that
+//!    for stores. `retries` finds the attempts of a call, and `tally` counts and measures.
 //! 5. `work` and `graph` make services of it, and `notes` and `about` say what is uncertain.
 
 mod about;
@@ -19,6 +19,7 @@ mod notes;
 mod operations;
 pub(super) mod otlp;
 mod parties;
+mod peers;
 mod polls;
 mod profile;
 mod queries;

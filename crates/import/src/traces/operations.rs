@@ -3,7 +3,7 @@
 //! A service may have hundreds of operations, some with a number in their names. Those that call the same services are one endpoint, named by
 //! the most frequent of them.
 
-use super::profile::Profile;
+use super::profile::{Profile, alike};
 use super::tally::Kind;
 use super::visits::Visit;
 use super::{Name, Names, retries};
@@ -34,12 +34,6 @@ impl Operations {
     }
 }
 
-/// Operations that do the same, each with how often it was asked for.
-struct Alike {
-    profile: Profile,
-    operations: Vec<(u64, Name)>,
-}
-
 /// Finds them.
 pub(super) fn operations(visits: &[Visit], names: &Names) -> Operations {
     let mut services: OrderedMap<Name, OrderedMap<Name, Vec<usize>>> = OrderedMap::new();
@@ -52,36 +46,27 @@ pub(super) fn operations(visits: &[Visit], names: &Names) -> Operations {
         if groups.len() < 2 {
             continue;
         }
+        let count = |operation: &Name| places[operation].len();
         for group in &mut groups {
-            group.operations.order_by_key(|(count, name)| (Reverse(*count), names.get(*name)));
+            group.order_by_key(|operation| (Reverse(count(operation)), names.get(*operation)));
         }
-        groups.order_by_key(|group| (Reverse(group.profile.requests), names.get(group.operations[0].1)));
+        groups.order_by_key(|group| (Reverse(group.iter().map(count).sum::<usize>()), names.get(group[0])));
         groups.truncate(MOST);
         for (place, group) in groups.iter().enumerate() {
-            operations.places.extend(group.operations.iter().map(|(_, operation)| ((service, *operation), place)));
+            operations.places.extend(group.iter().map(|operation| ((service, *operation), place)));
         }
-        operations.endpoints.insert(service, groups.iter().map(|group| group.operations[0].1).collect());
+        operations.endpoints.insert(service, groups.iter().map(|group| group[0]).collect());
     }
     operations
 }
 
 /// Puts the operations of one service together, each of which comes with the places of its visits.
-fn groups(operations: &OrderedMap<Name, Vec<usize>>, visits: &[Visit]) -> Vec<Alike> {
-    let mut profiles = Vec::from_iter(operations.iter().map(|(name, places)| (*name, Profile::of(places, visits))));
-    // Rare operations come last, and join the quickest.
-    profiles.order_by_key(|(_, profile)| profile.median.unwrap_or(u64::MAX));
-    let mut by_calls: OrderedMap<OrderedSet<Name>, Vec<Alike>> = OrderedMap::new();
-    for (name, profile) in profiles {
-        let calls = operations[&name].iter().flat_map(|place| &visits[*place].calls);
-        let groups = by_calls.entry(calls.map(|call| retries::service(call, visits)).collect()).or_default();
-        let counted = (profile.requests, name);
-        match groups.iter_mut().take(MOST).find(|group| !group.profile.differs_from(&profile)) {
-            Some(group) => {
-                group.profile.add(&profile);
-                group.operations.push(counted);
-            }
-            None => groups.push(Alike { profile, operations: vec![counted] }),
-        }
+fn groups(operations: &OrderedMap<Name, Vec<usize>>, visits: &[Visit]) -> Vec<Vec<Name>> {
+    let mut by_calls: OrderedMap<OrderedSet<Name>, Vec<(Name, Profile)>> = OrderedMap::new();
+    for (name, places) in operations {
+        let calls = places.iter().flat_map(|place| &visits[*place].calls);
+        let called = calls.map(|call| retries::service(call, visits)).collect();
+        by_calls.entry(called).or_default().push((*name, Profile::of(places, visits)));
     }
-    by_calls.into_values().flatten().collect()
+    by_calls.into_values().flat_map(alike).collect()
 }

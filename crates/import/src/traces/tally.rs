@@ -2,6 +2,7 @@
 
 use super::Name;
 use super::operations::Operations;
+use super::peers::Peer;
 use super::retries::{self, Attempts, Habit};
 use super::visits::{LATE, Made, TOLERANCE, To, Visit};
 use crate::graph::MOST_TURNS;
@@ -231,30 +232,13 @@ fn alone(visit: &Visit, calls: &[Attempts<'_>], hop: u64, kind: impl Fn(&Made) -
     visit.length.saturating_sub(covered)
 }
 
-/// What things without spans of their own did, such as databases: their callers know.
-#[derive(Debug, Default)]
-pub(super) struct Peer {
-    pub(super) calls: u64,
-    pub(super) failed: u64,
-    pub(super) lengths: Vec<u64>,
-}
-
-/// The calls of all things without spans.
-pub(super) fn peers(visits: &[Visit]) -> OrderedMap<Name, Peer> {
-    let mut peers: OrderedMap<Name, Peer> = OrderedMap::new();
-    for call in visits.iter().flat_map(|visit| &visit.calls) {
-        if let To::Peer(name) = call.to {
-            let peer = peers.entry(name).or_default();
-            peer.calls += 1;
-            peer.failed += u64::from(call.failed);
-            peer.lengths.push(call.end - call.begin);
-        }
-    }
-    peers
-}
-
 /// Tallies of all visits by their kinds. A message of the scenario travels for `hop` nanoseconds.
-pub(super) fn tallies(visits: &[Visit], operations: &Operations, hop: u64) -> OrderedMap<Kind, Tally> {
+pub(super) fn tallies(
+    visits: &[Visit],
+    operations: &Operations,
+    peers: &OrderedMap<Name, Peer>,
+    hop: u64,
+) -> OrderedMap<Kind, Tally> {
     let mut tallies: OrderedMap<Kind, Tally> = OrderedMap::new();
     for visit in visits {
         let tally = tallies.entry(operations.kind(visit)).or_default();
@@ -266,11 +250,11 @@ pub(super) fn tallies(visits: &[Visit], operations: &Operations, hop: u64) -> Or
             habit.add(attempts);
         }
     }
-    let kind = |call: &Made| match call.to {
-        To::Visit(place) => operations.kind(&visits[place]),
-        To::Peer(name) => operations.usual_kind(name),
-    };
     for visit in visits {
+        let kind = |call: &Made| match call.to {
+            To::Visit(place) => operations.kind(&visits[place]),
+            To::Peer(name) => (name, peers[&name].endpoint(visit, call).or(operations.usual_kind(name).1)),
+        };
         let tally = tallies.entry(operations.kind(visit)).or_default();
         let calls = retries::attempts(visit, visits, |service| tally.habits.get(&service).is_some_and(Habit::retries));
         tally.add(visit, &calls, hop, kind);

@@ -63,6 +63,8 @@ pub(super) struct Made {
     /// How long the other end worked, if both ends have spans.
     pub(super) served: Option<u64>,
     pub(super) failed: bool,
+    /// The name of its span, if it calls a peer.
+    pub(super) operation: Name,
     /// A number for what it asked, if its span says.
     pub(super) request: Option<u32>,
     /// Whether the caller gave up while the other end was at work.
@@ -81,6 +83,7 @@ impl Made {
             end,
             served: None,
             failed,
+            operation: 0,
             request: None,
             timed_out: false,
             is_queued: false,
@@ -385,6 +388,7 @@ impl<'r> Tree<'r> {
                     let failed = span.failed && !self.spans[roots[visit] as usize].blames_request;
                     let is_queued = unawaited.contains(&(span.service, span.operation, peer));
                     let made = Made {
+                        operation: span.operation,
                         request: span.request,
                         is_queued,
                         is_detached: is_queued,

@@ -1,8 +1,9 @@
 //! From a tally to what a request does: its time, its errors, and its calls with their retries.
 
+use super::peers::Answers;
 use super::quantile;
 use super::retries::Habit;
-use super::tally::{Kind, Peer, Tally, Turn};
+use super::tally::{Kind, Tally, Turn};
 use crate::graph::{ALWAYS, Call, Takes, Target, Way, Work};
 use crate::numbers::length;
 use crate::policy::{Backoff, Policy};
@@ -26,13 +27,13 @@ pub(super) fn errors(failed: u64, all: u64) -> u64 {
 }
 
 /// What a database does, as its callers saw it. They also waited for the network.
-pub(super) fn of_peer(peer: &Peer, hop: u64) -> Work {
+pub(super) fn of_peer(peer: &Answers, hop: u64) -> Work {
     let lengths: Vec<u64> = peer.lengths.iter().map(|length| length.saturating_sub(2 * hop)).collect();
     Work { time: Some(takes(&lengths)), errors: errors(peer.failed, peer.calls), stages: Vec::new() }
 }
 
 /// What visits of one kind do. `unseen` are calls of them that left no span there, such as those that were refused.
-pub(super) fn of_visits(tally: &Tally, unseen: Option<&Peer>, target: impl Fn(Kind) -> Target) -> Work {
+pub(super) fn of_visits(tally: &Tally, unseen: Option<&Answers>, target: impl Fn(Kind) -> Target) -> Work {
     let branch = branch(tally);
     let call = |turn: &Turn| {
         let calls = &tally.turns[turn];
