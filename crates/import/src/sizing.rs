@@ -45,6 +45,8 @@ pub(super) struct Sizes {
     pub(super) slowest: f64,
     /// If answers take longer than callers wait by default.
     pub(super) timeout: Option<Span>,
+    /// The service whose own work takes longest.
+    pub(super) slowest_service: usize,
     /// How many requests clients make in 1,000 seconds.
     pub(super) pace: u64,
     /// How long a run lasts.
@@ -108,6 +110,7 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
         Some(if is_free && pace > 1.0 { COMPUTING } else { COMPUTING.min(bearable) })
     });
     let slowest = answers.iter().map(|answer| answer.mean + answer.more).fold(0.0, f64::max);
+    let longest = (0..works.len()).max_by_key(|place| works[*place].time.map(|time| time.quantiles().1));
     let long = slowest * 2.0 > TIMEOUT.as_nanos() as f64;
     Sizes {
         workers: workers.collect(),
@@ -115,6 +118,7 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
         fan_out: all,
         slowest: slowest / 1e9,
         timeout: long.then(|| Span::from_secs(nice(slowest * 2.0 / 1e9) as u64)),
+        slowest_service: longest.map_or(0, |place| row.services[place]),
         pace: (pace * 1e3) as u64,
         duration: Span::from_secs((MOST_REQUESTS / (pace * all).max(1.0)).clamp(10.0, 60.0) as u64),
         fails: 1.0 - good > FAILURES,

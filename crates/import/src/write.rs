@@ -70,7 +70,12 @@ pub(super) fn model(graph: &Graph, sizes: &Sizes, title: &str) -> String {
         let _ = writeln!(out, "\n[config.calls]\nprofile = \"{mesh}\"");
     } else if let Some(timeout) = sizes.timeout {
         out.push_str("\n[config.calls]\n");
-        comment(&mut out, "A guess: twice as long as slow answers take. Set what your callers have.");
+        let slowest = &graph.services[sizes.slowest_service].name;
+        let note = format!(
+            "A guess: twice as long as slow answers take, such as those of {slowest}. A long timeout hides the harm that a slow \
+             service does, so set what your callers have."
+        );
+        comment(&mut out, &note);
         let _ = writeln!(out, "timeout = \"{timeout}\"");
     }
     network(&mut out, graph);

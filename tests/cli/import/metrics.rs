@@ -584,3 +584,29 @@ fn the_host_of_a_service_is_that_service() {
     let table = table_of(&[&answer(&["cart", "cart.shop.svc.cluster.local", "cart:8080"].map(rate))]);
     assert_at(&table, "config.services.web.calls", "['cart']");
 }
+
+#[test]
+fn no_request_waits_for_a_stream() {
+    let long = |requests| timed(requests, [0, 0, 0, 0, 1]).replace(r#"le="1000""#, r#"le="60000""#);
+    let scenario = imported("file", &long([1_000; 5]));
+    assert!(scenario.contains("as streams and long polls do") && !scenario.contains("timeout ="), "{scenario}");
+    assert_at(
+        &table_of(&[&long([999, 999, 999, 999, 1_000])]),
+        "config.services.web.calls",
+        "[{ to = 'pay', share = '0.1%' }]",
+    );
+}
+
+#[test]
+fn the_pods_of_a_rollout_are_one_service() {
+    let rate = |labels: &str| (format!(r#"{labels},"classification":"success""#), r#""value":[1,"2.5"]"#.to_owned());
+    let series = [
+        r#""direction":"outbound","deployment":"web","dst_replicaset":"cart-6d4f8b9c7d""#,
+        r#""direction":"outbound","replicaset":"cart-6d4f8b9c7d","dst_deployment":"stock""#,
+        r#""direction":"outbound","k8s_job":"report","dst_deployment":"stock""#,
+    ];
+    let series = answer(&series.map(rate));
+    assert_at(&table_of(&[&series]), "config.services.web.calls", "['cart']");
+    assert_at(&table_of(&[&series]), "config.services.cart.calls", "['stock']");
+    assert!(imported("file", &series).contains("name no workload"));
+}

@@ -696,6 +696,7 @@ fn a_message_that_is_delivered_again_is_one_message() {
     let traces =
         requests(|trace| if trace % 2 == 0 { vec![delivery(true), delivery(false)] } else { vec![delivery(false)] });
     assert_at(&table_of(&[&traces]), "config.services.web.calls", "['worker-queue']");
+    assert_at(&table_of(&[&traces]), "config.services.worker.errors", "'33.3%'");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! With traces or metrics, the calls are known. The files then only add sizes and policies.
 
 use super::directory::{self, Directory, first_label};
-use super::products::{self, Role};
+use super::products;
 use super::{Component, Entry, Inventory, Route, addresses, calls};
 use crate::graph::{ALWAYS, Graph, Service, Way};
 use crate::numbers::{list, listing};
@@ -138,7 +138,7 @@ impl Inventory {
         for (service, places) in graph.services.iter_mut().zip(found) {
             let Some(component) = places.first().map(|first| &self.components[*first]) else {
                 undeclared.push(service.name.clone());
-                service.event_driven |= products::role(&service.known_as, "") == Role::Proxy;
+                service.event_driven |= products::is_gateway(&service.known_as);
                 continue;
             };
             let is_shared = found.iter().filter(|other| *other == places).count() > 1;

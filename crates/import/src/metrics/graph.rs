@@ -54,6 +54,12 @@ impl Edge {
         sum / below
     }
 
+    /// Whether more than this part of the calls took longer than the greatest bound.
+    pub(super) fn outlasts_buckets(&self, part: f64) -> bool {
+        let mut counts = self.buckets.values().rev();
+        counts.next().zip(counts.next()).is_some_and(|(all, bounded)| *bounded < (1.0 - part) * all)
+    }
+
     /// The time within which this part of the calls ended, in nanoseconds. Within a bucket, calls are taken to be spread evenly.
     pub(super) fn quantile(&self, part: f64) -> Option<f64> {
         if self.buckets.len() < 2 || !self.buckets.contains_key(&u64::MAX) {
@@ -131,6 +137,7 @@ impl Metrics {
         let mut edges: Vec<(&str, &str, Edge)> = edges.filter(|(.., edge)| edge.calls > 0.0).collect();
         drop_scrapes_of_gateways(&mut edges);
         let unexplained = add_unknown_callers(&mut edges, &by_ends);
+        let streams = drop_streams(&mut edges);
         if edges.is_empty() {
             return Err(Refusal::whole(
                 "the series count no request",
@@ -219,6 +226,11 @@ impl Metrics {
         let title =
             "Left out, because they would close a cycle; the calls that they cause count for the other requests";
         graph.about.extend(listing(title, cut));
+        let title = "Left out, calls that outlast the requests of their callers, as streams and long polls do";
+        graph.about.extend(listing(title, streams));
+        let entrances = Vec::from_iter(edges.iter().filter(|(from, ..)| *from == CLIENTS).map(|(_, to, _)| *to));
+        let title = "Clients ask these, as their callers are gateways or unknown. Take out of `ask` and the rate what no client asks";
+        graph.about.extend(listing(title, &entrances).filter(|_| entrances.len() > 1));
         graph.about.extend(self.notes());
         let (gateways, programs): (Vec<&str>, Vec<&str>) = uncalled.iter().partition(|name| is_gateway(name));
         graph
@@ -264,6 +276,22 @@ fn drop_scrapes_of_gateways(edges: &mut Vec<(&str, &str, Edge)>) {
     edges.iter().for_each(|(from, _, edge)| *sent.entry(from).or_default() += edge.calls);
     let is_rare = |to: &str, edge: &Edge| sent.get(to).is_some_and(|sent| *sent > MANY_CALLS as f64 * edge.calls);
     edges.retain(|(from, to, edge)| !([CLIENTS, MESHED].contains(from) && is_rare(to, edge) && is_gateway(to)));
+}
+
+/// Takes out the long calls that no request of their caller has waited for, and names them.
+fn drop_streams(edges: &mut Vec<(&str, &str, Edge)>) -> Vec<String> {
+    /// In nanoseconds.
+    const LONG: f64 = 1e9;
+    let mut received: OrderedMap<&str, Edge> = OrderedMap::new();
+    edges.iter().for_each(|(_, to, edge)| received.entry(to).or_default().add(edge));
+    let is_stream = |(from, _, edge): &mut (&str, &str, Edge)| {
+        let (Some(requests), Some(median)) = (received.get(from), edge.quantile(0.5)) else { return false };
+        // One request may make many of these calls at once.
+        let waiting = (edge.calls / requests.calls).min(1.0) / 100.0;
+        let slowest = requests.quantile(1.0 - waiting).filter(|_| !requests.outlasts_buckets(waiting));
+        !edge.is_queued && median >= LONG && slowest.is_some_and(|slowest| 4.0 * slowest < median)
+    };
+    edges.extract_if(.., is_stream).map(|(from, to, _)| format!("{from} calls {to}")).collect()
 }
 
 /// Takes out the rarest calls of cycles, and names them. As requests they would make the other calls seem far too frequent.

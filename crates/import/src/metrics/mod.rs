@@ -153,6 +153,7 @@ impl Metrics {
             let reading = istio(&series).or_else(|| linkerd(&series)).or_else(|| connector(&series, self.has_user));
             known += usize::from(reading.is_some());
             let reading = reading.ok_or(match series.label(&["direction"]) {
+                Some(_) if owner(&series, "").is_none() => "name no workload that serves requests, as in `deployment`",
                 Some("inbound") if !series.has("tls") && !series.has("client_id") => {
                     "may be the load from outside the mesh, but lack the label `tls`"
                 }
@@ -317,20 +318,23 @@ fn istio(series: &Series) -> Option<Reading> {
     })
 }
 
+/// The workload of a pod, by the labels of Linkerd that begin with `end`.
+fn owner(series: &Series, end: &str) -> Option<Party> {
+    let label = |kind| series.label(&[&format!("{end}{kind}")]);
+    // The pods of a Rollout have only their ReplicaSet, whose name ends in a hash.
+    let of_rollout = || label("replicaset").map(|name| name.rsplit_once('-').map_or(name, |(name, _)| name));
+    let name = ["deployment", "statefulset", "daemonset"].into_iter().find_map(label).or_else(of_rollout)?;
+    Some(Party::of_workload(name, label("namespace").unwrap_or_default()))
+}
+
 fn linkerd(series: &Series) -> Option<Reading> {
-    let [source, destination] =
-        [["deployment", "statefulset", "daemonset"], ["dst_deployment", "dst_statefulset", "dst_daemonset"]];
-    let own = Party::of(series.label(&source)?, series, &["namespace"], &source);
+    let own = owner(series, "")?;
     let failed =
         series.label(&["classification", "status_code"]).is_some_and(|it| it == "failure" || it.starts_with('5'));
     let measure = measure(series, "response_total", "response_latency_ms_bucket", failed)?;
-    if let Some(to) = series.label(&destination).or(series.label(&["dst_service"])) {
-        return Some(Reading {
-            from: own,
-            to: Party::of(to, series, &["dst_namespace"], &destination),
-            end: CALLER,
-            measure,
-        });
+    let service = || Some(Party::of(series.label(&["dst_service"])?, series, &["dst_namespace"], &[]));
+    if let Some(to) = owner(series, "dst_").or_else(service) {
+        return Some(Reading { from: own, to, end: CALLER, measure });
     }
     // What arrives from a caller without an identity comes from outside the mesh, unless it is a probe or a scrape.
     let is_own = series.label(&["route_name"]) == Some("probe") || series.label(&["target_port"]) == Some("4191");

@@ -22,6 +22,15 @@ impl Party {
         Self { service: service.to_owned(), namespace: label(namespace), workload: label(workload), is_database: false }
     }
 
+    pub(super) fn of_workload(name: &str, namespace: &str) -> Self {
+        Self {
+            service: name.to_owned(),
+            namespace: namespace.to_owned(),
+            workload: name.to_owned(),
+            is_database: false,
+        }
+    }
+
     /// Whether both may be in one namespace.
     fn is_near(&self, other: &Self) -> bool {
         self.namespace == other.namespace || self.namespace.is_empty() || other.namespace.is_empty()

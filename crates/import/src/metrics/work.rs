@@ -91,8 +91,7 @@ fn waiting_for(calls: &Edge, requests: &Edge, in_a_row: bool) -> (f64, f64) {
 /// Times that the buckets cut off, and calls that do not fit into their requests.
 pub(super) fn doubts(work: &Work, requests: &Edge, made: &[(usize, &Edge)], names: &[&str]) -> Vec<String> {
     let mut notes = Vec::new();
-    let mut counts = requests.buckets.values().rev();
-    if counts.next().zip(counts.next()).is_some_and(|(all, bounded)| *bounded < 0.99 * all) {
+    if requests.outlasts_buckets(0.01) {
         notes.push("Over 1% of its requests outlast the greatest bucket, so they are slower than here.".to_owned());
     }
     let first = requests.buckets.iter().next().filter(|(bound, _)| (COARSE..u64::MAX).contains(bound));

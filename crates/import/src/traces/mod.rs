@@ -209,6 +209,7 @@ impl Recording {
             let operation = self.names.get(span.operation);
             let side = tags.corrected(span.side, operation);
             let subject = tags.subject(side, operation);
+            let of_proxy = tags.first(&["node_id"]).filter(|_| tags.is_of_proxy() && span.instance.is_none());
             self.spans.push(Span {
                 length: span.length.min(LONGEST),
                 side,
@@ -222,6 +223,7 @@ impl Recording {
                 has_statement: tags.first(tags::STATEMENTS).is_some(),
                 is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
+                instance: of_proxy.map(|instance| self.names.of(instance)).or(span.instance),
                 subject: subject.map(|subject| self.names.of(&subject)),
                 ..span
             });
@@ -251,6 +253,7 @@ impl Recording {
     fn sort(&mut self) {
         let numbers = self.names.sort();
         let new = |name: Name| numbers[name as usize];
+        self.proxies = self.proxies.iter().map(|proxy| new(*proxy)).collect();
         // With Zipkin's headers the other end of a call has the same identifier, and may be the parent of other spans.
         for span in &self.spans {
             self.outside.remove(&(span.trace, span.id));

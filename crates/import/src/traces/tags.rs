@@ -60,6 +60,7 @@ pub(super) const TRACE_STATE: &str = "w3c.tracestate";
 const OTHERS: &[&str] = &[
     CLIENT,
     "component",
+    "node_id",
     GRAPHQL,
     "span.kind",
     "telemetry.sdk.language",

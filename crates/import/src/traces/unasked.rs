@@ -49,7 +49,7 @@ impl Requests {
 }
 
 /// Takes such traces out, unless there are no others. Their consumers stay, as those of an outbox should.
-pub(super) fn remove(Recording { spans, names, notes, .. }: &mut Recording, tree: &[(usize, Option<usize>)]) {
+pub(super) fn remove(Recording { spans, names, notes, proxies, .. }: &mut Recording, tree: &[(usize, Option<usize>)]) {
     let requests = Requests::of(spans);
     let mut doubtful = OrderedSet::new();
     let mut is_unasked = vec![false; spans.len()];
@@ -61,7 +61,8 @@ pub(super) fn remove(Recording { spans, names, notes, .. }: &mut Recording, tree
             None if span.parent != 0 || span.link.is_some() || span.follows => false,
             None => {
                 let title = span.is_probe.then_some(PROBES).or(requests.is_background(span).then_some(BACKGROUND));
-                doubtful.extend((title.is_none() && requests.lack(span)).then(|| names.get(span.service)));
+                let is_doubtful = title.is_none() && requests.lack(span) && !proxies.contains(&span.service);
+                doubtful.extend(is_doubtful.then(|| names.get(span.service)));
                 title.inspect(|title| *counts.entry((title, span.service, span.operation)).or_default() += 1).is_some()
             }
         };

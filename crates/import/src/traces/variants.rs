@@ -4,7 +4,7 @@
 //! caller would seem to need what only the others do.
 
 use super::profile::{OFTEN, Profile};
-use super::visits::{To, Visit};
+use super::visits::Visit;
 use super::{Name, Names, Recording, Side};
 use crate::names::of_operation;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -14,18 +14,10 @@ const DEPTH: usize = 8;
 
 /// Gives the requests of an operation several names where their path or their caller tells what they do.
 pub(super) fn tell_apart(visits: &mut [Visit], names: &mut Names) {
-    let mut callers = vec![None; visits.len()];
-    for (caller, visit) in visits.iter().enumerate() {
-        for call in &visit.calls {
-            if let To::Visit(place) = call.to {
-                callers[place] = Some(caller);
-            }
-        }
-    }
     split(visits, names, "", |visits, place| visits[place].subject);
-    split(visits, names, "for-", |visits, place| Some(visits[callers[place]?].service));
+    split(visits, names, "for-", |visits, place| Some(visits[visits[place].parent?].service));
     for _ in 0..DEPTH {
-        if !split(visits, names, "for-", |visits, place| Some(visits[callers[place]?].operation)) {
+        if !split(visits, names, "for-", |visits, place| Some(visits[visits[place].parent?].operation)) {
             break;
         }
     }

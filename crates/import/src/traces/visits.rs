@@ -32,6 +32,8 @@ pub(super) struct Visit {
     pub(super) is_abandoned: bool,
     /// Who waited for it.
     pub(super) caller: Caller,
+    /// The place of the visit that caused it.
+    pub(super) parent: Option<usize>,
     pub(super) calls: Vec<Made>,
     /// The services that its calls lead to, directly or not.
     pub(super) reached: Vec<Name>,
@@ -286,6 +288,7 @@ impl<'r> Tree<'r> {
                 failed: span.failed,
                 is_abandoned: span.is_cancelled,
                 caller,
+                parent: self.parent(place).map(|(parent, _)| self.visits[parent as usize] as usize),
                 calls: Vec::new(),
                 reached: Vec::new(),
                 has_nameless_call: false,
