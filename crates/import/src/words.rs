@@ -5,6 +5,9 @@
 /// Last words of names that say nothing about what a service does.
 pub(crate) const SUFFIXES: &str = "service svc srv server microservice container deployment depl deploy";
 
+/// The ends of the names of workloads that are versions of one service.
+pub(crate) const VERSIONS: &str = "blue green stable canary old v1 v2 v3";
+
 /// What names run together with the word before it, as `REDIRECTURI` and `CORSORIGINS` do.
 const JOINED: [&str; 9] = ["", "url", "urls", "uri", "uris", "host", "hosts", "origin", "origins"];
 

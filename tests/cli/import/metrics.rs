@@ -610,3 +610,18 @@ fn the_pods_of_a_rollout_are_one_service() {
     assert_at(&table_of(&[&series]), "config.services.cart.calls", "['stock']");
     assert!(imported("file", &series).contains("name no workload"));
 }
+
+#[test]
+fn workloads_with_one_label_and_their_own_services_stay_apart() {
+    let rate = |name| {
+        let to =
+            format!(r#""destination_app":"shop","destination_workload":"shop-{name}","destination_service":"{name}""#);
+        (format!(r#""source_app":"web",{to}"#), r#""value":[1,"2.5"]"#.to_owned())
+    };
+    assert_at(
+        &table_of(&[&answer(&["cart", "pay"].map(rate))]),
+        "config.services.web.calls",
+        "['shop-cart', 'shop-pay']",
+    );
+    assert_at(&table_of(&[&answer(&["canary", "stable"].map(rate))]), "config.services.web.calls", "['shop']");
+}

@@ -193,7 +193,7 @@ fn a_consumer_is_not_waited_for() {
         assert_at(&table, "config.services.shop.calls", calls);
         assert_at(&table, "config.queues.mailer-queue.consumer", r#""mailer""#);
         assert_at(&table, "workload.ask", "");
-        assert_eq!(imported("traces.json", &text).contains("does not show what sends the messages"), is_guess);
+        assert_eq!(imported("traces.json", &text).contains("No span links the messages"), is_guess);
     }
 }
 
@@ -913,4 +913,33 @@ fn slow_queries_of_a_store_are_an_endpoint() {
         "['redis/GET-for-web', { to = 'redis/SCAN-for-web', share = '20%' }]",
     );
     assert_at(&table, "config.services.redis.endpoints.SCAN-for-web.time", "'5ms'");
+}
+
+#[test]
+fn a_failure_that_is_passed_on_makes_no_call_optional() {
+    for [inner, outer] in [[429, 429], [408, 408], [500, 424]] {
+        let trace = |trace| {
+            let status = |failed| format!("http.status_code={}", if trace == 1 { failed } else { 200 });
+            described(trace, [1, 0], "server", "service.name=web", &status(outer))
+                + &described(
+                    trace,
+                    [2, 1],
+                    "client",
+                    "service.name=web",
+                    &format!("error={} {}", trace == 1, status(inner)),
+                )
+                + &described(trace, [3, 2], "server", "service.name=cart", &status(inner))
+        };
+        assert_at(&table_of(&[&(1..30).map(trace).collect::<String>()]), "config.services.web.calls", "['cart']");
+    }
+}
+
+#[test]
+fn a_trace_that_begins_anew_is_joined_or_named() {
+    let web = described(1, [1, 0], "server", "service.name=web", "")
+        + &described(1, [2, 1], "client", "service.name=web", "server.address=cart.acme.com");
+    let cart = described(2, [3, 0], "server", "service.name=cart", "");
+    assert!(imported("file", &(web.clone() + &cart)).contains("Clients ask cart, web."));
+    let linked = cart.replace(r#""kind""#, r#""links":[{"traceId":"1","spanId":"2"}],"kind""#);
+    assert_at(&table_of(&[&(web + &linked)]), "config.services.web.calls", "['cart']");
 }

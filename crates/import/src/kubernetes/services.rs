@@ -8,9 +8,6 @@ use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
-/// The ends of the names of workloads that are versions of one service.
-const VERSIONS: [&str; 8] = ["blue", "green", "stable", "canary", "old", "v1", "v2", "v3"];
-
 /// Labels that a StatefulSet gives to each of its pods.
 const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
@@ -144,7 +141,11 @@ impl<'m> Services<'m> {
             served.insert((&*service.namespace, &*service.name));
         }
         for component in components.iter_mut().filter(|component| component.aliases.is_empty()) {
-            let stem = component.name.rsplit_once('-').filter(|(_, end)| VERSIONS.contains(end)).map(|(stem, _)| stem);
+            let stem = component
+                .name
+                .rsplit_once('-')
+                .filter(|(_, end)| words::is(end, words::VERSIONS))
+                .map(|(stem, _)| stem);
             if served.contains(&(&*component.namespace, stem.unwrap_or(&component.name))) {
                 component.absent = Some("their Service selects other pods");
             }

@@ -72,6 +72,16 @@ fn shared_services<'p>(asked: &[(&'p Party, &'p str)]) -> OrderedMap<[&'p str; 2
     workloads.into_iter().flat_map(|([home, name], all)| all.into_iter().map(move |it| ([home, it], name))).collect()
 }
 
+/// Whether workloads with one label `app` are different programs, as those of one Helm chart are. These share no Service.
+fn have_own_services(parties: &[&Party], asked: &[(&Party, &str)]) -> bool {
+    let mut workloads: OrderedMap<&str, OrderedSet<&str>> = OrderedMap::new();
+    for (party, host) in asked.iter().filter(|(party, _)| parties.contains(party) && !party.workload.is_empty()) {
+        workloads.entry(host).or_default().insert(&party.workload);
+    }
+    let has_versions = parties.iter().any(|party| words::last_is(&party.workload, words::VERSIONS));
+    !workloads.is_empty() && !has_versions && workloads.values().all(|behind| behind.len() == 1)
+}
+
 /// Names all parties, each of which is given with its calls.
 pub(super) fn name<'p>(
     calls: &OrderedMap<&'p Party, f64>,
@@ -124,7 +134,9 @@ pub(super) fn name<'p>(
             let all: f64 = parties.iter().map(|party| calls[party]).sum();
             let unlabelled: f64 = parties.iter().filter(|it| it.workload.is_empty()).map(|party| calls[party]).sum();
             let has_versions = workloads.len() > 1;
-            let is_split = has_versions && unlabelled <= UNLABELLED * all && are_apart(&workloads);
+            let is_split = has_versions
+                && unlabelled <= UNLABELLED * all
+                && (are_apart(&workloads) || have_own_services(parties, asked));
             let note = (has_versions && !is_split).then(|| {
                 format!("Its workloads are one service here, and stand in for each other: {}.", list(&workloads))
             });

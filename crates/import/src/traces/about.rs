@@ -5,7 +5,8 @@ use super::peers::Peer;
 use super::tally::{Kind, Tally};
 use super::visits::{Caller, To, Visit};
 use super::work::ENOUGH_TO_FAIL;
-use super::{Name, Names, Recording, quantile};
+use super::{Name, Names, Recording, Side, quantile};
+use crate::declared::store;
 use crate::graph::ALWAYS;
 use crate::numbers::{count, length, list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -15,7 +16,7 @@ use faultlab_core::engine::{Share, Span};
 const FAR: u64 = 10_000_000;
 
 /// Where the numbers are from, and what is uncertain.
-pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]) -> Vec<String> {
+pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &OrderedSet<Name>) -> Vec<String> {
     let (time, requests) = recorded(visits);
     let mut about = vec![format!(
         "{} of {}{}. Times are what a service took by itself, without its calls.",
@@ -42,9 +43,10 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]
     let title = "Some calls of these reach no span and have no host name, so they count as their own time";
     about.extend(listing(title, OrderedSet::from_iter(nameless)));
     if !silent.is_empty() {
-        let who = list(silent);
+        let who = list(&Vec::from_iter(silent.iter().map(name)));
         about.push(format!("Without spans of their own: {who}. Their times are how long callers waited for them."));
     }
+    about.extend(broken_traces(recording, visits, silent));
     if recording.spans.len() > 1 && visits.iter().all(|visit| visit.calls.is_empty()) {
         let why = "No span is part of one of another service, so nothing calls anything here. Do all services pass on the headers of traces?";
         about.push(why.to_owned());
@@ -59,7 +61,7 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &[&str]
     if !aside.is_empty() {
         let who = list(&aside.into_iter().collect::<Vec<_>>());
         about.push(format!(
-            "The file does not show what sends the messages of {who}. Here the most frequent request does."
+            "No span links the messages of {who} to their sender. Here the most frequent request sends them."
         ));
     }
     let timeless = recording.spans.iter().filter(|span| span.length == 0).count();
@@ -95,6 +97,26 @@ pub(super) fn counted_twice(visits: &[Visit], peers: &OrderedMap<Name, Peer>, na
     let title = "Some calls of these reach none of their spans, and they have requests of clients";
     let cure = " If a caller passes on no headers of traces, those count twice: take them out of `ask` and the rate.";
     Some(listing(title, torn.map(|(name, _)| names.get(*name)))? + cure)
+}
+
+/// A trace that breaks on its way makes a host without spans of a service, and clients seem to ask that service.
+fn broken_traces(
+    Recording { spans, names, .. }: &Recording,
+    visits: &[Visit],
+    silent: &OrderedSet<Name>,
+) -> Option<String> {
+    let hosts = spans.iter().filter(|span| span.side == Side::Client && !span.calls_store).filter_map(|span| span.peer);
+    let hosts: OrderedSet<Name> = hosts.filter(|host| silent.contains(host)).collect();
+    let asked: OrderedSet<&str> = asked(visits).map(|visit| names.get(visit.service)).collect();
+    let hosts = Vec::from_iter(hosts.iter().map(|host| names.get(*host)).filter(|host| store(host).is_none()));
+    (asked.len() > 1 && !hosts.is_empty()).then(|| {
+        format!(
+            "Clients ask {}. If one of them is what others call as {}, the headers of traces get lost on the way and its requests count twice: \
+             call it in place of that host, and take it out of `ask` and the rate.",
+            list(&Vec::from_iter(asked)),
+            list(&hosts)
+        )
+    })
 }
 
 pub(super) fn rare_failures(tallies: &OrderedMap<Kind, Tally>, peers: &OrderedMap<Name, Peer>) -> Option<String> {

@@ -30,6 +30,10 @@ impl Tags<'_> {
         if let Some(name) = self.first(&["peer.service"]) {
             return Some(self.peer_named(name, "", caller));
         }
+        // All functions of a region have one host.
+        if let Some(function) = self.first(&["faas.invoked_name"]) {
+            return Some(Party::named(function.rsplit(":function:").next().unwrap_or(function)));
+        }
         let peer = self.with_product(party_at(self.host().unwrap_or_default(), caller));
         (!peer.name.is_empty()).then_some(peer)
     }

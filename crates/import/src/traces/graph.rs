@@ -100,8 +100,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     let way = if graph.clients_are_near { 0 } else { 2 * hop.as_nanos() };
     // The scenario is made of the parts of requests, and checked against whole ones. Without calls, both are the same.
     graph.recorded = asked(&visits).any(|visit| !visit.calls.is_empty()).then(|| seen(&visits, way));
-    let silent: Vec<&str> =
-        peers.keys().filter(|name| !instances.contains_key(name)).map(|name| names.get(*name)).collect();
+    let silent = peers.keys().copied().filter(|name| !instances.contains_key(name)).collect();
     graph.about = about::recording(&recording, &visits, &silent);
     graph.about.extend(about::far_away(&gaps, hop, names));
     graph.about.extend(about::counted_twice(&visits, &peers, names));

@@ -92,8 +92,7 @@ fn take(object: Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording
     let side = tags.side();
     let elsewhere =
         object.references.0.iter().find(|other| other.trace_id != object.trace_id && !other.trace_id.is_empty());
-    // A server may link to the trace of a client that it does not trust, which waits all the same.
-    let is_sent = side == Side::Consumer || within.is_none() && side != Side::Server;
+    let is_sent = side == Side::Consumer || within.is_none();
     let link = elsewhere.filter(|_| is_sent).map(|other| (id(&other.trace_id), id(&other.span_id)));
     let begin = recording.time(&object.start, 1_000);
     let length = recording.time(&object.duration, 1_000);

@@ -11,7 +11,7 @@ use faultlab_core::engine::digest::Digest;
 
 /// The codes of gRPC that blame the request, by their numbers and their names.
 const GRPC_ANSWERS: &str = "3 invalidargument 5 notfound 6 alreadyexists 7 permissiondenied 9 failedprecondition \
-    11 outofrange 16 unauthenticated";
+    10 aborted 11 outofrange 16 unauthenticated";
 
 /// The errors by which the clients of stores for Go say that nothing was found.
 const MISSES: [&str; 4] = ["redis: nil", "no rows in result", "record not found", "no documents in result"];
@@ -85,7 +85,8 @@ impl Tags<'_> {
             || self.first(&["error"]).is_some_and(|error| error != "false")
             || self.first(&["otel.status_code"]) == Some("ERROR")
             || matches!(self.first(GRPC_STATUS), Some("2" | "4" | "8" | "13" | "14" | "15"));
-        is_marked && !self.blames_request() && !self.is_cancelled() || self.status() >= Some(500)
+        // Tracers do not mark the span of a server for a status below 500.
+        is_marked && !self.blames_request() && !self.is_cancelled() || matches!(self.status(), Some(408 | 429 | 500..))
     }
 
     fn path(&self) -> Option<&str> {
@@ -164,9 +165,10 @@ impl Tags<'_> {
             let digits = entry.split(';').find_map(|part| part.strip_prefix("th:"))?;
             Some(1.0 - u64::from_str_radix(&format!("{digits:0<14}"), 16).ok()? as f64 / (1_u64 << 56) as f64)
         };
+        let of_honeycomb = || Some(1.0 / self.first(&["SampleRate"])?.parse::<f64>().ok()?);
         let of_jaeger =
             self.first(&["sampler.param"]).filter(|_| self.first(&["sampler.type"]) == Some("probabilistic"));
-        let part = of_jaeger.and_then(|part| part.parse::<f64>().ok()).or_else(of_state)?;
+        let part = of_jaeger.and_then(|part| part.parse::<f64>().ok()).or_else(of_state).or_else(of_honeycomb)?;
         (part > 0.0 && part <= 1.0).then(|| (part * 1e6).round().max(1.0) as u64)
     }
 

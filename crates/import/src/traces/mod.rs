@@ -129,7 +129,7 @@ pub(super) struct Span {
     is_probe: bool,
     /// Whether it only refers to the span that caused it, which did not wait.
     follows: bool,
-    /// The trace and the identifier of the span that sent its message, if that is not its parent.
+    /// The trace and the identifier of the span that sent its message or its request, if that is not its parent.
     link: Option<(u128, u128)>,
 }
 

@@ -116,8 +116,7 @@ fn take(document: &mut Document<'_>, recording: &mut Recording) {
             let end = recording.time(&span.end_time_unix_nano, 1);
             let parent = id(&span.parent_span_id);
             let side = side(&span.kind);
-            // A server may link to the trace of a client that it does not trust, which waits all the same.
-            let is_sent = side == Side::Consumer || parent == 0 && side != Side::Server;
+            let is_sent = side == Side::Consumer || parent == 0;
             let link = span.links.0.first().filter(|_| is_sent).map(|link| (id(&link.trace_id), id(&link.span_id)));
             let peer =
                 span.attributes.peer(&party).filter(|_| side != Side::Server).map(|peer| recording.parties.of(peer));

@@ -68,6 +68,8 @@ const OTHERS: &[&str] = &[
     "peer.service",
     "rpc.service",
     "rpc.system",
+    "SampleRate",
+    "faas.invoked_name",
     "sampler.param",
     "sampler.type",
     TRACE_STATE,

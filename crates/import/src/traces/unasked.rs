@@ -58,7 +58,7 @@ pub(super) fn remove(Recording { spans, names, notes, proxies, .. }: &mut Record
         let span = &spans[place];
         is_unasked[place] = match parent {
             Some(parent) => is_unasked[parent] && span.side != Side::Consumer,
-            None if span.parent != 0 || span.link.is_some() || span.follows => false,
+            None if span.parent != 0 || span.link.is_some() && !span.is_probe || span.follows => false,
             None => {
                 let title = span.is_probe.then_some(PROBES).or(requests.is_background(span).then_some(BACKGROUND));
                 let is_doubtful = title.is_none() && requests.lack(span) && !proxies.contains(&span.service);

@@ -28,7 +28,7 @@ pub(super) struct Visit {
     pub(super) length: u64,
     /// Whether it failed, as it or its caller says.
     pub(super) failed: bool,
-    /// Whether its caller gave up, so that it does not show which calls it needs.
+    /// Whether its caller gave up or was told that the request is wrong, so that it does not show which calls it needs.
     pub(super) is_abandoned: bool,
     /// Who waited for it.
     pub(super) caller: Caller,
@@ -183,11 +183,12 @@ fn parents(spans: &[Span]) -> (Vec<u32>, Vec<bool>) {
         {
             return *client;
         }
-        // A consumer is often in a trace of its own, with a link to its producer.
-        if let Some(producer) = span.link.and_then(|(trace, id)| all(trace, id).first())
-            && *producer as usize != place
+        // A consumer is often in a trace of its own, with a link to its producer. So is a server that does not trust its client.
+        if let Some(linked) = span.link.and_then(|(trace, id)| all(trace, id).first())
+            && *linked as usize != place
+            && (span.side != Side::Server || is(Side::Client)(&linked))
         {
-            return *producer;
+            return *linked;
         }
         let found = if span.parent == 0 { &[] } else { all(span.trace, span.parent) };
         missing[place] = span.parent != 0 && found.is_empty();
@@ -254,7 +255,7 @@ impl<'r> Tree<'r> {
     fn is_aside(&self, place: u32) -> bool {
         let span = &self.spans[place as usize];
         let written = self.parent(place).is_some_and(|(_, parent)| parent.side == Side::Producer);
-        span.side == Side::Consumer || span.follows || span.link.is_some() || written
+        span.side == Side::Consumer || span.follows || span.link.is_some() && span.side != Side::Server || written
     }
 
     /// The visits without their calls, and the span that each begins with.
@@ -286,7 +287,7 @@ impl<'r> Tree<'r> {
                 begin: span.begin,
                 length: span.length,
                 failed: span.failed,
-                is_abandoned: span.is_cancelled,
+                is_abandoned: span.is_cancelled || span.blames_request,
                 caller,
                 parent: self.parent(place).map(|(parent, _)| self.visits[parent as usize] as usize),
                 calls: Vec::new(),
