@@ -11,6 +11,9 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 /// The most endpoints that several choices of one service are multiplied to.
 const MAX_COMBINATIONS: usize = 64;
 
+const OF_CONSUMER: &str =
+    "Only some of its messages make some calls, and make them together. Here each call is drawn by itself.";
+
 /// For each kind of request that was split: where its requests go, each place with its share in parts per million.
 #[derive(Default)]
 pub(super) struct Branches(OrderedMap<Target, Vec<(Target, u64)>>);
@@ -43,7 +46,12 @@ pub(super) fn split(graph: &mut Graph) -> Branches {
                 .filter(|call| call.is_in_branch)
                 .max_by_key(|call| call.share)
                 .copied();
-            let Some(first) = first.filter(|_| !consumers.contains(&target)) else { continue };
+            let Some(first) = first else { continue };
+            if consumers.contains(&target) {
+                graph.services[place].notes.retain(|note| note != OF_CONSUMER);
+                graph.services[place].notes.push(OF_CONSUMER.to_owned());
+                continue;
+            }
             let base = endpoint.map_or(String::new(), |endpoint| format!("{}-", service.endpoints[endpoint].name));
             let wanted = format!("{base}with-{}", graph.services[first.to.service].name);
             let names = distinct(service.endpoints.iter().map(|endpoint| endpoint.name.clone()).chain([wanted]));

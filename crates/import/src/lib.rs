@@ -49,6 +49,7 @@ pub use refusal::Refusal;
 use configured::{Configured, Source};
 use declared::{Component, Inventory};
 use document::{Harmless, Ledger};
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use graph::Graph;
 use kind::Found;
@@ -214,6 +215,7 @@ impl Importer {
         inventory.complete(&mut graph);
         if best == TRACES || best == METRICS {
             name_unknown_sizes(&mut graph);
+            name_long_requests(&mut graph);
         }
         if best == METRICS {
             metrics::finish(&mut graph);
@@ -228,6 +230,20 @@ fn name_unknown_sizes(graph: &mut Graph) {
     if let Some(note) = numbers::listing(title, unknown.map(|service| &service.name)) {
         graph.about.insert(1.min(graph.about.len()), note);
     }
+}
+
+/// Recordings do not tell long work from a connection that is held open.
+fn name_long_requests(graph: &mut Graph) {
+    let is_long = |work: &graph::Work| work.time.is_some_and(|time| time.quantiles().1 >= Span::from_secs(5));
+    let mut long = Vec::new();
+    for service in &graph.services {
+        long.extend(is_long(&service.work).then(|| service.name.clone()));
+        let endpoints = service.endpoints.iter().filter(|endpoint| is_long(&endpoint.work));
+        long.extend(endpoints.map(|endpoint| format!("{}/{}", service.name, endpoint.name)));
+    }
+    let cure = " If they are streams or long polls, they distort the ranking and the capacity: export without them.";
+    let note = numbers::listing("Requests to these hold a worker for many seconds", long);
+    graph.about.extend(note.map(|note| note + cure));
 }
 
 /// Leaves out what would close a cycle of calls, and says so.

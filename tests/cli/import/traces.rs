@@ -943,3 +943,35 @@ fn a_trace_that_begins_anew_is_joined_or_named() {
     let linked = cart.replace(r#""kind""#, r#""links":[{"traceId":"1","spanId":"2"}],"kind""#);
     assert_at(&table_of(&[&(web + &linked)]), "config.services.web.calls", "['cart']");
 }
+
+#[test]
+fn a_fan_out_keeps_its_narrow_and_its_wide_requests() {
+    for (narrow, calls) in [(1, "[['item', { to = 'item', times = 39 }]]"), (0, "[{ to = 'item', times = 40 }]")] {
+        let trace = |trace| {
+            let items =
+                (0..if trace % 10 == 0 { 40 } else { narrow }).map(|id| span(id + 2, 1, "item", "SERVER", 100, 500));
+            items.chain([span(1, 0, "web", "SERVER", 0, 900)]).map(move |span| Written { trace, ..span })
+        };
+        let table = table_of(&[&zipkin(&Vec::from_iter((1..=50).flat_map(trace)))]);
+        assert_at(&table, "config.services.web.endpoints.with-item.calls", calls);
+        assert_at(&table, "workload.ask", "{ web = 900, 'web/with-item' = 100 }");
+    }
+}
+
+#[test]
+fn errors_that_are_answers_make_no_call_optional() {
+    for answer in [
+        r#""rpc.connect_rpc.error_code":"not_found","error":"true""#,
+        r#""error":"NOT_FOUND: no cart""#,
+        r#""error":"rpc error: code = AlreadyExists desc = twice""#,
+        r#""error":"ERROR: duplicate key value violates unique constraint""#,
+    ] {
+        let traces = requests(|trace| vec![Written { failed: trace < 9, ..span(0, 0, "cart", "SERVER", 0, 500) }]);
+        assert_at(&table_of(&[&traces.replace(r#""error":"500""#, answer)]), "config.services.web.calls", "['cart']");
+    }
+}
+
+#[test]
+fn a_request_that_may_be_a_stream_is_named() {
+    assert!(imported("file", &zipkin(&[span(1, 0, "web", "SERVER", 0, 30_000_000)])).contains("many seconds: web."));
+}

@@ -19,6 +19,9 @@ pub(super) const FREQUENT: f64 = 0.03;
 
 const RETRIED: &str = "It got more requests than its callers sent, probably their sidecars' retries. It has only the errors that callers saw.";
 
+const MIXED: &str = "It answers requests and consumes messages, and here both take the same time and make the same calls. \
+    So its callers may seem to need what only its consumer does. Traces tell them apart.";
+
 /// What both ends report, by the names of the caller and the called service.
 type ByEnds = OrderedMap<[String; 2], [Edge; 2]>;
 
@@ -180,6 +183,7 @@ impl Metrics {
             graph.asked.insert(Target::service(place), whole(requests.calls));
             uncalled.push(all_names[place]);
         }
+        let ways: OrderedSet<(&str, bool)> = edges.iter().map(|(_, to, edge)| (*to, edge.is_queued)).collect();
         let written = distinct(names.iter().map(|name| valid(name, "service")));
         for (place, (known_as, name)) in names.iter().zip(written).enumerate() {
             // A request ends with its first failed call. The order is not recorded, so those that often fail come last.
@@ -187,6 +191,8 @@ impl Metrics {
             let mut work = work(&received[place], &made[place], is_gateway(known_as));
             let mut notes = doubts(&work, &received[place], &made[place], &all_names);
             notes.extend(retried.contains(known_as).then(|| RETRIED.to_owned()));
+            let is_mixed = [false, true].iter().all(|is_queued| ways.contains(&(*known_as, *is_queued)));
+            notes.extend(is_mixed.then(|| MIXED.to_owned()));
             notes.extend(make_up_for_errors(&mut work));
             let Named { name: known_as, namespace, workloads, note, pods } = named[*known_as].clone();
             notes.extend(note);

@@ -75,6 +75,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
             let unseen = peers.get(name).filter(|_| kind == operations.usual_kind(*name));
             let work = work::of_visits(tally, unseen.map(|peer| &peer.all), target);
             notes.extend(notes::reached_too_often(tally, &work, names, |service| places[&service]));
+            notes.extend(notes::even_fan_outs(tally, &work, names, |service| places[&service]));
             work
         };
         service.work = work((*name, None));

@@ -13,8 +13,18 @@ use faultlab_core::engine::digest::Digest;
 const GRPC_ANSWERS: &str = "3 invalidargument 5 notfound 6 alreadyexists 7 permissiondenied 9 failedprecondition \
     10 aborted 11 outofrange 16 unauthenticated";
 
-/// The errors by which the clients of stores for Go say that nothing was found.
-const MISSES: [&str; 4] = ["redis: nil", "no rows in result", "record not found", "no documents in result"];
+/// The errors by which a store answers that it lacks something, or has it already.
+const ANSWERS: [&str; 9] = [
+    "redis: nil",
+    "no rows in result",
+    "record not found",
+    "no documents in result",
+    "NOSCRIPT",
+    "duplicate key",
+    "duplicated key",
+    "Duplicate entry",
+    "nique constraint",
+];
 
 /// The error by which a driver for Go asks for a prepared statement. It has sent nothing.
 const SKIPPED: &str = "skip fast-path";
@@ -54,9 +64,14 @@ impl Tags<'_> {
 
     /// Whether the answer says that the request is wrong, as "not found" does. Tracers mark that as an error too.
     pub(super) fn blames_request(&self) -> bool {
+        // Some tracers have the code of gRPC only in a message: `NOT_FOUND: no cart`, or `rpc error: code = NotFound desc = …`.
+        let cause = self.first(CAUSES).unwrap_or_default();
+        let in_message = cause.trim_start_matches("rpc error: code = ").split([':', ' ']).next();
+        // Node.js calls a broken connection `aborted`.
+        let code = self.first(GRPC_STATUS).or(in_message.filter(|code| code.starts_with(char::is_uppercase)));
         self.status().is_some_and(|status| (400..500).contains(&status) && ![408, 429, 499].contains(&status))
-            || self.first(GRPC_STATUS).is_some_and(|code| words::is(&code.replace('_', ""), GRPC_ANSWERS))
-            || self.first(CAUSES).is_some_and(|cause| MISSES.iter().any(|miss| cause.contains(miss)))
+            || code.is_some_and(|code| words::is(&code.replace('_', "").to_lowercase(), GRPC_ANSWERS))
+            || ANSWERS.iter().any(|answer| cause.contains(answer))
     }
 
     /// Whether the work ended because nobody waited for it any more. That is no failure of the service that did it.

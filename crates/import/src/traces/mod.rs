@@ -11,6 +11,7 @@
 
 mod about;
 mod ends;
+mod fan_out;
 mod graph;
 mod hosts;
 pub(super) mod jaeger;

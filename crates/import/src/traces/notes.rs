@@ -1,7 +1,8 @@
 //! What the reader should know about one service: where its scenario differs from its traces, and what is guessed.
 
+use super::fan_out::FanOut;
 use super::retries::Habit;
-use super::tally::Tally;
+use super::tally::{Tally, Turn};
 use super::work::{errors, policy, takes};
 use super::{Name, Names, quantile};
 use crate::graph::{ALWAYS, Call, MOST_TURNS, Way, Work, note_of_lost_calls};
@@ -102,6 +103,20 @@ fn lost_calls(tally: &Tally) -> Option<String> {
     (have_calls && errors > ALWAYS / 100 * 3).then(|| note_of_lost_calls(errors))
 }
 
+/// Notes on the fan-outs that have their mean width in all requests.
+pub(super) fn even_fan_outs(tally: &Tally, work: &Work, names: &Names, place: impl Fn(Name) -> usize) -> Vec<String> {
+    let is_split = |turn: &Turn| {
+        let mut calls = work.stages.iter().flatten();
+        calls.any(|call| call.to.service == place(turn.to.0) && call.is_in_branch && call.times > 1)
+    };
+    let even = tally.turns.keys().filter(|turn| FanOut::of(tally, turn).is_some() && !is_split(turn));
+    let note = |turn: &Turn| {
+        let name = names.get(turn.to.0);
+        format!("Some requests call {name} far more often at once than others. Here all make the mean number of calls.")
+    };
+    even.map(note).collect()
+}
+
 /// Notes on the services that more requests reach than in the traces, because a scenario draws each call by itself. `place` is that
 /// of a service in the graph.
 pub(super) fn reached_too_often(
@@ -114,8 +129,9 @@ pub(super) fn reached_too_often(
         let own =
             work.stages.iter().flatten().filter(|call| call.to.service == place(*service) && call.way == Way::Waited);
         let (in_branch, alone): (Vec<&Call>, Vec<&Call>) = own.partition(|call| call.is_in_branch);
-        let drawn = alone.into_iter().chain(in_branch.into_iter().max_by_key(|call| call.share));
-        let simulated = 1.0 - drawn.map(|call| libm::pow(1.0 - sizing::part(call), call.times as f64)).product::<f64>();
+        let missed = alone.into_iter().map(|call| libm::pow(1.0 - sizing::part(call), call.times as f64));
+        let simulated =
+            1.0 - missed.product::<f64>() * (1.0 - in_branch.into_iter().map(sizing::part).fold(0.0, f64::max));
         let recorded = habit.visits as f64 / tally.visits as f64;
         let [here, there] = [simulated, recorded].map(|share| (share * 100.0).round());
         // Requests that failed early may have made no call.

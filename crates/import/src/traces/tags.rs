@@ -44,8 +44,13 @@ pub(super) const METHODS: &[&str] = &["http.request.method", "http.method"];
 pub(super) const GRAPHQL: &str = "graphql.operation.name";
 /// Micrometer has the short names.
 pub(super) const STATUS: &[&str] = &["http.response.status_code", "http.status_code", "status"];
-pub(super) const GRPC_STATUS: &[&str] =
-    &["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code", "grpc.status_code"];
+pub(super) const GRPC_STATUS: &[&str] = &[
+    "rpc.grpc.status_code",
+    "rpc.response.status_code",
+    "rpc.status_code",
+    "grpc.status_code",
+    "rpc.connect_rpc.error_code",
+];
 pub(super) const MESSAGING: &[&str] = &["messaging.operation.type", "messaging.operation"];
 pub(super) const DESTINATIONS: &[&str] =
     &["messaging.rabbitmq.destination.routing_key", "messaging.destination.name", "messaging.destination"];

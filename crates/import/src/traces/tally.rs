@@ -46,6 +46,8 @@ pub(super) struct Calls {
     pub(super) count: u64,
     /// How many of them visits made that succeeded. The others may have ended before their calls.
     pub(super) in_successes: u64,
+    /// How many of those visits made so many at once.
+    pub(super) widths: OrderedMap<u64, u64>,
     /// The visits that made any, by their numbers.
     visits: Vec<u64>,
     /// How many visits had one that failed, and how many of these visits succeeded.
@@ -109,6 +111,7 @@ impl Tally {
         let calls = turns(calls, kind);
         let mut at_once = OrderedSet::new();
         let mut made: OrderedMap<Turn, (u64, bool)> = OrderedMap::new();
+        let mut widths: OrderedMap<Turn, u64> = OrderedMap::new();
         for (place, call) in calls.iter().enumerate() {
             let later = calls
                 .iter()
@@ -117,6 +120,7 @@ impl Tally {
                 .take_while(|later| later.begin + TOLERANCE < call.first_end);
             at_once.extend(later.map(|later| (call.turn.min(later.turn), call.turn.max(later.turn))));
             made.entry(call.turn).or_insert((call.begin, false)).1 |= call.failed;
+            *widths.entry(call.turn).or_default() += 1;
             let counted = self.turns.entry(call.turn).or_default();
             counted.count += 1;
             let is_late = visit.length > 0 && call.end > visit.begin + visit.length + LATE;
@@ -128,6 +132,7 @@ impl Tally {
         for (turn, (begin, failed)) in &made {
             let counted = self.turns.entry(*turn).or_default();
             counted.visits.push(self.visits);
+            *counted.widths.entry(widths[turn]).or_default() += u64::from(!visit.failed);
             let tells = *failed && !visit.is_abandoned;
             counted.failed += u64::from(tells);
             counted.survived += u64::from(tells && !visit.failed);

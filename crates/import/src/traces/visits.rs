@@ -388,8 +388,9 @@ impl<'r> Tree<'r> {
             let is_call = matches!(span.side, Side::Client | Side::Producer) && !has_call[*place as usize];
             match span.peer.filter(|_| is_call) {
                 Some(peer) => {
-                    // A store that refuses a duplicate has not failed, and the request has not done without it.
-                    let failed = span.failed && !self.spans[roots[visit] as usize].blames_request;
+                    // A store has not failed if it refuses a wrong request, or if a request that is cancelled ends its query.
+                    let request = &self.spans[roots[visit] as usize];
+                    let failed = span.failed && !request.blames_request && !request.is_cancelled;
                     let is_queued = unawaited.contains(&(span.service, span.operation, peer));
                     let made = Made {
                         operation: span.operation,

@@ -1,5 +1,6 @@
 //! From a tally to what a request does: its time, its errors, and its calls with their retries.
 
+use super::fan_out::FanOut;
 use super::peers::Answers;
 use super::quantile;
 use super::retries::Habit;
@@ -60,8 +61,15 @@ pub(super) fn of_visits(tally: &Tally, unseen: Option<&Answers>, target: impl Fn
         let choice = choice(tally, &turns);
         // A choice must not tear a call from its branch.
         if choice.is_empty() || choice.iter().any(|turn| branch.contains(turn)) {
-            let is_usual = |turn: &Turn| tally.turns[turn].is_made_by(tally.successes() * 9 / 10);
-            let calls = |turn| if is_usual(turn) { call(turn).spread_evenly() } else { vec![call(turn)] };
+            let calls = |turn: &Turn| {
+                let call = call(turn);
+                // There is one branch for each kind of request, and it keeps the wide requests together.
+                let may_branch = |it: &FanOut| branch.is_empty() || call.is_in_branch && it.narrow == 0.0;
+                let fan_out = FanOut::of(tally, turn).filter(may_branch);
+                let (usual, wide) = fan_out.map_or((Some(call), None), |fan_out| fan_out.split(call));
+                let is_usual = tally.turns[turn].is_made_by(tally.successes() * 9 / 10);
+                usual.into_iter().flat_map(move |it| if is_usual { it.spread_evenly() } else { vec![it] }).chain(wide)
+            };
             stages.push(turns.remove(0).iter().flat_map(calls).collect());
             continue;
         }
