@@ -79,7 +79,7 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
     }
     // A recording shows which calls a request can do without only if they fail in it.
     let is_recorded = graph.hop.is_some();
-    if (graph.calls_are_guessed || is_recorded) && calls().any(|call| call.way == Way::Waited && !call.optional) {
+    if (graph.calls_are_guessed || is_recorded) && calls().any(|call| call.way != Way::Queued && !call.optional) {
         guess("calls", "a failed call fails its request", "all calls optional", |graph, _| {
             graph.calls_mut().for_each(|call| call.optional = true);
         });

@@ -625,3 +625,14 @@ fn workloads_with_one_label_and_their_own_services_stay_apart() {
     );
     assert_at(&table_of(&[&answer(&["canary", "stable"].map(rate))]), "config.services.web.calls", "['shop']");
 }
+
+#[test]
+fn pods_with_one_name_in_two_clusters_are_added_up_and_named() {
+    let rate = |site| {
+        let labels = format!(r#""client":"user","server":"cart","pod":"otel-0","instance":"{site}","region":"{site}""#);
+        (labels, r#""value":[1,"2.5"]"#.to_owned())
+    };
+    let series = answer(&["eu", "us"].map(rate));
+    assert_at(&table_of(&[&series]), "workload.pace.rate", "'5/s'");
+    assert!(imported("file", &series).contains(r#"{region="eu"}"#));
+}

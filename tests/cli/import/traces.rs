@@ -975,3 +975,24 @@ fn errors_that_are_answers_make_no_call_optional() {
 fn a_request_that_may_be_a_stream_is_named() {
     assert!(imported("file", &zipkin(&[span(1, 0, "web", "SERVER", 0, 30_000_000)])).contains("many seconds: web."));
 }
+
+#[test]
+fn a_call_that_is_cancelled_after_the_same_time_has_a_timeout() {
+    let traces = |error| {
+        let call = |trace| Written {
+            failed: trace < 5,
+            ..span(0, 0, "web", "CLIENT", 0, if trace < 5 { 5_000 } else { 500 })
+        };
+        let tags = |error: &str| format!(r#""tags":{{{error}"http.url":"http://ads/"}}"#);
+        requests(|trace| vec![call(trace)])
+            .replace(r#""tags":{"error":"500"}"#, &tags(&format!(r#""error":"{error}","#)))
+            .replace(r#""tags":{}"#, &tags(r#""http.status_code":"200","#))
+    };
+    let table = table_of(&[&traces("context canceled")]);
+    assert_at(&table, "config.services.web.calls", "[{ to = 'ads', optional = true, timeout = '5ms' }]");
+    assert_at(
+        &table_of(&[&traces("read ECONNRESET")]),
+        "config.services.web.calls",
+        "[{ to = 'ads', optional = true }]",
+    );
+}

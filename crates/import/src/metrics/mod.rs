@@ -44,8 +44,6 @@ pub(super) struct Metrics {
     has_user: bool,
     /// Whether the first series is that of a service graph, and not that of a mesh.
     is_of_connector: Option<bool>,
-    /// The label `cluster` of the first series that has one.
-    cluster: Option<String>,
     /// How series without names were read, and which labels they lack.
     notes: OrderedSet<&'static str>,
     /// The services whose series are left out, because they only watch the others.
@@ -78,7 +76,6 @@ const THROUGH_GATEWAY: &str = "Some services call an ingress gateway, and all th
     Replace these calls by those behind the gateway, and take them out of `ask` and the rate.";
 
 const OUTSIDE: &str = "count calls that reached no pod of the mesh";
-const CLUSTERS: &str = "The series are from several clusters, and are added up. Ask for one, as in `{cluster=\"eu\"}`.";
 
 /// The caller of what clients ask.
 const CLIENTS: &str = "";
@@ -249,9 +246,6 @@ impl Metrics {
             ends[reading.end].record(&reading.measure, counted.unwrap_or(0.0));
             self.lacks_check |= counted.is_none();
         }
-        if let Some(cluster) = series.label(&["cluster", "destination_cluster"]) {
-            self.notes.extend((self.cluster.get_or_insert_with(|| cluster.to_owned()) != cluster).then_some(CLUSTERS));
-        }
         self.notes.extend(series.name.is_empty().then_some(if_nameless));
         let has_status =
             ["response_code", "classification", "status_code", "failed"].iter().any(|label| series.has(label));
@@ -275,6 +269,7 @@ impl Metrics {
     /// What was assumed about the series, and which were not used.
     fn notes(&self) -> Vec<String> {
         let mut notes: Vec<String> = self.notes.iter().map(|note| (*note).to_owned()).collect();
+        notes.extend(self.scrapes.several_sites());
         notes.extend(self.scrapes.have_sums_beside_parts().then(|| SUMMED.to_owned()));
         notes.extend(listing("Left out, the calls of monitoring", &self.monitoring));
         for (reason, names) in &self.unused {

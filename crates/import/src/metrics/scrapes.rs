@@ -12,8 +12,23 @@ use std::collections::BTreeMap;
 const OF_SERVERS: [&str; 3] = ["prometheus_replica", "replica", "__replica__"];
 const OF_TARGETS: [&str; 5] = ["prometheus", "job", "instance", "container", "endpoint"];
 
+/// The labels by which a central server tells clusters and environments apart.
+const OF_SITES: [&str; 9] = [
+    "cluster",
+    "destination_cluster",
+    "cluster_name",
+    "k8s_cluster_name",
+    "region",
+    "cloud_region",
+    "env",
+    "environment",
+    "deployment_environment",
+];
+
 #[derive(Debug, Default)]
 pub(super) struct Scrapes {
+    /// The values of each of these labels.
+    sites: OrderedMap<&'static str, OrderedSet<String>>,
     /// The names and labels of all series so far.
     seen: OrderedSet<(String, BTreeMap<String, String>)>,
     /// The values of the labels of the scrape that came first. It has all statuses and buckets.
@@ -25,7 +40,7 @@ pub(super) struct Scrapes {
 struct Counter {
     calls: (String, bool, Party, Party, usize),
     pod: Option<String>,
-    cluster: Option<String>,
+    site: Vec<String>,
     /// The pod that replaces one of a StatefulSet has its name and another address.
     has_ended: bool,
 }
@@ -33,10 +48,13 @@ struct Counter {
 impl Scrapes {
     /// Whether an earlier series has counted the requests of this one.
     pub(super) fn repeats(&mut self, series: &Series, pod: Option<&str>, reading: &Reading) -> bool {
+        for (label, value) in OF_SITES.into_iter().filter_map(|label| Some((label, series.label(&[label])?))) {
+            self.sites.entry(label).or_default().insert(value.to_owned());
+        }
         let counter = Counter {
             calls: (series.name.clone(), series.has("le"), reading.from.clone(), reading.to.clone(), reading.end),
             pod: pod.map(str::to_owned),
-            cluster: series.label(&["cluster"]).map(str::to_owned),
+            site: OF_SITES.iter().filter_map(|label| series.label(&[label])).map(str::to_owned).collect(),
             has_ended: series.has_ended,
         };
         // Without a pod, two jobs may have different ones.
@@ -44,6 +62,15 @@ impl Scrapes {
         let scrape: Vec<String> = labels.map(|label| series.label(&[label]).unwrap_or_default().to_owned()).collect();
         *self.first.entry(counter).or_insert_with(|| scrape.clone()) != scrape
             || !self.seen.insert((series.name.clone(), series.labels.clone()))
+    }
+
+    /// A note if the series are from several sites.
+    pub(super) fn several_sites(&self) -> Option<String> {
+        let (label, values) = self.sites.iter().find(|(_, values)| values.len() > 1)?;
+        let value = values.first()?;
+        Some(format!(
+            "The series are from several clusters or environments, and are added up. Ask for one, as in `{{{label}={value:?}}}`."
+        ))
     }
 
     /// Whether the same calls have series with and without a pod, as when a federation adds its sums.

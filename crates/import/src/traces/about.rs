@@ -121,11 +121,14 @@ fn broken_traces(
 
 pub(super) fn rare_failures(tallies: &OrderedMap<Kind, Tally>, peers: &OrderedMap<Name, Peer>) -> Option<String> {
     let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
-    let counts = counts.chain(peers.values().flat_map(Peer::parts).map(|part| (part.failed, part.calls)));
+    // The refused calls of a service with spans count among its requests.
+    let traced: OrderedSet<Name> = tallies.keys().map(|(service, _)| *service).collect();
+    let silent = peers.iter().filter(|(name, _)| !traced.contains(name)).map(|(_, peer)| peer);
+    let counts = counts.chain(silent.flat_map(Peer::parts).map(|part| (part.failed, part.calls)));
     let failed: u64 = counts.filter(|(_, all)| *all < ENOUGH_TO_FAIL).map(|(failed, _)| failed).sum();
     let failures = (failed > 0).then(|| count(failed, "failure"))?;
     Some(format!(
-        "Left out: {failures} of services with few requests, which tell no rate. Set `errors` if they are usual."
+        "Left out: {failures} of services or endpoints with few requests, which tell no rate. Set `errors` if they are usual."
     ))
 }
 

@@ -14,16 +14,29 @@ const GRPC_ANSWERS: &str = "3 invalidargument 5 notfound 6 alreadyexists 7 permi
     10 aborted 11 outofrange 16 unauthenticated";
 
 /// The errors by which a store answers that it lacks something, or has it already.
-const ANSWERS: [&str; 9] = [
+const ANSWERS: &[&str] = &[
     "redis: nil",
     "no rows in result",
     "record not found",
     "no documents in result",
-    "NOSCRIPT",
+    "noscript",
     "duplicate key",
     "duplicated key",
-    "Duplicate entry",
-    "nique constraint",
+    "duplicate entry",
+    "unique constraint",
+    "conditionalcheckfailed",
+    "conditional request failed",
+];
+
+/// The errors of a connection.
+const BROKEN: &[&str] = &[
+    "econnre",
+    "connection re",
+    "connecttimeout",
+    "connect timeout",
+    "connect timed out",
+    "dial tcp",
+    "socket hang up",
 ];
 
 /// The error by which a driver for Go asks for a prepared statement. It has sent nothing.
@@ -62,6 +75,12 @@ impl Tags<'_> {
         self.first(STATUS)?.parse().ok()
     }
 
+    /// Whether the error has one of these texts, which are in lower case.
+    fn has_cause(&self, texts: &[&str]) -> bool {
+        let mut causes = CAUSES.iter().filter_map(|name| self.first(&[name])).map(str::to_lowercase);
+        causes.any(|cause| texts.iter().any(|text| cause.contains(text)))
+    }
+
     /// Whether the answer says that the request is wrong, as "not found" does. Tracers mark that as an error too.
     pub(super) fn blames_request(&self) -> bool {
         // Some tracers have the code of gRPC only in a message: `NOT_FOUND: no cart`, or `rpc error: code = NotFound desc = …`.
@@ -71,18 +90,22 @@ impl Tags<'_> {
         let code = self.first(GRPC_STATUS).or(in_message.filter(|code| code.starts_with(char::is_uppercase)));
         self.status().is_some_and(|status| (400..500).contains(&status) && ![408, 429, 499].contains(&status))
             || code.is_some_and(|code| words::is(&code.replace('_', "").to_lowercase(), GRPC_ANSWERS))
-            || ANSWERS.iter().any(|answer| cause.contains(answer))
+            || self.has_cause(ANSWERS)
     }
 
     /// Whether the work ended because nobody waited for it any more. That is no failure of the service that did it.
     pub(super) fn is_cancelled(&self) -> bool {
         self.status() == Some(499)
             || self.first(GRPC_STATUS).is_some_and(|code| words::is(code, "1 cancelled canceled"))
-            || self.first(CAUSES).is_some_and(|cause| cause.contains("context canceled"))
+            || self.has_cause(&["context canceled"])
     }
 
     /// Whether a request over HTTP or gRPC was answered, if its status tells. A proxy writes 504 or 0 in place of an answer.
+    /// A connection that fails counts as one, because its caller has not given up on the request.
     pub(super) fn is_answered(&self) -> Option<bool> {
+        if self.has_cause(BROKEN) {
+            return Some(true);
+        }
         if let Some(code) = self.first(GRPC_STATUS) {
             return Some(!words::is(&code.replace('_', ""), "4 deadlineexceeded"));
         }

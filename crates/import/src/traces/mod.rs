@@ -245,6 +245,7 @@ impl Recording {
         polls::shorten(self);
         retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
+        retries::fail_cancelled_calls(&mut self.spans, &tree);
         hosts::resolve(self, &tree);
         variants::name_inner_requests(self, &tree);
         unasked::remove(self, &tree);

@@ -4,7 +4,7 @@
 //! retried never is. So all visits of one kind decide together.
 
 use super::visits::{Made, TOLERANCE, To, Visit};
-use super::{Name, Side, Span};
+use super::{Name, Side, Span, quantile};
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// The attempts of one call, in their order.
@@ -21,6 +21,35 @@ pub(super) fn fail_aborted_calls(spans: &mut [Span]) {
     for span in spans.iter_mut().filter(|span| may_be_aborted(span) && span.is_answered == Some(false)) {
         span.failed = answered[&(span.service, span.operation, span.peer)] > 0;
     }
+}
+
+/// Some programs limit the time of a call by cancelling it. Its request goes on, and all such calls end after the same time.
+pub(super) fn fail_cancelled_calls(spans: &mut [Span], tree: &[(usize, Option<usize>)]) {
+    let mut is_within_cancelled = vec![false; spans.len()];
+    let mut calls: OrderedMap<_, (Vec<usize>, Vec<u64>)> = OrderedMap::new();
+    for &(place, parent) in tree {
+        is_within_cancelled[place] =
+            parent.is_some_and(|parent| is_within_cancelled[parent] || spans[parent].is_cancelled);
+        let span = &spans[place];
+        if span.side == Side::Client && !span.failed && !is_within_cancelled[place] {
+            let (cancelled, successes) = calls.entry((span.service, span.operation, span.peer)).or_default();
+            if span.is_cancelled { cancelled.push(place) } else { successes.push(span.length) }
+        }
+    }
+    for (cancelled, successes) in calls.into_values() {
+        if have_timeout(&Vec::from_iter(cancelled.iter().map(|place| spans[*place].length)), &successes) {
+            for place in cancelled {
+                spans[place] = Span { failed: true, is_cancelled: false, is_answered: Some(false), ..spans[place] };
+            }
+        }
+    }
+}
+
+/// Attempts that are given up after the same time have a timeout, and a busy program notices some late. If successes take
+/// longer, they were cancelled.
+pub(super) fn have_timeout(given_up: &[u64], successes: &[u64]) -> bool {
+    let shortest = quantile(given_up, 10);
+    given_up.len() >= 3 && quantile(given_up, 55).max(quantile(successes, 99)) <= shortest + shortest / 10
 }
 
 /// The service that a call goes to.

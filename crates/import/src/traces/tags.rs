@@ -55,7 +55,8 @@ pub(super) const MESSAGING: &[&str] = &["messaging.operation.type", "messaging.o
 pub(super) const DESTINATIONS: &[&str] =
     &["messaging.rabbitmq.destination.routing_key", "messaging.destination.name", "messaging.destination"];
 /// Why a span failed.
-pub(super) const CAUSES: &[&str] = &["otel.status_description", "exception.message", "error.message", "error"];
+pub(super) const CAUSES: &[&str] =
+    &["otel.status_description", "exception.message", "error.message", "error", "error.type"];
 /// Only browsers and the apps of phones have these.
 pub(super) const DEVICES: &[&str] =
     &["browser.language", "browser.platform", "browser.mobile", "device.model.identifier"];

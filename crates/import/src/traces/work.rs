@@ -3,7 +3,7 @@
 use super::fan_out::FanOut;
 use super::peers::Answers;
 use super::quantile;
-use super::retries::Habit;
+use super::retries::{Habit, have_timeout};
 use super::tally::{Kind, Tally, Turn};
 use crate::graph::{ALWAYS, Call, Takes, Target, Way, Work};
 use crate::numbers::length;
@@ -140,11 +140,7 @@ pub(super) fn policy(habit: &Habit) -> Policy {
         let most = (!grows && !habit.later_waits.is_empty()).then(|| length(wait));
         policy.backoff = (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, jitter: false });
     }
-    // Attempts that are given up after the same time have a timeout, and a busy program notices some late. If successes take
-    // longer, they were cancelled.
-    let shortest = quantile(&habit.timeouts, 10);
-    let longest = quantile(&habit.timeouts, 55).max(quantile(&habit.successes, 99));
-    if habit.timeouts.len() >= 3 && longest <= shortest + shortest / 10 {
+    if have_timeout(&habit.timeouts, &habit.successes) {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));
     }
     policy
