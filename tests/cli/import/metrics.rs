@@ -636,3 +636,18 @@ fn pods_with_one_name_in_two_clusters_are_added_up_and_named() {
     assert_at(&table_of(&[&series]), "workload.pace.rate", "'5/s'");
     assert!(imported("file", &series).contains(r#"{region="eu"}"#));
 }
+
+#[test]
+fn stores_with_the_name_of_their_product_are_told_apart_or_named() {
+    let series = |label| {
+        let rate = |client| {
+            let labels = format!(
+                r#""client":"{client}","server":"redis","connection_type":"virtual_node","{label}":"{client}""#
+            );
+            (labels, r#""value":[1,"2.5"]"#.to_owned())
+        };
+        answer(&["cart", "search"].map(rate))
+    };
+    assert!(imported("file", &series("team")).contains("A service graph often names a store"));
+    assert_at(&table_of(&[&series("client_server_address")]), "config.services.cart.calls", "['cart-db']");
+}

@@ -996,3 +996,10 @@ fn a_call_that_is_cancelled_after_the_same_time_has_a_timeout() {
         "[{ to = 'ads', optional = true }]",
     );
 }
+
+#[test]
+fn the_name_of_an_endpoint_has_no_secret() {
+    let call = |operation, length| Written { operation, ..span(0, 0, "api", "SERVER", 0, length) };
+    let traces = requests(|_| vec![call("POST /hook?token=hunter", 100), call("GET /key/Zk8pQw2LmX9vTt4R", 900)]);
+    assert_at(&table_of(&[&traces]), "config.services.web.calls", "['api/POST-hook', 'api/GET-key']");
+}

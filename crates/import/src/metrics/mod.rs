@@ -48,6 +48,8 @@ pub(super) struct Metrics {
     notes: OrderedSet<&'static str>,
     /// The services whose series are left out, because they only watch the others.
     monitoring: OrderedSet<String>,
+    /// The callers of each store that the connector has named.
+    stores: OrderedMap<String, OrderedSet<String>>,
     /// How many series were not used, by reason, and by their name or the host that they call.
     unused: OrderedMap<&'static str, OrderedMap<String, u64>>,
 }
@@ -195,7 +197,7 @@ impl Metrics {
         }
         // Two pods expose their counts under the same labels. Prometheus tells them apart, so there it is one series twice.
         let is_rate = !matches!(series.value, Value::Count(_));
-        let pod = series.label(&["exported_pod", "pod", "kubernetes_pod_name", "instance"]);
+        let pod = series.label(&["exported_pod", "k8s_pod_name", "pod", "kubernetes_pod_name", "instance"]);
         if is_rate && self.scrapes.repeats(series, pod, reading) {
             return Err("repeat an earlier one");
         }
@@ -232,6 +234,9 @@ impl Metrics {
         if !is_outside && caller != MESHED && is_entrance(&reading.to.service) && value > 0.0 {
             self.notes.insert(THROUGH_GATEWAY);
             self.lacks_check = true;
+        }
+        if is_store_of_connector(series, &reading.to) {
+            self.stores.entry(reading.to.service.clone()).or_default().insert(caller.clone());
         }
         let from = if is_outside { Party::default() } else { reading.from.clone() };
         let is_queued = series.label(&["connection_type"]) == Some("messaging_system");
@@ -271,6 +276,9 @@ impl Metrics {
         let mut notes: Vec<String> = self.notes.iter().map(|note| (*note).to_owned()).collect();
         notes.extend(self.scrapes.several_sites());
         notes.extend(self.scrapes.have_sums_beside_parts().then(|| SUMMED.to_owned()));
+        let shared = self.stores.iter().filter(|(_, callers)| callers.len() > 1).map(|(store, _)| store);
+        let title = "A service graph often names a store by its product or its database. All callers of these are guessed to share one";
+        notes.extend(listing(title, shared));
         notes.extend(listing("Left out, the calls of monitoring", &self.monitoring));
         for (reason, names) in &self.unused {
             let named = names.iter().map(|(name, count)| match name.as_str() {
@@ -345,6 +353,13 @@ fn status_of_connector(series: &Series) -> Option<&str> {
     series.labels.iter().find(|(label, value)| is_status(label) && !value.is_empty()).map(|(_, value)| &**value)
 }
 
+/// Whether the connector has named a server without spans after its product or its database. Many servers may have that name.
+fn is_store_of_connector(series: &Series, server: &Party) -> bool {
+    let is_virtual = series.label(&["connection_type"]) == Some("virtual_node");
+    let is_product = crate::declared::store(&server.service).is_some() || server.service.parse::<u8>().is_ok();
+    server.is_database || is_virtual && is_product
+}
+
 fn connector(series: &Series, has_user: bool) -> Option<Reading> {
     let name = series.name.strip_prefix("traces_service_graph_request_").unwrap_or(&series.name);
     let is_answer = status_of_connector(series).is_some_and(|status| status.starts_with('4'));
@@ -365,5 +380,11 @@ fn connector(series: &Series, has_user: bool) -> Option<Reading> {
     let party = |name, end: &str| Party::of(name, series, &[&format!("{end}_{kind}")], &[]);
     let [from, mut to] = [party(from, "client"), party(series.label(&["server"])?, "server")];
     to.is_database = series.label(&["connection_type"]) == Some("database");
+    let host = series.label(&["client_server_address", "client_net_peer_name"]);
+    let host = host.filter(|host| host.starts_with(char::is_alphabetic) && *host != "localhost");
+    if let Some(host) = host.filter(|_| is_store_of_connector(series, &to)) {
+        host.clone_into(&mut to.service);
+        to.is_database = true;
+    }
     Some(Reading { from, to, end, measure })
 }

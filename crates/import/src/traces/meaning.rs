@@ -19,6 +19,7 @@ const ANSWERS: &[&str] = &[
     "no rows in result",
     "record not found",
     "no documents in result",
+    "cache miss",
     "noscript",
     "duplicate key",
     "duplicated key",
@@ -32,6 +33,7 @@ const ANSWERS: &[&str] = &[
 const BROKEN: &[&str] = &[
     "econnre",
     "connection re",
+    "connectexception",
     "connecttimeout",
     "connect timeout",
     "connect timed out",

@@ -207,6 +207,9 @@ impl Recording {
         if tags.is_outside() {
             self.outside.insert((span.trace, span.id));
         } else if !(tags.is_of_poll() && span.parent == 0 && span.link.is_none()) {
+            // The query of a URL may hold a secret.
+            let cut = self.names.get(span.operation).split_once('?').map(|(name, _)| name.to_owned());
+            let span = Span { operation: cut.map_or(span.operation, |name| self.names.of(&name)), ..span };
             let operation = self.names.get(span.operation);
             let side = tags.corrected(span.side, operation);
             let subject = tags.subject(side, operation);
