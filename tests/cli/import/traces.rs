@@ -189,7 +189,8 @@ fn a_consumer_is_not_waited_for() {
     let linked = orphan.replace(r#""kind":"SPAN_KIND_CONSUMER""#, link);
     for (text, is_guess) in [(jaeger(&spans), false), (linked, false), (orphan, true)] {
         let table = table_of(&[&text]);
-        let calls = if is_guess { "[{ to = 'mailer-queue', optional = true }]" } else { "['mailer-queue']" };
+        let calls =
+            if is_guess { "[{ to = 'mailer-queue', optional = true, timeout = '5ms' }]" } else { "['mailer-queue']" };
         assert_at(&table, "config.services.shop.calls", calls);
         assert_at(&table, "config.queues.mailer-queue.consumer", r#""mailer""#);
         assert_at(&table, "workload.ask", "");
@@ -554,7 +555,7 @@ fn spans_are_read_as_their_tracers_mean_them() {
     assert_at(
         &table_of(&[&(request("") + &late)]),
         "config.services.web.calls",
-        "[{ to = 'kafka-queue', optional = true }]",
+        "[{ to = 'kafka-queue', optional = true, timeout = '5ms' }]",
     );
     let of_micrometer = request("status=502") + &call("client", "server.address=stock error=503");
     assert!(!services_of(&imported("file", &of_micrometer)).contains("optional"));
@@ -739,7 +740,7 @@ fn a_call_after_the_answer_cannot_fail_its_request() {
     let request = span(1, 0, "shop", "SERVER", 0, 3_000);
     let call = [span(2, 1, "shop", "CLIENT", 2_900, 9_000), span(3, 2, "audit", "SERVER", 3_000, 8_000)];
     let table = table_of(&[&zipkin(&[request, call[0], call[1]])]);
-    assert_at(&table, "config.services.shop.calls", "[{ to = 'audit-queue', optional = true }]");
+    assert_at(&table, "config.services.shop.calls", "[{ to = 'audit-queue', optional = true, timeout = '5ms' }]");
 }
 
 #[test]
@@ -811,7 +812,7 @@ fn the_time_of_slow_failures_is_named() {
 #[test]
 fn work_that_begins_after_its_request_is_not_waited_for() {
     // A delay that is always the same may be that of a clock.
-    for (step, calls) in [(20_000, "[{ to = 'relay-queue', optional = true }]"), (0, "['relay']")] {
+    for (step, calls) in [(20_000, "[{ to = 'relay-queue', optional = true, timeout = '5ms' }]"), (0, "['relay']")] {
         let trace = |trace| {
             let relay = span(2, 1, "relay", "", 300_000 + trace * step, 1_000);
             [span(1, 0, "web", "SERVER", 0, 9_000), relay].map(|span| Written { trace, ..span })
@@ -1002,4 +1003,27 @@ fn the_name_of_an_endpoint_has_no_secret() {
     let call = |operation, length| Written { operation, ..span(0, 0, "api", "SERVER", 0, length) };
     let traces = requests(|_| vec![call("POST /hook?token=hunter", 100), call("GET /key/Zk8pQw2LmX9vTt4R", 900)]);
     assert_at(&table_of(&[&traces]), "config.services.web.calls", "['api/POST-hook', 'api/GET-key']");
+}
+
+#[test]
+fn no_request_waits_for_a_call_in_its_background() {
+    let spans = |length| {
+        [
+            span(1, 0, "web", "SERVER", 0, 9_000),
+            span(2, 1, "web", "", 1_000, length),
+            span(3, 2, "users", "SERVER", 2_000, 900),
+        ]
+    };
+    let calls = "[{ to = 'users-queue', optional = true, timeout = '5ms' }]";
+    assert_at(&table_of(&[&zipkin(&spans(90_000))]), "config.services.web.calls", calls);
+    assert_at(&table_of(&[&zipkin(&spans(9_500))]), "config.services.web.calls", "['users']");
+}
+
+#[test]
+fn hosts_that_a_mesh_does_not_know_keep_their_names() {
+    let call = |host| format!("upstream_cluster=PassthroughCluster http.url=http://{host}/");
+    let traces = described(1, [1, 0], "server", "service.name=web", "")
+        + &described(1, [2, 1], "client", "service.name=web", &call("erp"))
+        + &described(1, [3, 1], "client", "service.name=web", &call("solr"));
+    assert_eq!(names_of_services(&traces), "erp solr web");
 }

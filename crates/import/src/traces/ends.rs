@@ -74,7 +74,9 @@ impl Tags<'_> {
 
     pub(super) fn host(&self) -> Option<&str> {
         let address = self.first(ADDRESSES).and_then(|address| address.split("://").nth(1));
-        self.first(HOSTS).or(address).or(self.first(NUMBERS)).map(host)
+        // Istio has one cluster for all hosts that it does not know.
+        let named = self.first(HOSTS).filter(|host| !host.starts_with("PassthroughCluster") || address.is_none());
+        named.or(address).or(self.first(NUMBERS)).map(host)
     }
 }
 

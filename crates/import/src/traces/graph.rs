@@ -95,6 +95,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
         *graph.asked.entry(target(operations.kind(visit))).or_default() += 1;
     }
     feed_consumers(&mut graph, &visits, &operations, target);
+    hurry_optional_messages(&mut graph, hop);
     graph.pace = pace(&visits);
     // A service does not see the way from its clients, so the recorded times lack it. Spans of clients are a sign that it counts.
     graph.clients_are_near = recording.outside.is_empty();
@@ -167,6 +168,14 @@ fn feed_consumers(graph: &mut Graph, visits: &[Visit], operations: &Operations, 
             optional: true,
             ..Call::counted(consumer, messages, requests)
         }]);
+    }
+}
+
+/// A request of a scenario waits until its message is stored. If the real one did not, it must give up at once.
+fn hurry_optional_messages(graph: &mut Graph, hop: Span) {
+    let timeout = length(5_000_000.max(10 * hop.as_nanos()));
+    for call in graph.calls_mut().filter(|call| call.way == Way::Queued && call.optional) {
+        call.policy.timeout = Some(timeout);
     }
 }
 

@@ -53,7 +53,7 @@ fn of_order(tally: &Tally, names: &Names) -> Vec<String> {
                 " It waits for other calls of it: if it gives up after some time, set `timeout` and `optional`.";
             let others = if is_awaited_too { others } else { "" };
             notes.push(format!(
-                "Calls of {name} end after its requests, so they go through a queue that may fail without harm.{others}"
+                "Its requests do not wait for some calls of {name}, so those go through a made-up queue, and cannot fail a request.{others}"
             ));
         }
         if calls.late * 100 > calls.count && !calls.is_optional() {

@@ -326,6 +326,21 @@ impl<'r> Tree<'r> {
         delays.into_iter().filter(|(_, delays)| is_deferred(delays)).map(|(services, _)| services).collect()
     }
 
+    /// For each span, whether it is part of work that its request has started and not waited for.
+    fn in_background(&self, visits: &[Visit], roots: &[u32]) -> Vec<bool> {
+        let mut found = vec![false; self.spans.len()];
+        for place in self.order.iter().map(|place| *place as usize) {
+            let (span, visit) = (&self.spans[place], self.visits[place] as usize);
+            let request = &visits[visit];
+            if roots[visit] as usize != place && !request.failed && !request.is_abandoned && request.length > 0 {
+                let beyond = (span.begin + span.length).saturating_sub(request.begin + request.length);
+                let is_own_work = span.side == Side::Inside && (span.follows || beyond > LATE.max(span.length / 2));
+                found[place] = is_own_work || found[self.parents[place] as usize];
+            }
+        }
+        found
+    }
+
     /// The failed deliveries of messages that had another one. The queue of a scenario repeats those by itself.
     fn redeliveries(&self, visits: &[Visit], roots: &[u32]) -> OrderedSet<usize> {
         let mut messages: OrderedMap<(u32, Name, Name), Vec<usize>> = OrderedMap::new();
@@ -360,6 +375,7 @@ impl<'r> Tree<'r> {
         }
         let unawaited = self.unawaited(visits);
         let deferred = self.deferred(visits, roots);
+        let in_background = self.in_background(visits, roots);
         let redeliveries = self.redeliveries(visits, roots);
         for place in &self.order {
             let span = &self.spans[*place as usize];
@@ -373,12 +389,13 @@ impl<'r> Tree<'r> {
                 // A request that is told that it is wrong has not done without the answer, whatever its tracer calls that.
                 let is_answer = self.spans[roots[caller] as usize].blames_request;
                 let client = &Span { failed: client.failed && !is_answer, ..*client };
-                let made =
-                    if visits[visit].caller == Caller::Service && deferred.contains(&(client.service, span.service)) {
-                        Made::queued(visit, client.begin + client.length, true)
-                    } else {
-                        made(visit, span, client, is_own, visits[visit].caller, &visits[caller])
-                    };
+                let is_deferred =
+                    visits[visit].caller == Caller::Service && deferred.contains(&(client.service, span.service));
+                let made = if is_deferred || in_background[parent as usize] {
+                    Made::queued(visit, client.begin + client.length, true)
+                } else {
+                    made(visit, span, client, is_own, visits[visit].caller, &visits[caller])
+                };
                 visits[visit].failed |= made.failed && !made.timed_out;
                 visits[visit].is_abandoned |= made.timed_out || client.is_cancelled || visits[caller].is_abandoned;
                 if !redeliveries.contains(&visit) {
@@ -391,7 +408,8 @@ impl<'r> Tree<'r> {
                     // A store has not failed if it refuses a wrong request, or if a request that is cancelled ends its query.
                     let request = &self.spans[roots[visit] as usize];
                     let failed = span.failed && !request.blames_request && !request.is_cancelled;
-                    let is_queued = unawaited.contains(&(span.service, span.operation, peer));
+                    let is_queued =
+                        in_background[*place as usize] || unawaited.contains(&(span.service, span.operation, peer));
                     let made = Made {
                         operation: span.operation,
                         request: span.request,
