@@ -139,11 +139,16 @@ fn counts(graph: &Graph, row: &Row, works: &[&Work], order: &[usize]) -> Vec<f64
 
 /// How many requests each service gets in a second. One in a cycle or behind it gets too few.
 pub(super) fn loads(graph: &Graph) -> Vec<f64> {
+    loads_of_works(graph).iter().map(|works| works.iter().sum()).collect()
+}
+
+/// The same for each work of each service.
+pub(super) fn loads_of_works(graph: &Graph) -> Vec<Vec<f64>> {
     let row = Row::of(graph);
     let works = graph.works();
-    let mut counts = counts(graph, &row, &works, &row.levels(&works).1).into_iter();
     let pace = graph.pace.per_thousand_seconds as f64 / 1e3;
-    graph.services.iter().map(|service| pace * counts.by_ref().take(service.works().count()).sum::<f64>()).collect()
+    let mut loads = counts(graph, &row, &works, &row.levels(&works).1).into_iter().map(|count| pace * count);
+    graph.services.iter().map(|service| loads.by_ref().take(service.works().count()).collect()).collect()
 }
 
 /// The cores of all instances, if they are limited.

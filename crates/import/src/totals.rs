@@ -3,7 +3,7 @@
 use crate::declared::is_alike;
 use crate::graph::{Graph, Pace, Service, Target, Way};
 use crate::numbers::{listing, rate};
-use crate::sizing::{loads, part};
+use crate::sizing::{loads, loads_of_works, part};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// Shares of failed requests that differ by more than this contradict each other.
@@ -137,10 +137,19 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
         return;
     }
     let all: f64 = rates.values().sum();
+    let loads = loads_of_works(graph);
     let mut asked = OrderedMap::new();
+    let mut guessed = Vec::new();
     for (service, rate) in rates {
         let own = graph.asked.iter().filter(|(target, _)| target.service == *service);
         let mut own = Vec::from_iter(own.map(|(target, count)| (*target, *count as f64)));
+        if own.is_empty() {
+            let endpoints = std::iter::once(None).chain((0..).map(Some));
+            let targets = endpoints.map(|endpoint| Target { service: *service, endpoint });
+            own.extend(targets.zip(loads[*service].iter().copied()).filter(|(_, load)| *load > 0.0));
+            guessed.extend((own.len() > 1).then(|| graph.services[*service].name.clone()));
+        }
+        // Only a call in a cycle leads to it.
         let endpoint = (!graph.services[*service].endpoints.is_empty()).then_some(0);
         own.extend(own.is_empty().then_some((Target { service: *service, endpoint }, 1.0)));
         let seen: f64 = own.iter().map(|(_, count)| count).sum();
@@ -148,6 +157,8 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
         asked.extend(own.into_iter().map(|(target, count)| (target, weight(count))));
     }
     graph.asked = asked;
+    let title = "Only the metrics have the clients of these, which are guessed to use the endpoints as the traced callers do. Check `ask`";
+    graph.about.extend(listing(title, guessed));
     // The traces' times are those of another mix of requests.
     graph.recorded.iter_mut().for_each(|recorded| (recorded.p50, recorded.p99) = (None, None));
 }

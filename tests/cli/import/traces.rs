@@ -194,7 +194,7 @@ fn a_consumer_is_not_waited_for() {
         assert_at(&table, "config.services.shop.calls", calls);
         assert_at(&table, "config.queues.mailer-queue.consumer", r#""mailer""#);
         assert_at(&table, "workload.ask", "");
-        assert_eq!(imported("traces.json", &text).contains("No span links the messages"), is_guess);
+        assert_eq!(imported("traces.json", &text).contains("No span links some messages"), is_guess);
     }
 }
 
@@ -1026,4 +1026,31 @@ fn hosts_that_a_mesh_does_not_know_keep_their_names() {
         + &described(1, [2, 1], "client", "service.name=web", &call("erp"))
         + &described(1, [3, 1], "client", "service.name=web", &call("solr"));
     assert_eq!(names_of_services(&traces), "erp solr web");
+}
+
+#[test]
+fn a_batch_of_messages_is_named() {
+    let traces = |count| {
+        described(1, [1, 0], "server", "service.name=web", "")
+            + &described(
+                1,
+                [2, 1],
+                "consumer",
+                "service.name=worker",
+                &format!("messaging.batch.message_count={count}"),
+            )
+    };
+    assert!(
+        imported("file", &traces(20)).contains("in batches") && !imported("file", &traces(1)).contains("in batches")
+    );
+}
+
+#[test]
+fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
+    let call = |operation, length| Written { operation, ..span(0, 0, "cart", "SERVER", 0, length) };
+    let traces = requests(|trace| vec![if trace % 4 == 0 { call("add", 900) } else { call("count", 100) }]);
+    let series =
+        ["web", "cart"].map(|to| format!(r#"{{"metric":{{"client":"user","server":"{to}"}},"value":[1,"2.5"]}}"#));
+    let metrics = format!(r#"{{"status":"success","data":{{"resultType":"vector","result":[{}]}}}}"#, series.join(","));
+    assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/count' = 375, 'cart/add' = 125 }");
 }

@@ -35,6 +35,9 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &Ordere
     about.extend(listing(title, seen_briefly(visits, time).iter().map(name)));
     let title = "These go on working after they have answered, and here their callers wait for that too";
     about.extend(listing(title, working_on(visits).iter().map(name)));
+    let batches = recording.spans.iter().filter(|span| span.is_batch && span.side == Side::Consumer && !span.is_poll);
+    let title = "These consume messages in batches. One message here stands for a batch, so real backlogs are longer";
+    about.extend(listing(title, OrderedSet::from_iter(batches.map(|span| name(&span.service)))));
     let replies =
         "Some messages seem to be replies. No request waits for a consumer here: if one does, make that a call.";
     about.extend(recording.has_replies.then(|| replies.to_owned()));
@@ -47,7 +50,7 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &Ordere
         about.push(format!("Without spans of their own: {who}. Their times are how long callers waited for them."));
     }
     about.extend(broken_traces(recording, visits, silent));
-    if recording.spans.len() > 1 && visits.iter().all(|visit| visit.calls.is_empty()) {
+    if recording.spans.len() > 1 && recording.outside.is_empty() && visits.iter().all(|visit| visit.calls.is_empty()) {
         let why = "No span is part of one of another service, so nothing calls anything here. Do all services pass on the headers of traces?";
         about.push(why.to_owned());
     }
@@ -61,7 +64,7 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &Ordere
     if !aside.is_empty() {
         let who = list(&aside.into_iter().collect::<Vec<_>>());
         about.push(format!(
-            "No span links the messages of {who} to their sender. Here the most frequent request sends them."
+            "No span links some messages of {who} to a sender in the file. Here the most frequent request sends those."
         ));
     }
     let timeless = recording.spans.iter().filter(|span| span.length == 0).count();

@@ -113,6 +113,7 @@ fn take(object: Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording
         failed: tags.failed(false),
         follows: within.is_some_and(|reference| &*reference.kind == "FOLLOWS_FROM"),
         link,
+        is_batch: object.references.0.len() > 2,
         ..Span::default()
     };
     recording.add_cluster(span.service, &process.tags);

@@ -188,6 +188,10 @@ impl Tags<'_> {
         self.first(MESSAGING) == Some("receive")
     }
 
+    pub(super) fn is_of_batch(&self) -> bool {
+        self.first(&["messaging.batch.message_count"]).is_some_and(|count| !matches!(count, "0" | "1"))
+    }
+
     pub(super) fn is_of_reply(&self) -> bool {
         self.first(DESTINATIONS).is_some_and(|queue| words::has(queue, "reply replies"))
     }

@@ -120,6 +120,8 @@ pub(super) struct Span {
     is_answered: Option<bool>,
     calls_store: bool,
     has_statement: bool,
+    /// Whether it has several messages.
+    is_batch: bool,
     /// Whether it may only wait for messages.
     is_poll: bool,
     /// The port that a client called, if the span says.
@@ -225,6 +227,7 @@ impl Recording {
                 port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
                 calls_store: tags.calls_store(),
                 has_statement: tags.first(tags::STATEMENTS).is_some(),
+                is_batch: span.is_batch || tags.is_of_batch(),
                 is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
                 instance: of_proxy.map(|instance| self.names.of(instance)).or(span.instance),

@@ -134,6 +134,7 @@ fn take(document: &mut Document<'_>, recording: &mut Recording) {
                 length: if begin == 0 && end > super::LONGEST { 0 } else { end.saturating_sub(begin) },
                 failed: span.attributes.failed(matches!(&*span.status.code, "2" | "STATUS_CODE_ERROR")),
                 link,
+                is_batch: span.links.0.len() > 1,
                 ..Span::default()
             };
             recording.add(written, &span.attributes);

@@ -66,6 +66,7 @@ pub(super) const TRACE_STATE: &str = "w3c.tracestate";
 const OTHERS: &[&str] = &[
     CLIENT,
     "component",
+    "messaging.batch.message_count",
     "node_id",
     GRAPHQL,
     "span.kind",
