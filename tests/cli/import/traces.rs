@@ -1054,3 +1054,25 @@ fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
     let metrics = format!(r#"{{"status":"success","data":{{"resultType":"vector","result":[{}]}}}}"#, series.join(","));
     assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/count' = 375, 'cart/add' = 125 }");
 }
+
+#[test]
+fn a_store_at_one_host_and_port_is_one_service() {
+    let traces = |other: &str| {
+        let query = |trace, service, attributes: &str| {
+            let resource = format!("service.name={service}");
+            described(trace, [1, 0], "server", &resource, "")
+                + &described(trace, [2, 1], "client", &resource, &format!("server.address=main {attributes}"))
+        };
+        names_of_services(&(query(1, "a", "server.port=3306 db.system=mariadb") + &query(2, "b", other)))
+    };
+    assert_eq!(traces("server.port=3306 db.system=mysql"), "a b main-mariadb");
+    assert_eq!(traces("db.system=mysql peer.service=orders-mysql"), "a b main-mariadb");
+    assert_eq!(traces("server.port=6379 db.system=redis"), "a b main-mariadb main-redis");
+}
+
+#[test]
+fn a_span_without_a_kind_that_names_its_peer_is_a_call() {
+    let call =
+        described(1, [2, 1], "internal", "service.name=web", "peer.service=stripe http.url=https://api.stripe.com/");
+    assert_eq!(names_of_services(&(described(1, [1, 0], "server", "service.name=web", "") + &call)), "stripe web");
+}

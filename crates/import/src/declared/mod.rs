@@ -19,7 +19,7 @@ pub(super) use directory::{first_label, is_alike};
 pub(super) use joining::{alias_on_machine, published_alias};
 pub(super) use products::{
     is_broker, is_embedded, is_front, is_gateway, is_load_generator, is_product, is_proxy_image, is_telemetry,
-    is_tool_image, is_worker, store, store_at,
+    is_tool_image, is_worker, store, store_at, usual_port,
 };
 
 use super::Refusal;

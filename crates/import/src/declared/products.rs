@@ -150,24 +150,31 @@ pub(crate) fn is_embedded(product: &str) -> bool {
     is(product, "sqlite sqlite3 h2 h2database hsqldb derby duckdb")
 }
 
+/// The usual ports of stores and brokers.
+const PORTS: &[(u16, &str)] = &[
+    (1_433, "mssql"),
+    (1_883, "mqtt"),
+    (3_306, "mysql"),
+    (4_222, "nats"),
+    (5_432, "postgresql"),
+    (5_672, "rabbitmq"),
+    (6_379, "redis"),
+    (6_650, "pulsar"),
+    (9_042, "cassandra"),
+    (9_092, "kafka"),
+    (9_200, "elasticsearch"),
+    (11_211, "memcached"),
+    (27_017, "mongodb"),
+];
+
 /// The store or broker that usually listens at a port.
 pub(crate) fn store_at(port: u64) -> Option<&'static str> {
-    Some(match port {
-        1_433 => "mssql",
-        1_883 => "mqtt",
-        3_306 => "mysql",
-        4_222 => "nats",
-        5_432 => "postgresql",
-        5_672 => "rabbitmq",
-        6_379 => "redis",
-        6_650 => "pulsar",
-        9_042 => "cassandra",
-        9_092 => "kafka",
-        9_200 => "elasticsearch",
-        11_211 => "memcached",
-        27_017 => "mongodb",
-        _ => return None,
-    })
+    PORTS.iter().find(|(usual, _)| u64::from(*usual) == port).map(|(_, product)| *product)
+}
+
+pub(crate) fn usual_port(product: &str) -> Option<u16> {
+    let wanted = protocol(product)?;
+    PORTS.iter().find(|(_, product)| protocol(product) == Some(wanted)).map(|(port, _)| *port)
 }
 
 /// The store whose clients can talk to that of an image.

@@ -327,7 +327,9 @@ fn owner(series: &Series, end: &str) -> Option<Party> {
     // The pods of a Rollout have only their ReplicaSet, whose name ends in a hash.
     let of_rollout = || label("replicaset").map(|name| name.rsplit_once('-').map_or(name, |(name, _)| name));
     let name = ["deployment", "statefulset", "daemonset"].into_iter().find_map(label).or_else(of_rollout)?;
-    Some(Party::of_workload(name, label("namespace").unwrap_or_default()))
+    // A server that takes the series of another puts its own namespace into that label.
+    let namespace = label("exported_namespace").or(label("namespace"));
+    Some(Party::of_workload(name, namespace.unwrap_or_default()))
 }
 
 fn linkerd(series: &Series) -> Option<Reading> {

@@ -1,9 +1,11 @@
 //! The two ends of a call, as the attributes of a span name them.
 
 use super::parties::Party;
-use super::tags::{ADDRESSES, DEVICES, ENVIRONMENTS, HOSTS, NAMESPACE, NUMBERS, STATEMENTS, STORES, Tags, WORKLOADS};
+use super::tags::{
+    ADDRESSES, DEVICES, ENVIRONMENTS, HOSTS, NAMESPACE, NUMBERS, PORTS, STATEMENTS, STORES, Tags, WORKLOADS,
+};
 use crate::configured::Address;
-use crate::declared::{first_label, is_load_generator, is_outside, store};
+use crate::declared::{first_label, is_load_generator, is_outside, store, usual_port};
 use std::net::IpAddr;
 
 /// Words in the names of hosts that are no service of their own.
@@ -70,6 +72,11 @@ impl Tags<'_> {
             peer.is_one_server = true;
         }
         if is_of_database { self.with_product(peer) } else { peer }
+    }
+
+    /// Tracers leave out the usual port of a store.
+    pub(super) fn port(&self) -> Option<u16> {
+        self.first(PORTS).map_or_else(|| usual_port(self.first(STORES)?), |port| port.parse().ok())
     }
 
     pub(super) fn host(&self) -> Option<&str> {

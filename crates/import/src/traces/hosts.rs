@@ -1,7 +1,7 @@
 //! Which service is behind a host. A call that was refused has only the span of its client, which knows the host and not the
 //! name of the service. Other calls of that host show it.
 
-use super::{Name, Recording, Side};
+use super::{Name, Recording, Side, Span};
 use crate::declared::is_alike;
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -32,5 +32,28 @@ pub(super) fn resolve(Recording { spans, names, notes, .. }: &mut Recording, tre
         let only =
             |request| reached.get(&(host, span.port, request)).filter(|all| all.len() == 1)?.iter().next().copied();
         span.peer = only(span.request).or_else(|| only(None)).or(span.peer);
+    }
+}
+
+/// Makes one peer of a store at one host and port. Its callers may have different names for it, or for its product.
+pub(super) fn join_stores(Recording { spans, names, parties, .. }: &mut Recording) {
+    let all = parties.by_number();
+    let address = |span: &Span| {
+        let host = span.host.filter(|host| !matches!(names.get(*host), "" | "localhost" | "127.0.0.1"))?;
+        let caller = all[&span.service];
+        // A short name means another host in each namespace.
+        let home = (!names.get(host).contains('.')).then_some(&caller.home);
+        Some((host, span.port?, home, &caller.environment))
+    };
+    // The least party, so that the order of the files means nothing.
+    let mut stores = OrderedMap::new();
+    for span in spans.iter().filter(|span| span.calls_store) {
+        if let Some((address, peer)) = address(span).zip(span.peer) {
+            let least = stores.entry(address).or_insert(peer);
+            *least = if all[&peer] < all[least] { peer } else { *least };
+        }
+    }
+    for span in spans.iter_mut().filter(|span| span.peer.is_some()) {
+        span.peer = address(span).and_then(|address| stores.get(&address).copied()).or(span.peer);
     }
 }

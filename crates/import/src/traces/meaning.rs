@@ -167,7 +167,7 @@ impl Tags<'_> {
         self.calls_store() && self.first(&["messaging.system"]).is_none()
     }
 
-    /// Which end of a call a span with this name really is. Tracers mark steps of a call as clients, and queries as nothing.
+    /// Which end of a call a span with this name really is. Tracers mark steps of a call as clients, and some calls as nothing.
     pub(super) fn corrected(&self, side: Side, operation: &str) -> Side {
         if !matches!(side, Side::Client | Side::Inside) {
             return side;
@@ -176,7 +176,7 @@ impl Tags<'_> {
         let is_step = STEPS.contains(&operation) || self.first(CAUSES).is_some_and(|cause| cause.contains(SKIPPED));
         if is_local || is_step {
             Side::Inside
-        } else if self.is_query() {
+        } else if self.is_query() || self.first(&["peer.service"]).is_some() && self.first(ADDRESSES).is_some() {
             Side::Client
         } else {
             side

@@ -124,7 +124,8 @@ pub(super) struct Span {
     is_batch: bool,
     /// Whether it may only wait for messages.
     is_poll: bool,
-    /// The port that a client called, if the span says.
+    /// The host and the port that a client called, if the span says.
+    host: Option<Name>,
     port: Option<u16>,
     /// A number for what a client asked, if the span says.
     request: Option<u32>,
@@ -215,6 +216,7 @@ impl Recording {
             let operation = self.names.get(span.operation);
             let side = tags.corrected(span.side, operation);
             let subject = tags.subject(side, operation);
+            let host = tags.host().filter(|_| side == Side::Client).map(str::to_lowercase);
             let of_proxy = tags.first(&["node_id"]).filter(|_| tags.is_of_proxy() && span.instance.is_none());
             self.spans.push(Span {
                 length: span.length.min(LONGEST),
@@ -224,13 +226,14 @@ impl Recording {
                 is_cancelled: tags.is_cancelled(),
                 is_answered: tags.is_answered(),
                 peer: span.peer.filter(|_| side != Side::Consumer),
-                port: tags.first(tags::PORTS).and_then(|port| port.parse().ok()),
+                port: tags.port(),
                 calls_store: tags.calls_store(),
                 has_statement: tags.first(tags::STATEMENTS).is_some(),
                 is_batch: span.is_batch || tags.is_of_batch(),
                 is_poll: tags.is_of_poll(),
                 request: tags.request(operation).filter(|_| side == Side::Client),
                 instance: of_proxy.map(|instance| self.names.of(instance)).or(span.instance),
+                host: host.map(|host| self.names.of(&host)),
                 subject: subject.map(|subject| self.names.of(&subject)),
                 ..span
             });
@@ -242,6 +245,7 @@ impl Recording {
         self.notes.extend(about::clusters(self));
         parties::remove_clients(self);
         queries::unnest(self);
+        hosts::join_stores(self);
         parties::merge_rare_peers(self);
         workloads::tell_apart(self);
         parties::name(self);
@@ -269,7 +273,7 @@ impl Recording {
         for span in &mut self.spans {
             (span.service, span.operation) = (new(span.service), new(span.operation));
             (span.instance, span.peer) = (span.instance.map(new), span.peer.map(new));
-            span.subject = span.subject.map(new);
+            (span.subject, span.host) = (span.subject.map(new), span.host.map(new));
             if self.outside.contains(&(span.trace, span.parent)) {
                 span.parent = 0;
             }
