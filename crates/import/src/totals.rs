@@ -35,6 +35,7 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
     }
     let by_loads = pace_by_loads(graph, &sums);
     let pace = by_loads.unwrap_or(if arrived.is_empty() { all } else { arrived.values().sum() });
+    graph.about.extend(guessed_endpoints(graph, &arrived));
     share_requests(graph, &arrived);
     graph.pace = Pace { per_thousand_seconds: (pace * 1e3).round() as u64, ..counted.pace.clone() };
     let recorded = counted.recorded.filter(|_| by_loads.is_none()).and_then(|it| Some(it.rate? * pace / all));
@@ -124,6 +125,19 @@ fn arrivals(traced: &Graph, counted: &Graph, loads: &[f64], places: &[Option<usi
     arrived
 }
 
+/// Names the services with endpoints that have a far greater share of these rates than of the traced requests.
+fn guessed_endpoints(traced: &Graph, rates: &OrderedMap<usize, f64>) -> Option<String> {
+    let all: f64 = rates.values().sum();
+    let requests: u64 = traced.asked.values().sum();
+    let has_grown = |(service, rate): &(&usize, &f64)| {
+        let own = traced.asked.iter().filter(|(target, _)| target.service == **service).map(|(_, count)| count);
+        **rate / all > LOADS_APART * own.sum::<u64>() as f64 / requests as f64
+    };
+    let grown = rates.iter().filter(has_grown).map(|(service, _)| &traced.services[*service]);
+    let title = "The metrics have requests to these that the traces lack, so their endpoints are a guess. Check `ask`";
+    listing(title, grown.filter(|service| !service.endpoints.is_empty()).map(|service| &service.name))
+}
+
 /// Gives the services these rates. The traces still say how the requests of one service are shared among its endpoints.
 fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
     let traced: OrderedSet<usize> = graph.asked.keys().map(|target| target.service).collect();
@@ -139,7 +153,6 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
     let all: f64 = rates.values().sum();
     let loads = loads_of_works(graph);
     let mut asked = OrderedMap::new();
-    let mut guessed = Vec::new();
     for (service, rate) in rates {
         let own = graph.asked.iter().filter(|(target, _)| target.service == *service);
         let mut own = Vec::from_iter(own.map(|(target, count)| (*target, *count as f64)));
@@ -147,7 +160,6 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
             let endpoints = std::iter::once(None).chain((0..).map(Some));
             let targets = endpoints.map(|endpoint| Target { service: *service, endpoint });
             own.extend(targets.zip(loads[*service].iter().copied()).filter(|(_, load)| *load > 0.0));
-            guessed.extend((own.len() > 1).then(|| graph.services[*service].name.clone()));
         }
         // Only a call in a cycle leads to it.
         let endpoint = (!graph.services[*service].endpoints.is_empty()).then_some(0);
@@ -157,8 +169,6 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
         asked.extend(own.into_iter().map(|(target, count)| (target, weight(count))));
     }
     graph.asked = asked;
-    let title = "Only the metrics have the clients of these, which are guessed to use the endpoints as the traced callers do. Check `ask`";
-    graph.about.extend(listing(title, guessed));
     // The traces' times are those of another mix of requests.
     graph.recorded.iter_mut().for_each(|recorded| (recorded.p50, recorded.p99) = (None, None));
 }

@@ -1053,6 +1053,9 @@ fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
         ["web", "cart"].map(|to| format!(r#"{{"metric":{{"client":"user","server":"{to}"}},"value":[1,"2.5"]}}"#));
     let metrics = format!(r#"{{"status":"success","data":{{"resultType":"vector","result":[{}]}}}}"#, series.join(","));
     assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/count' = 375, 'cart/add' = 125 }");
+    let mut importer = Importer::new(None);
+    [traces, metrics].iter().for_each(|text| importer.add("file", text).unwrap());
+    assert!(importer.finish(&|_| None).unwrap().contains("their endpoints are a guess"));
 }
 
 #[test]
@@ -1075,4 +1078,9 @@ fn a_span_without_a_kind_that_names_its_peer_is_a_call() {
     let call =
         described(1, [2, 1], "internal", "service.name=web", "peer.service=stripe http.url=https://api.stripe.com/");
     assert_eq!(names_of_services(&(described(1, [1, 0], "server", "service.name=web", "") + &call)), "stripe web");
+}
+
+#[test]
+fn messages_that_become_requests_are_named() {
+    assert!(imported("file", &zipkin(&[span(1, 0, "bill", "CONSUMER", 0, 900)])).contains("begin with messages"));
 }

@@ -172,9 +172,15 @@ pub(crate) fn store_at(port: u64) -> Option<&'static str> {
     PORTS.iter().find(|(usual, _)| u64::from(*usual) == port).map(|(_, product)| *product)
 }
 
+/// That of a product as tracers name it.
 pub(crate) fn usual_port(product: &str) -> Option<u16> {
-    let wanted = protocol(product)?;
-    PORTS.iter().find(|(_, product)| protocol(product) == Some(wanted)).map(|(port, _)| *port)
+    let product = match product {
+        "postgres" => "postgresql",
+        "mariadb" => "mysql",
+        "microsoft.sql_server" => "mssql",
+        product => product,
+    };
+    PORTS.iter().find(|(_, known)| *known == product).map(|(port, _)| *port)
 }
 
 /// The store whose clients can talk to that of an image.

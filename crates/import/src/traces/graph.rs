@@ -23,6 +23,9 @@ const MANY: u64 = 100;
 /// The pace where the file has only a sample.
 const GUESS: u64 = 10_000;
 
+const ONLY_CONSUMERS: &str = "The traces begin with messages, which are requests of clients here. So a failure loses them, where a \
+    real queue would keep them. Export the traces of their senders too.";
+
 /// The graph of all spans that were read.
 pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     if recording.spans.is_empty() {
@@ -33,6 +36,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     let mut visits = visits(&recording.spans);
     // If there are only consumers, their messages are the load.
     if asked(&visits).next().is_none() {
+        recording.notes.push(ONLY_CONSUMERS.to_owned());
         visits
             .iter_mut()
             .filter(|visit| visit.caller == Caller::Aside)
