@@ -1084,3 +1084,29 @@ fn a_span_without_a_kind_that_names_its_peer_is_a_call() {
 fn messages_that_become_requests_are_named() {
     assert!(imported("file", &zipkin(&[span(1, 0, "bill", "CONSUMER", 0, 900)])).contains("begin with messages"));
 }
+
+#[test]
+fn two_spans_of_one_call_may_be_siblings() {
+    let request = zipkin(&[span(1, 0, "web", "SERVER", 0, 9_000)]);
+    for (operation, calls) in [("SELECT", "['mysql']"), ("work", "[{ to = 'mysql', times = 2 }]")] {
+        let queries = zipkin(&[
+            span(2, 1, "web", "CLIENT", 100, 5_000),
+            Written { operation, ..span(3, 1, "web", "CLIENT", 200, 4_000) },
+        ]);
+        let queries = queries.replace("{}", r#"{"db.system":"mysql","db.statement":"select 1"}"#);
+        assert_at(&table_of(&[&(request.clone() + &queries)]), "config.services.web.calls", calls);
+    }
+    let client = zipkin(&[span(2, 1, "web", "CLIENT", 100, 5_000)]).replace("{}", r#"{"server.address":"api"}"#);
+    let server = zipkin(&[span(3, 1, "api", "SERVER", 200, 4_000)]);
+    assert_at(&table_of(&[&(request + &client + &server)]), "config.services.web.calls", "['api']");
+}
+
+#[test]
+fn the_work_of_a_consumer_may_follow_its_span() {
+    let spans = [
+        span(1, 0, "web", "SERVER", 0, 900),
+        span(2, 1, "ship", "CONSUMER", 1_000, 1),
+        span(3, 2, "ship", "", 1_001, 200_000),
+    ];
+    assert_at(&table_of(&[&zipkin(&spans)]), "config.services.ship.time", "'200ms'");
+}

@@ -4,6 +4,7 @@
 //!    `meaning` and `ends` interpret those.
 //! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
 //!    `unasked` those of probes and jobs, `queries` those that wrap a query, and `polls` the wait for messages.
+//!    `siblings` nests two spans of one call.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `peers` does that
 //!    for stores. `retries` finds the attempts of a call, and `tally` counts and measures.
@@ -25,6 +26,7 @@ mod polls;
 mod profile;
 mod queries;
 mod retries;
+mod siblings;
 mod sidecars;
 mod tags;
 mod tally;
@@ -244,6 +246,7 @@ impl Recording {
     fn prepare(&mut self) {
         self.notes.extend(about::clusters(self));
         parties::remove_clients(self);
+        siblings::nest_queries(&mut self.spans);
         queries::unnest(self);
         hosts::join_stores(self);
         parties::merge_rare_peers(self);
@@ -252,7 +255,9 @@ impl Recording {
         workloads::tell_workers_apart(self);
         sidecars::remove(self);
         self.sort();
+        siblings::nest_servers(self);
         polls::shorten(self);
+        polls::cover_work(&mut self.spans);
         retries::fail_aborted_calls(&mut self.spans);
         let tree = visits::top_down(&self.spans);
         retries::fail_cancelled_calls(&mut self.spans, &tree);

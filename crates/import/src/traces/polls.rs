@@ -1,7 +1,7 @@
 //! Spans in which a consumer waits for messages. The quieter its queue is, the longer they last, so that time is no work.
 
-use super::visits::top_down;
-use super::{Recording, Side};
+use super::visits::{LATE, top_down};
+use super::{Recording, Side, Span};
 use crate::numbers::listing;
 use faultlab_core::engine::ordered::OrderedSet;
 
@@ -36,4 +36,21 @@ pub(super) fn shorten(Recording { spans, names, notes, .. }: &mut Recording) {
     notes.extend(listing(title, untimed));
     let mut is_kept = is_kept.into_iter();
     spans.retain(|_| is_kept.next() == Some(true));
+}
+
+/// Brave's span of a consumer only marks the arrival of a message. The work is in a child that follows it.
+pub(super) fn cover_work(spans: &mut [Span]) {
+    if !spans.iter().any(|span| span.side == Side::Consumer) {
+        return;
+    }
+    let is_instant = Vec::from_iter(spans.iter().map(|span| span.length < LATE));
+    for (place, parent) in top_down(spans).into_iter().filter_map(|(place, parent)| Some((place, parent?))) {
+        let (span, above) = (spans[place], spans[parent]);
+        let is_work =
+            span.side == Side::Inside && span.link.is_none() || span.side == Side::Client && is_instant[parent];
+        if above.side == Side::Consumer && above.service == span.service && is_work {
+            spans[parent].length = above.length.max((span.begin + span.length).saturating_sub(above.begin));
+            spans[parent].failed |= is_instant[parent] && span.side == Side::Inside && span.failed;
+        }
+    }
 }
