@@ -2,7 +2,7 @@
 
 use crate::declared::is_alike;
 use crate::graph::{Graph, Pace, Service, Target, Way};
-use crate::numbers::{listing, rate};
+use crate::numbers::{length, listing, rate};
 use crate::sizing::{loads, loads_of_works, part};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
@@ -11,6 +11,9 @@ const ERRORS_APART: f64 = 0.02;
 
 /// So do the loads of a service if one is so many times the other.
 const LOADS_APART: f64 = 1.25;
+
+/// The same for times, which buckets tell only roughly.
+const TIMES_APART: u64 = 3;
 
 /// Gives a graph the requests of another's clients, and the instances of its services.
 pub(super) fn take(graph: &mut Graph, counted: Graph) {
@@ -36,6 +39,8 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
     let by_loads = pace_by_loads(graph, &sums);
     let pace = by_loads.unwrap_or(if arrived.is_empty() { all } else { arrived.values().sum() });
     graph.about.extend(guessed_endpoints(graph, &arrived));
+    graph.about.extend(untraced_calls(graph, &counted, &places));
+    graph.about.extend(other_times(graph, &counted));
     share_requests(graph, &arrived);
     graph.pace = Pace { per_thousand_seconds: (pace * 1e3).round() as u64, ..counted.pace.clone() };
     let recorded = counted.recorded.filter(|_| by_loads.is_none()).and_then(|it| Some(it.rate? * pace / all));
@@ -171,6 +176,29 @@ fn share_requests(graph: &mut Graph, rates: &OrderedMap<usize, f64>) {
     graph.asked = asked;
     // The traces' times are those of another mix of requests.
     graph.recorded.iter_mut().for_each(|recorded| (recorded.p50, recorded.p99) = (None, None));
+}
+
+/// Names the calls between traced services that only the metrics have.
+fn untraced_calls(traced: &Graph, counted: &Graph, places: &[Option<usize>]) -> Option<String> {
+    let mut lacking = OrderedSet::new();
+    for (service, from) in counted.services.iter().zip(places) {
+        let Some(caller) = from.map(|from| &traced.services[from]) else { continue };
+        let called: OrderedSet<usize> = caller.calls().map(|call| call.to.service).collect();
+        let others = service.calls().filter_map(|call| places[call.to.service]).filter(|to| !called.contains(to));
+        lacking.extend(others.map(|to| format!("{} calls {}", caller.name, traced.services[to].name)));
+    }
+    let cure = " Add those that requests need. If the caller has no spans, take its calls out of `ask` and the rate.";
+    Some(listing("Left out, calls that the metrics have and no trace does", lacking)? + cure)
+}
+
+fn other_times(traced: &Graph, counted: &Graph) -> Option<String> {
+    let [own, other] = [traced.recorded?.p50?, counted.recorded?.p50?];
+    (own.max(other) > own.min(other).times(TIMES_APART)).then(|| {
+        let [own, other] = [own, other].map(|time| length(time.as_nanos()));
+        format!(
+            "The median request takes {own} in the traces, and {other} in the metrics. The scenario follows the traces."
+        )
+    })
 }
 
 fn other_errors(traced: &Graph, counted: &Graph) -> Option<String> {

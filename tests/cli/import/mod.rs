@@ -10,6 +10,7 @@ mod manifests;
 mod metrics;
 mod proxies;
 mod rendering;
+mod requests;
 mod selection;
 mod traces;
 mod truth;
