@@ -651,3 +651,9 @@ fn stores_with_the_name_of_their_product_are_told_apart_or_named() {
     assert!(imported("file", &series("team")).contains("A service graph often names a store"));
     assert_at(&table_of(&[&series("client_server_address")]), "config.services.cart.calls", "['cart-db']");
 }
+
+#[test]
+fn counters_of_one_moment_from_two_clusters_are_named() {
+    let count = |site| format!("istio_requests_total{{destination_app=\"cart\",cluster=\"{site}\"}} 9\n");
+    assert!(imported("file", &["eu", "us"].map(count).concat()).contains("several clusters"));
+}

@@ -251,6 +251,7 @@ impl Metrics {
             ends[reading.end].record(&reading.measure, counted.unwrap_or(0.0));
             self.lacks_check |= counted.is_none();
         }
+        self.scrapes.add_site(series);
         self.notes.extend(series.name.is_empty().then_some(if_nameless));
         let has_status =
             ["response_code", "classification", "status_code", "failed"].iter().any(|label| series.has(label));

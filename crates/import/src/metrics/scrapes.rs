@@ -48,9 +48,6 @@ struct Counter {
 impl Scrapes {
     /// Whether an earlier series has counted the requests of this one.
     pub(super) fn repeats(&mut self, series: &Series, pod: Option<&str>, reading: &Reading) -> bool {
-        for (label, value) in OF_SITES.into_iter().filter_map(|label| Some((label, series.label(&[label])?))) {
-            self.sites.entry(label).or_default().insert(value.to_owned());
-        }
         let counter = Counter {
             calls: (series.name.clone(), series.has("le"), reading.from.clone(), reading.to.clone(), reading.end),
             pod: pod.map(str::to_owned),
@@ -62,6 +59,13 @@ impl Scrapes {
         let scrape: Vec<String> = labels.map(|label| series.label(&[label]).unwrap_or_default().to_owned()).collect();
         *self.first.entry(counter).or_insert_with(|| scrape.clone()) != scrape
             || !self.seen.insert((series.name.clone(), series.labels.clone()))
+    }
+
+    /// Remembers where a series is from.
+    pub(super) fn add_site(&mut self, series: &Series) {
+        for (label, value) in OF_SITES.into_iter().filter_map(|label| Some((label, series.label(&[label])?))) {
+            self.sites.entry(label).or_default().insert(value.to_owned());
+        }
     }
 
     /// A note if the series are from several sites.
