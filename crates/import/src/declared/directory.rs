@@ -2,6 +2,7 @@
 
 use super::Component;
 use super::addresses::is_outside;
+use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// The places of components by all their names.
@@ -30,17 +31,17 @@ impl Directory {
         for (place, component) in components.iter().enumerate() {
             for name in std::iter::once(&component.name).chain(&component.aliases) {
                 add(places.entry(name.to_lowercase()).or_default(), place);
-                add(plain.entry(letters(name)).or_default(), place);
+                add(plain.entry(words::relaxed(name)).or_default(), place);
             }
             let is_name =
                 |(key, _): &&(String, String)| ["OTEL_SERVICE_NAME", "SPRING_APPLICATION_NAME"].contains(&&**key);
             for (_, name) in component.settings.iter().filter(is_name).filter(|(_, name)| !name.is_empty()) {
-                add(plain.entry(letters(name)).or_default(), place);
+                add(plain.entry(words::relaxed(name)).or_default(), place);
             }
             let attributes = component.settings.iter().filter(|(key, _)| key == "OTEL_RESOURCE_ATTRIBUTES");
             for name in attributes.flat_map(|(_, all)| all.split(',')).filter_map(|it| it.strip_prefix("service.name="))
             {
-                add(plain.entry(letters(name)).or_default(), place);
+                add(plain.entry(words::relaxed(name)).or_default(), place);
             }
         }
         let homes: Vec<String> = components.iter().map(|component| component.namespace.clone()).collect();
@@ -95,10 +96,10 @@ impl Directory {
         if !exact.is_empty() {
             return exact;
         }
-        let plain = letters(name);
+        let plain = words::relaxed(name);
         let short = plain.strip_suffix("service").unwrap_or(&plain).to_owned();
         // `api.stripe.com` is not the service `api`.
-        let first = if is_outside(name) { plain.clone() } else { letters(first_label(name)) };
+        let first = if is_outside(name) { plain.clone() } else { words::relaxed(first_label(name)) };
         let names = [plain.clone(), short, format!("{plain}service"), first];
         names.iter().find_map(|name| self.places_of(name)).unwrap_or_default()
     }
@@ -110,20 +111,16 @@ impl Directory {
 
 /// Whether two names are those of one service: `order-rpc` and `order.rpc`, or `cart` and `cart.shop.svc.cluster.local`.
 pub(super) fn is_named(one: &str, other: &str) -> bool {
-    let service = |name: &str| letters(if name.contains(".svc") { first_label(name) } else { name });
+    let service = |name: &str| words::relaxed(if name.contains(".svc") { first_label(name) } else { name });
     service(one) == service(other)
 }
 
 /// Whether two recordings mean one service, as with `CartService`, `cart.shop` and `cart`.
 pub(crate) fn is_alike(one: &str, other: &str) -> bool {
-    let stem = |name: &str| letters(first_label(name)).trim_end_matches("service").to_owned();
+    let stem = |name: &str| words::relaxed(first_label(name)).trim_end_matches("service").to_owned();
     is_named(one, other) || stem(one) == stem(other)
 }
 
 pub(crate) fn first_label(name: &str) -> &str {
     name.split('.').next().unwrap_or_default()
-}
-
-fn letters(name: &str) -> String {
-    name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }

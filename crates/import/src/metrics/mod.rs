@@ -151,7 +151,7 @@ impl Metrics {
         let is_partial = series::read(text, &mut |series| {
             let reading = istio(&series).or_else(|| linkerd(&series)).or_else(|| connector(&series, self.has_user));
             known += usize::from(reading.is_some());
-            let reading = reading.ok_or(match series.label(&["direction"]) {
+            let reading = reading.ok_or_else(|| match series.label(&["direction"]) {
                 Some(_) if owner(&series, "").is_none() => "name no workload that serves requests, as in `deployment`",
                 Some("inbound") if !series.has("tls") && !series.has("client_id") => {
                     "may be the load from outside the mesh, but lack the label `tls`"

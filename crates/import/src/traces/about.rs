@@ -122,12 +122,15 @@ fn broken_traces(
     })
 }
 
-pub(super) fn rare_failures(tallies: &OrderedMap<Kind, Tally>, peers: &OrderedMap<Name, Peer>) -> Option<String> {
+pub(super) fn rare_failures(
+    tallies: &OrderedMap<Kind, Tally>,
+    peers: &OrderedMap<Name, Peer>,
+    silent: &OrderedSet<Name>,
+) -> Option<String> {
     let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
     // The refused calls of a service with spans count among its requests.
-    let traced: OrderedSet<Name> = tallies.keys().map(|(service, _)| *service).collect();
-    let silent = peers.iter().filter(|(name, _)| !traced.contains(name)).map(|(_, peer)| peer);
-    let counts = counts.chain(silent.flat_map(Peer::parts).map(|part| (part.failed, part.calls)));
+    let parts = silent.iter().flat_map(|name| peers[name].parts());
+    let counts = counts.chain(parts.map(|part| (part.failed, part.calls)));
     let failed: u64 = counts.filter(|(_, all)| *all < ENOUGH_TO_FAIL).map(|(failed, _)| failed).sum();
     let failures = (failed > 0).then(|| count(failed, "failure"))?;
     Some(format!(

@@ -110,7 +110,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     graph.about = about::recording(&recording, &visits, &silent);
     graph.about.extend(about::far_away(&gaps, hop, names));
     graph.about.extend(about::counted_twice(&visits, &peers, names));
-    graph.about.extend(about::rare_failures(&tallies, &peers));
+    graph.about.extend(about::rare_failures(&tallies, &peers, &silent));
     Ok(graph)
 }
 

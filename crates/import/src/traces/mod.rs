@@ -276,9 +276,12 @@ impl Recording {
             self.outside.remove(&(span.trace, span.id));
         }
         for span in &mut self.spans {
-            (span.service, span.operation) = (new(span.service), new(span.operation));
-            (span.instance, span.peer) = (span.instance.map(new), span.peer.map(new));
-            (span.subject, span.host) = (span.subject.map(new), span.host.map(new));
+            span.service = new(span.service);
+            span.operation = new(span.operation);
+            span.instance = span.instance.map(new);
+            span.peer = span.peer.map(new);
+            span.subject = span.subject.map(new);
+            span.host = span.host.map(new);
             if self.outside.contains(&(span.trace, span.parent)) {
                 span.parent = 0;
             }

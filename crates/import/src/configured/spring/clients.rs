@@ -5,8 +5,7 @@ use super::resilience::{self, Instance, Module};
 use super::setting::Setting;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::{Backend, Component, hosts, is_front, published_alias};
-use crate::words::relaxed;
-use crate::words::{has, states_purpose};
+use crate::words::{has, relaxed, states_purpose};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 

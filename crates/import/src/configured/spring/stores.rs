@@ -4,8 +4,7 @@ use super::setting::{Setting, duration};
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
 use crate::policy::{NO_TIMEOUT, Policy, Pool};
-use crate::words::has;
-use crate::words::relaxed;
+use crate::words::{has, relaxed};
 use faultlab_core::engine::Span;
 
 /// What may stand before the product in the URL of a database.
