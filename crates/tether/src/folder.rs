@@ -6,6 +6,7 @@
 use crate::Trouble;
 use crate::launch::{JANITOR, host};
 use crate::traced::Journal;
+use owners::{set_mode, set_owner, symlink, user_named};
 use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{self, Child, Stdio};
@@ -30,27 +31,191 @@ pub(crate) fn parent() -> PathBuf {
     PARENT.as_ref().map_or_else(env::temp_dir, |(_, folder)| folder.clone())
 }
 
-/// An empty folder for a program to work in. Dropping it deletes it.
+/// The folders within that of a machine. The program works in the first.
+pub(crate) const HOME: &str = "home";
+pub(crate) const TEMPORARY: &str = "tmp";
+pub(crate) const RUN: &str = "run";
+pub(crate) const SHARED_MEMORY: &str = "shm";
+/// Has removed files for as long as a power failure may bring them back.
+pub(crate) const TRASH: &str = "trash";
+
+/// Those that lie on the disk, and those that a power failure empties.
+pub(crate) const STORED: [&str; 2] = [HOME, TEMPORARY];
+const IN_MEMORY: [&str; 3] = [RUN, SHARED_MEMORY, TRASH];
+
+/// The rules for what a power failure may do to changes that were not synced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FileSystem {
+    /// Only what POSIX promises.
+    Posix,
+    /// What ext4 does by default.
+    Ext4,
+}
+
+/// What a power failure does to the changes that are not durable.
+#[non_exhaustive]
+pub struct PowerFailure<'a> {
+    /// The rules that it keeps.
+    pub file_system: FileSystem,
+    /// For a number of such changes, which of them have reached the disk by chance.
+    pub survivors: &'a dyn Fn(usize) -> Vec<bool>,
+    /// Whether the first one that has not leaves its first half, if it is a write.
+    pub tears: bool,
+}
+
+impl<'a> PowerFailure<'a> {
+    /// One with these fields.
+    pub fn new(file_system: FileSystem, survivors: &'a dyn Fn(usize) -> Vec<bool>, tears: bool) -> Self {
+        Self { file_system, survivors, tears }
+    }
+}
+
+/// The files of a machine, which outlive its programs. Dropping it deletes them.
 #[derive(Debug)]
-pub struct Folder(pub(crate) TempDir, pub(crate) Arc<Mutex<Journal>>);
+pub struct Folder {
+    home: PathBuf,
+    /// The user and the group of its programs, if they are not the host's.
+    pub(crate) owner: Option<(u32, u32)>,
+    pub(crate) journal: Arc<Mutex<Journal>>,
+    _temporary: TempDir,
+}
 
 impl Folder {
-    /// Makes one among the system's temporary files.
+    /// Makes an empty one among the system's temporary files.
     pub fn new() -> Result<Self, Trouble> {
-        Ok(Self(TempDir::with_prefix_in("node-", parent())?, Arc::default()))
+        let temporary = TempDir::with_prefix_in("node-", parent())?;
+        // The tracer compares it with paths that the kernel has resolved.
+        let root = if cfg!(unix) { temporary.path().canonicalize()? } else { temporary.path().into() };
+        set_mode(&root, 0o755)?;
+        STORED.iter().chain(&IN_MEMORY).try_for_each(|name| make_folder(&root.join(name)))?;
+        set_mode(&root.join(HOME), 0o755)?;
+        let journal = Arc::new(Mutex::new(Journal::new(&root)));
+        Ok(Self { home: root.join(HOME), owner: None, journal, _temporary: temporary })
     }
 
-    /// Where it is.
+    /// The same for programs that run as this user in simulated time. Only root can change the user, so for others it has no effect.
+    pub fn of_user(name: &str) -> Result<Self, Trouble> {
+        let mut folder = Self::new()?;
+        folder.owner = user_named(name)?;
+        folder.own(&folder.home)?;
+        Ok(folder)
+    }
+
+    /// Where its programs work.
     pub fn path(&self) -> &Path {
-        self.0.path()
+        &self.home
     }
 
-    /// Takes back the [changes](crate::DiskRequest::Change) that do not survive a power failure. Its program must have ended.
-    ///
-    /// Names and sizes change in order, as in a journaling file system: after a lost change only writes can survive. With `is_torn` the
-    /// first lost change leaves its first half if it is a write.
-    pub fn lose_power(&self, survives: &dyn Fn(u64) -> bool, is_torn: bool) -> Result<(), Trouble> {
-        Ok(std::mem::take(&mut *lock(&self.1)).roll_back(survives, is_torn)?)
+    pub(crate) fn root(&self) -> &Path {
+        self.home.parent().expect("it lies in the folder of the machine")
+    }
+
+    /// Adds a file before any program has started. It is durable.
+    pub fn add(&self, name: &str, text: &str) -> Result<(), Trouble> {
+        let path = self.home.join(name);
+        fs::write(&path, text)?;
+        set_mode(&path, 0o644)?;
+        Ok(self.own(&path)?)
+    }
+
+    /// A new machine with the same files, all of them durable.
+    pub fn copy(&self) -> Result<Self, Trouble> {
+        let copy = Self { owner: self.owner, ..Self::new()? };
+        let mut open: Vec<PathBuf> = STORED.map(PathBuf::from).into();
+        let mut folders = Vec::new();
+        while let Some(name) = open.pop() {
+            let (from, to) = (self.root().join(&name), copy.root().join(&name));
+            let metadata = from.symlink_metadata()?;
+            if metadata.is_dir() {
+                fs::create_dir_all(&to)?;
+                open.extend(fs::read_dir(&from)?.flatten().map(|entry| name.join(entry.file_name())));
+                folders.push((to.clone(), metadata.permissions()));
+            } else if metadata.is_file() {
+                fs::copy(&from, &to)?;
+            } else if let Ok(target) = from.read_link() {
+                let target = target.strip_prefix(self.root()).map_or(target.clone(), |rest| copy.root().join(rest));
+                symlink(&target, &to)?;
+            } else {
+                continue;
+            }
+            copy.own(&to)?;
+        }
+        // A folder may be read-only.
+        folders.into_iter().rev().try_for_each(|(path, permissions)| fs::set_permissions(path, permissions))?;
+        Ok(copy)
+    }
+
+    /// Lets the time pass until the steady clock shows `now`. The kernel writes old changes back, also while no program runs.
+    pub fn advance_to(&self, now: u64) -> Result<(), Trouble> {
+        Ok(lock(&self.journal).advance_to(now)?)
+    }
+
+    /// Takes back the [changes](crate::DiskRequest::Change) that do not survive a power failure, and returns their texts. Its program
+    /// must have ended.
+    pub fn lose_power(&self, failure: &PowerFailure) -> Result<Vec<String>, Trouble> {
+        let lost = lock(&self.journal).lose_power(failure)?;
+        for path in IN_MEMORY.map(|name| self.root().join(name)) {
+            fs::remove_dir_all(&path)?;
+            make_folder(&path)?;
+        }
+        Ok(lost)
+    }
+
+    fn own(&self, path: &Path) -> io::Result<()> {
+        self.owner.map_or(Ok(()), |owner| set_owner(path, owner))
+    }
+}
+
+/// Makes a folder in which every user may write.
+fn make_folder(path: &Path) -> io::Result<()> {
+    fs::create_dir(path)?;
+    set_mode(path, 0o1777)
+}
+
+#[cfg(unix)]
+mod owners {
+    use super::*;
+    use nix::unistd::{User, geteuid};
+    use std::os::unix::fs::{PermissionsExt, lchown};
+
+    pub(super) use std::os::unix::fs::symlink;
+
+    pub(super) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
+        fs::set_permissions(path, fs::Permissions::from_mode(mode))
+    }
+
+    pub(super) fn set_owner(path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
+        lchown(path, Some(user), Some(group))
+    }
+
+    pub(super) fn user_named(name: &str) -> Result<Option<(u32, u32)>, Trouble> {
+        if !geteuid().is_root() {
+            return Ok(None);
+        }
+        let user = User::from_name(name).ok().flatten().ok_or_else(|| Trouble::NoUser(name.into()))?;
+        Ok(Some((user.uid.as_raw(), user.gid.as_raw())))
+    }
+}
+
+/// Other systems have no simulated time, and so no machines with users.
+#[cfg(not(unix))]
+mod owners {
+    use super::*;
+
+    pub(super) fn symlink(_target: &Path, _link: &Path) -> io::Result<()> {
+        Ok(())
+    }
+
+    pub(super) fn set_mode(_: &Path, _mode: u32) -> io::Result<()> {
+        Ok(())
+    }
+
+    pub(super) fn set_owner(_: &Path, _owner: (u32, u32)) -> io::Result<()> {
+        Ok(())
+    }
+
+    pub(super) fn user_named(_: &str) -> Result<Option<(u32, u32)>, Trouble> {
+        Ok(None)
     }
 }
 
@@ -61,6 +226,8 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The janitor's `main`.
 pub(crate) fn clean_up() -> ! {
     if let Ok(folder) = TempDir::with_prefix("faultlab-") {
+        // Programs may run as other users. These can pass through it, but not see the names in it.
+        let _ = set_mode(folder.path(), 0o711);
         println!("{}", folder.path().file_name().unwrap_or_default().display());
         let _ = io::read_to_string(io::stdin());
         // A program that is being killed may still write. Dropping the folder tries again.

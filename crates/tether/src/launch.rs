@@ -54,13 +54,32 @@ impl Launch {
             .ok_or_else(|| Trouble::NotRun("it is not in PATH".into()))
     }
 
+    /// The `PATH` of a program in simulated time that has none in its `env`: those folders of the host's that exist, each once.
+    pub fn inherited_path() -> String {
+        let mut folders: Vec<PathBuf> = Vec::new();
+        for folder in env::split_paths(&env::var_os("PATH").unwrap_or_default()) {
+            if folder.is_absolute() && folder.is_dir() && !folders.contains(&folder) {
+                folders.push(folder);
+            }
+        }
+        env::join_paths(folders).unwrap_or_default().to_string_lossy().into()
+    }
+
     /// The command that starts the program with pipes for its input and output.
     pub(crate) fn prepare(&self, role: &str, folder: &Folder) -> Result<Command, Trouble> {
         let executable = self.executable()?;
         let mut command = if cfg!(unix) { host(role)? } else { Command::new(&executable) };
         command.args(cfg!(unix).then_some(executable)).args(&self.command[1..]).current_dir(folder.path());
         let inherited = INHERITED.iter().filter_map(|name| Some((name, env::var_os(name)?)));
-        command.env_clear().envs(inherited).env("TZ", "UTC").envs(self.env.iter().cloned());
+        command.env_clear().envs(inherited).env("TZ", "UTC");
+        #[cfg(unix)]
+        if role == TRACED {
+            command.env("LANG", "C.UTF-8").env("PATH", Self::inherited_path());
+            let user = folder.owner.map_or_else(nix::unistd::geteuid, |(user, _)| user.into());
+            // The shell's variable is only for a user without an entry, as in some containers.
+            command.envs(nix::unistd::User::from_uid(user).ok().flatten().map(|user| ("HOME", user.dir)));
+        }
+        command.envs(self.env.iter().cloned());
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
         Ok(command)
     }

@@ -23,7 +23,7 @@ mod piped;
 mod traced;
 mod trouble;
 
-pub use folder::Folder;
+pub use folder::{FileSystem, Folder, PowerFailure};
 pub use launch::{Launch, init};
 pub use machine::{Content, DiskRequest, Event, Machine, Packet};
 pub use piped::{real, told};
@@ -85,6 +85,9 @@ pub struct Step {
     /// What its user should know, each as a sentence without its subject.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// What its machine did besides, each as a sentence without its subject. The host adds these.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// Why it cannot continue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<Trouble>,

@@ -16,16 +16,32 @@ pub struct Machine {
     pub address: Ipv4Addr,
     /// All machines that it can reach.
     pub hosts: Vec<(String, Ipv4Addr)>,
-    /// Whether its disk and its process ids are simulated too. The program can then write only in its folder.
+    /// Whether its disk is simulated too. The program can then write only in its folder.
     pub has_disk: bool,
     /// Whether standard output goes to the log, as that of a server does.
     pub logs_output: bool,
+    /// Whether a step ends after each line of the log, so that the host can act before the program does anything else.
+    pub yields_after_logs: bool,
+    /// In how many of a million cases a reader gets the bytes of a packet in two pieces.
+    pub splits_per_million: u32,
+}
+
+impl Machine {
+    /// What a program writes to this file goes to its log.
+    pub const LOG_FILE: &str = "/run/faultlab.log";
 }
 
 impl Default for Machine {
     fn default() -> Self {
-        let name = "localhost".into();
-        Self { name, address: Ipv4Addr::LOCALHOST, hosts: Vec::new(), has_disk: false, logs_output: false }
+        Self {
+            name: "localhost".into(),
+            address: Ipv4Addr::LOCALHOST,
+            hosts: Vec::new(),
+            has_disk: false,
+            logs_output: false,
+            yields_after_logs: false,
+            splits_per_million: 0,
+        }
     }
 }
 
@@ -38,6 +54,14 @@ pub enum Event {
     Packet(Packet),
     /// The sync with this number has ended.
     Synced(u64),
+    /// The disk says so, and has written nothing. The next real sync makes up for it.
+    SyncFaked(u64),
+    /// It has failed, and the data that it was to write is gone.
+    SyncFailed(u64),
+    /// The disk is full from now on, or has room again.
+    DiskFull(bool),
+    /// The first process gets `SIGTERM`.
+    Terminate,
 }
 
 /// What one socket tells another. The host must deliver the packets of a connection once and in order.
@@ -95,8 +119,12 @@ fn decode<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[u8]>, D::Er
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum DiskRequest {
-    /// It has changed a file in this way. Changes count from 0 after each start.
+    /// It has changed a file in this way: `rename new to state`. The first word is the system call.
     Change(String),
-    /// A thread waits for [`Event::Synced`] with this number.
+    /// A thread waits for the end of the sync with this number, which the text describes: `fsync state`.
+    SyncOf(u64, String),
+    /// The same without a text, as tapes of version 1 have it.
     Sync(u64),
+    /// The disk has refused a change, in this way.
+    Refused(String),
 }

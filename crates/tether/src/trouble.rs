@@ -26,6 +26,8 @@ pub enum Trouble {
     Forks,
     /// The user did not agree that it runs.
     NotAllowed,
+    /// It is to run as this user, who does not exist.
+    NoUser(String),
 }
 
 impl fmt::Display for Trouble {
@@ -40,6 +42,7 @@ impl fmt::Display for Trouble {
             Self::LongLog => f.write_str("wrote too much to its log"),
             Self::Forks => f.write_str("started too many threads or processes"),
             Self::NotAllowed => f.write_str("was not allowed to start"),
+            Self::NoUser(name) => write!(f, "cannot be run as `{name}`: this machine has no such user"),
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Takes the place of the tracer on systems for which there is none.
 
-use crate::{Folder, Launch, Machine, Program, Trouble};
+use crate::{Folder, Launch, Machine, PowerFailure, Program, Trouble};
 use std::io;
+use std::path::Path;
 use std::sync::Arc;
 
 pub(crate) enum Pinned {}
@@ -10,8 +11,16 @@ pub(crate) enum Pinned {}
 pub(crate) struct Journal;
 
 impl Journal {
-    pub(crate) fn roll_back(self, _survives: &dyn Fn(u64) -> bool, _is_torn: bool) -> io::Result<()> {
+    pub(crate) fn new(_root: &Path) -> Self {
+        Self
+    }
+
+    pub(crate) fn advance_to(&mut self, _now: u64) -> io::Result<()> {
         Ok(())
+    }
+
+    pub(crate) fn lose_power(&mut self, _: &PowerFailure) -> io::Result<Vec<String>> {
+        Ok(Vec::new())
     }
 }
 

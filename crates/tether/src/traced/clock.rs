@@ -1,15 +1,17 @@
-//! The simulated clock: a file in memory that every process of the program maps.
+//! The simulated clock: a file of one page that every process of the program maps, and that the [vDSO](super::vdso) reads.
 //!
-//! Its first page is the [vDSO](super::vdso). The second has the time, and then for each of Linux's clocks what it adds to the time.
+//! It has the time, and then for each of Linux's clocks what it adds to the time.
 
-use super::vdso::{self, CLOCKS, PAGE, READING};
+use super::private::Private;
+use super::vdso::{CLOCKS, PAGE, READING};
 use crate::Clocks;
 use nix::libc::{CLOCK_REALTIME, CLOCK_REALTIME_COARSE};
-use rustix::fs::{MemfdFlags, memfd_create};
 use std::fs::File;
 use std::io;
-use std::os::fd::AsRawFd;
 use std::os::unix::fs::FileExt;
+
+/// Its name in the tracer's folder.
+pub(super) const FILE: &str = "clock";
 
 pub(super) const SECOND: u64 = 1_000_000_000;
 
@@ -29,17 +31,11 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    pub(super) fn new(random: u64) -> io::Result<Self> {
-        let file = File::from(memfd_create("clock", MemfdFlags::CLOEXEC)?);
-        let mut pages = vdso::image();
-        pages.resize(2 * PAGE as usize, 0);
-        file.write_all_at(&pages, 0)?;
+    pub(super) fn new(private: &Private, random: u64) -> io::Result<Self> {
+        let file = File::create_new(private.path(FILE))?;
+        file.set_len(PAGE)?;
+        private.share(FILE)?;
         Ok(Self { file, skew: random % MOST_SKEW, offsets: [0; CLOCKS] })
-    }
-
-    /// Where another process can open it.
-    pub(super) fn path(&self) -> String {
-        format!("/proc/{}/fd/{}", std::process::id(), self.file.as_raw_fd())
     }
 
     pub(super) fn set(&mut self, Clocks { steady, wall }: Clocks) {
@@ -56,7 +52,7 @@ impl Clock {
     /// The time of the last step, plus what the program has used since.
     pub(super) fn now(&self) -> u64 {
         let mut bytes = [0; 8];
-        self.file.read_exact_at(&mut bytes, PAGE).expect("the page is in memory");
+        self.file.read_exact_at(&mut bytes, 0).expect("the page is in memory");
         u64::from_le_bytes(bytes)
     }
 
@@ -84,6 +80,6 @@ impl Clock {
     }
 
     fn store(&self, place: u64, bytes: &[u8]) {
-        self.file.write_all_at(bytes, PAGE + place).expect("the page is in memory");
+        self.file.write_all_at(bytes, place).expect("the page is in memory");
     }
 }

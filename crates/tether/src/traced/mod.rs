@@ -1,7 +1,7 @@
 //! Simulated time for a program that knows nothing of it.
 //!
-//! The tracer lets one thread run at a time. A seccomp filter stops that thread at each system call that may wait, or that asks for
-//! the time or for random bytes. The tracer answers the call, or parks the thread and runs another. A step is over when all threads
+//! The tracer lets one thread run at a time. A seccomp filter stops that thread at each system call that is not known to be
+//! harmless. The tracer answers the call, or parks the thread and runs another. A step is over when all threads
 //! are parked. The next step is due at the earliest of their deadlines.
 //!
 //! | file | job |
@@ -13,7 +13,7 @@
 //! | `thread` | a thread's state, registers and memory |
 //! | `descriptors`, `input` | what its descriptors point to, and its standard input |
 //! | `network/` | its sockets |
-//! | `journal` | the undo log of its files |
+//! | `places`, `journal/` | the folders of its machine, and which changes in them are durable |
 //! | `private` | the tracer's own files and sockets |
 //! | `clock`, `vdso` | the clock, which the program reads without a system call |
 //! | `watchdog` | interrupts a thread that does not stop by itself |
@@ -26,6 +26,7 @@ mod descriptors;
 mod input;
 mod journal;
 mod network;
+mod places;
 mod private;
 mod start;
 mod thread;
@@ -38,6 +39,7 @@ pub(crate) use journal::Journal;
 pub use start::simulated_on;
 pub(crate) use start::submit;
 
+use crate::folder::lock;
 use crate::output::Output;
 use crate::{Clocks, Event, Machine, Program, Step, Trouble};
 use clock::Clock;
@@ -50,7 +52,7 @@ use rand_chacha::rand_core::Rng;
 use std::path::PathBuf;
 use std::process::Child;
 use std::sync::{Arc, Mutex};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use thread::{Resume, State, Thread, Wait};
 
 /// Whether this system has simulated time.
@@ -88,11 +90,14 @@ struct Tracer {
     /// The ids of the shared memory that it has made.
     segments: Vec<i32>,
     timers: Vec<calls::Timer>,
-    /// The real path of the program's folder.
-    folder: PathBuf,
+    places: places::Places,
     journal: Arc<Mutex<Journal>>,
-    /// How many syncs have begun.
-    syncs: u64,
+    is_disk_full: bool,
+    /// What the next step begins with.
+    events: Vec<Event>,
+    /// Whether the step must end although a thread can run, and the real time of the steps in a row that ended so.
+    must_yield: bool,
+    busy_for: Duration,
     private: private::Private,
     output: Output,
     warned: Vec<String>,
@@ -110,32 +115,62 @@ impl Program for Tracer {
         if let Some(line) = line {
             self.input.queue(line);
         }
-        let wake = self.run(clocks.steady.saturating_add(SLACK));
+        let horizon = clocks.steady.saturating_add(SLACK);
+        let wake = self.handle_events(clocks.steady).map_err(Trouble::from).and_then(|()| self.run(horizon));
+        let has_yielded = std::mem::take(&mut self.must_yield);
+        self.busy_for = if has_yielded { self.busy_for + self.step_begun.elapsed() } else { Duration::ZERO };
         self.output.step.packets = std::mem::take(&mut self.network.sent);
         self.output.finish(wake)
     }
 
     fn notify(&mut self, event: &Event) {
-        match event {
-            Event::Packet(packet) => self.network.arrived.push_back(packet.clone()),
-            Event::Synced(ended) => {
-                for thread in &mut self.threads {
-                    if let State::Parked(Wait::Sync { number, result }) = thread.state
-                        && number == *ended
-                    {
-                        thread.state = State::Ready(Resume::Return(result));
-                    }
-                }
-            }
-        }
+        self.events.push(event.clone());
     }
 }
 
 impl Tracer {
+    fn handle_events(&mut self, now: u64) -> std::io::Result<()> {
+        lock(&self.journal).advance_to(now)?;
+        for event in std::mem::take(&mut self.events) {
+            match event {
+                Event::Packet(packet) => self.network.arrived.push_back(packet),
+                Event::Synced(number) => {
+                    let is_durable = lock(&self.journal).end_sync(number);
+                    self.end_sync(number, is_durable);
+                }
+                Event::SyncFaked(number) => {
+                    lock(&self.journal).fake_sync(number);
+                    self.end_sync(number, true);
+                }
+                Event::SyncFailed(number) => {
+                    lock(&self.journal).fail_sync(number)?;
+                    self.end_sync(number, false);
+                }
+                Event::DiskFull(is_full) => self.is_disk_full = is_full,
+                Event::Terminate => self.send_signal(self.group.0, Signal::SIGTERM),
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets the thread go on that waits for a sync.
+    fn end_sync(&mut self, ended: u64, succeeds: bool) {
+        for thread in &mut self.threads {
+            if let State::Parked(Wait::Sync { number, result }) = thread.state
+                && number == ended
+            {
+                thread.state = State::Ready(if succeeds { Resume::Return(result) } else { Resume::error(Errno::EIO) });
+            }
+        }
+    }
+
     /// Runs threads until none can run before `horizon`. Returns the earliest deadline.
     fn run(&mut self, horizon: u64) -> Result<Option<u64>, Trouble> {
         loop {
             let now = self.clock.now();
+            if self.must_yield {
+                return Ok(Some(now + 1));
+            }
             self.fire_timers(now);
             self.files_changed |= self.network.work(&self.private)?;
             if self.input.feed() && self.wake(usize::MAX, Resume::Answer, |_, wait| wait == Wait::Input) == 0 {

@@ -1,12 +1,14 @@
 //! From the launcher to the first instruction of the program.
 
-use super::clock::Clock;
+use super::clock::{self, Clock};
 use super::descriptors::{Descriptors, Target};
 use super::input::Input;
 use super::network::Network;
+use super::places::Places;
 use super::private::Private;
 use super::thread::{Resume, SYSCALL, State, Thread, Wait};
 use super::{Group, Tracer, affinity, calls, vdso, watchdog};
+use crate::folder::RUN;
 use crate::launch::TRACED;
 use crate::output::Output;
 use crate::{Folder, Launch, Machine, Program, Trouble};
@@ -14,6 +16,7 @@ use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct as Registers};
 use nix::sys::personality::{self, Persona};
 use nix::sys::ptrace::{self, Options};
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, raise};
 use nix::sys::wait::WaitStatus;
 use nix::unistd::Pid;
@@ -22,10 +25,15 @@ use rand_chacha::rand_core::{Rng, SeedableRng};
 use rustix::fs::fstat;
 use rustix::process::{TimeStampCounterReadability, set_time_stamp_counter_readability};
 use seccompiler::{BpfProgram, SeccompAction, SeccompFilter, TargetArch};
+use std::fs::File;
 use std::io;
+use std::os::fd::AsFd;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Stdio};
-use std::time::Instant;
+use std::time::{Duration, Instant};
+
+/// The name of [`Machine::LOG_FILE`] within its folder.
+const LOG_FILE: &str = "faultlab.log";
 
 const OPTIONS: Options = Options::PTRACE_O_EXITKILL
     .union(Options::PTRACE_O_TRACESECCOMP)
@@ -40,14 +48,25 @@ pub(crate) fn submit() -> io::Result<()> {
     nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
     // Containers may refuse this. The tracer sees that and warns.
     let _ = personality::set(Persona::ADDR_NO_RANDOMIZE);
-    calls::keep_folder_open()?;
+    fix_limits();
     ptrace::traceme()?;
     raise(Signal::SIGSTOP)?;
     let filter = calls::rules()
-        .and_then(|rules| SeccompFilter::new(rules, SeccompAction::Allow, SeccompAction::Trace(0), TargetArch::x86_64));
+        .and_then(|rules| SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64));
     let program = filter.and_then(BpfProgram::try_from).map_err(io::Error::other)?;
     seccompiler::apply_filter(&program).map_err(io::Error::other)?;
     Ok(set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?)
+}
+
+/// A program sizes its tables by its limits, and the size of the stack moves all its addresses. Neither may depend on the shell.
+fn fix_limits() {
+    for (resource, value) in [(Resource::RLIMIT_NOFILE, 16_384), (Resource::RLIMIT_STACK, 8 << 20)] {
+        let hard = getrlimit(resource).map_or(value, |(_, hard)| hard);
+        let wanted = if resource == Resource::RLIMIT_STACK { hard.max(value) } else { value };
+        // Only root can raise a hard limit.
+        let _ = setrlimit(resource, value, wanted).or_else(|_| setrlimit(resource, hard, hard));
+    }
+    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
 }
 
 /// Starts a program on a machine in simulated time. The seed decides its random bytes and the order of its threads.
@@ -61,8 +80,11 @@ pub fn simulated_on(
 ) -> Result<Box<dyn Program>, Trouble> {
     let (watch, core) = (watchdog::Watch::new(), affinity::pin());
     let (reader, writer) = io::pipe()?;
-    let mut child =
-        launch.prepare(TRACED, folder)?.stdin(reader.try_clone()?).stderr(Stdio::piped()).process_group(0).spawn()?;
+    let mut command = launch.prepare(TRACED, folder)?;
+    if let Some((user, group)) = folder.owner {
+        command.uid(user).gid(group);
+    }
+    let mut child = command.stdin(reader.try_clone()?).stderr(Stdio::piped()).process_group(0).spawn()?;
     let group = Group(Pid::from_raw(child.id() as i32));
     if !matches!(group.wait()?, WaitStatus::Stopped(..)) {
         let reason = io::read_to_string(child.stderr.take().expect("it is piped"))?;
@@ -78,19 +100,22 @@ pub fn simulated_on(
         newborn: Vec::new(),
         is_launched: false,
         files_changed: false,
-        clock: Clock::new(entropy.next_u64())?,
+        clock: Clock::new(&private, entropy.next_u64())?,
         schedule: ChaCha8Rng::from_rng(&mut entropy),
         entropy,
         machine: machine.clone(),
-        descriptors: standard_streams(machine, &child, &reader)?,
+        descriptors: standard_streams(machine, folder, &child, &reader)?,
         input: Input::new(reader, writer)?,
         network: Network::new(machine, &private, seed)?,
         unix_names: Vec::new(),
         segments: Vec::new(),
         timers: Vec::new(),
-        folder: folder.path().canonicalize()?,
-        journal: folder.1.clone(),
-        syncs: 0,
+        places: Places::new(folder.root().into(), machine.has_disk),
+        journal: folder.journal.clone(),
+        is_disk_full: false,
+        events: Vec::new(),
+        must_yield: false,
+        busy_for: Duration::ZERO,
         private,
         output: Output::new(launch.limits),
         warned: Vec::new(),
@@ -104,12 +129,23 @@ pub fn simulated_on(
     Ok(Box::new(tracer))
 }
 
-fn standard_streams(machine: &Machine, child: &Child, input: &io::PipeReader) -> io::Result<Descriptors> {
+fn standard_streams(
+    machine: &Machine,
+    folder: &Folder,
+    child: &Child,
+    input: &io::PipeReader,
+) -> io::Result<Descriptors> {
     let (output, log) = child.stdout.as_ref().zip(child.stderr.as_ref()).expect("they are piped");
     let mut descriptors = Descriptors::default();
     descriptors.add(&fstat(input)?, Target::Input);
     descriptors.add(&fstat(output)?, if machine.logs_output { Target::Log } else { Target::Output });
     descriptors.add(&fstat(log)?, Target::Log);
+    let log_file = File::create(folder.root().join(RUN).join(LOG_FILE))?;
+    descriptors.add(&fstat(&log_file)?, Target::Log);
+    // A program under another user may open its streams again, as `/dev/stderr`.
+    for stream in [log_file.as_fd(), output.as_fd(), log.as_fd(), input.as_fd()] {
+        rustix::fs::fchmod(stream, rustix::fs::Mode::from_raw_mode(0o666))?;
+    }
     Ok(descriptors)
 }
 
@@ -138,19 +174,30 @@ impl Tracer {
         Ok(State::Parked(Wait::Time))
     }
 
-    /// Lets the thread map the clock's file, with a `syscall` in place of its first instruction.
+    /// Lets the thread map the vDSO and the clock's file, with a `syscall` in place of its first instruction.
     fn map_clock(&self, thread: &Thread) -> nix::Result<()> {
         let entry = thread.registers.rip as ptrace::AddressType;
         let instruction = ptrace::read(thread.id, entry)?;
         ptrace::write(thread.id, entry, u16::from_le_bytes(SYSCALL).into())?;
-        let (path, place) = (self.clock.path() + "\0", thread.registers.rsp - 128);
+        let (path, place) = (self.private.path(clock::FILE) + "\0", thread.registers.rsp - 128);
         thread.write(place, path.as_bytes())?;
         let file = inject(thread, libc::SYS_open, [place, libc::O_RDWR as u64, 0, 0, 0, 0])?;
-        // The path has the tracer's process id, which differs from run to run.
+        // The path differs from run to run.
         thread.write(place, &vec![0; path.len()])?;
-        for (page, access) in [(vdso::CODE, libc::PROT_EXEC), (vdso::DATA, libc::PROT_WRITE)] {
-            let (access, flags) = ((libc::PROT_READ | access) as u64, (libc::MAP_SHARED | libc::MAP_FIXED) as u64);
-            inject(thread, libc::SYS_mmap, [page, vdso::PAGE, access, flags, file, page - vdso::CODE])?;
+        let writable = (libc::PROT_READ | libc::PROT_WRITE) as u64;
+        let shared = (libc::MAP_FIXED | libc::MAP_SHARED) as u64;
+        inject(thread, libc::SYS_mmap, [vdso::DATA, vdso::PAGE, writable, shared, file, 0])?;
+        // The code is no part of that file, because a folder for temporary files may forbid execution.
+        let private = (libc::MAP_FIXED | libc::MAP_PRIVATE | libc::MAP_ANONYMOUS) as u64;
+        inject(thread, libc::SYS_mmap, [vdso::CODE, vdso::PAGE, writable, private, u64::MAX, 0])?;
+        thread.write(vdso::CODE, &vdso::image())?;
+        let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
+        inject(thread, libc::SYS_mprotect, [vdso::CODE, vdso::PAGE, executable, 0, 0, 0])?;
+        if !self.is_launched {
+            // A shell lets its background jobs ignore these, and a program would inherit that. Zeros are the default action.
+            for signal in [libc::SIGHUP, libc::SIGINT, libc::SIGQUIT] {
+                inject(thread, libc::SYS_rt_sigaction, [signal as u64, vdso::ZEROS, 0, 8, 0, 0])?;
+            }
         }
         inject(thread, libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
         ptrace::write(thread.id, entry, instruction)?;

@@ -76,6 +76,8 @@ pub(super) struct Thread {
     pub(super) deadline: Option<u64>,
     /// Its registers at the beginning of that call.
     pub(super) registers: Registers,
+    /// The arguments of that call with real paths and ids, if they differ from the program's.
+    pub(super) translated: Option<[u64; 6]>,
     /// How many calls of the same kind came right before that call.
     pub(super) streak: u32,
     /// Whether the call that it repeats is known not to block.
@@ -99,6 +101,7 @@ impl Thread {
             state,
             deadline: None,
             registers,
+            translated: None,
             streak: 0,
             may_pass: false,
             written: 0,
@@ -115,7 +118,7 @@ impl Thread {
 
     pub(super) fn arguments(&self) -> [u64; 6] {
         let Registers { rdi, rsi, rdx, r10, r8, r9, .. } = self.registers;
-        [rdi, rsi, rdx, r10, r8, r9]
+        self.translated.unwrap_or([rdi, rsi, rdx, r10, r8, r9])
     }
 
     /// The first argument of a call that is about a file.

@@ -19,10 +19,13 @@ const MOST_PROCESSES: usize = 64;
 impl Tracer {
     pub(super) fn turn(&mut self, mut thread: Thread) -> Result<(), Trouble> {
         for _ in 0..LONGEST_TURN {
-            if self.step_begun.elapsed() > self.output.limits.time {
+            if self.busy_for + self.step_begun.elapsed() > self.output.limits.time {
                 return Err(Trouble::Slow);
             }
             let State::Ready(resume) = thread.state else { break };
+            if self.must_yield {
+                break;
+            }
             if resume == Resume::Answer {
                 thread.state = self.answer(&mut thread)?;
                 continue;
@@ -117,7 +120,7 @@ impl Tracer {
         }
         self.newborn.clear();
         self.ids.push(id);
-        if event != libc::PTRACE_EVENT_CLONE && self.machine.has_disk {
+        if event != libc::PTRACE_EVENT_CLONE {
             parent.child = Some(self.shown_id(id));
         }
         self.threads.push(Thread::new(id, if event == libc::PTRACE_EVENT_CLONE { parent.process } else { id })?);

@@ -14,6 +14,10 @@ pub(super) const DATA: u64 = CODE + PAGE;
 pub(super) const ZEROS: u64 = DATA + 0x100;
 pub(super) const SCRATCH: u64 = DATA + 0x200;
 
+/// Two more places, for paths that the tracer has translated.
+pub(super) const PATHS: [u64; 2] = [DATA + 0x400, DATA + 0x400 + LONGEST_PATH as u64];
+pub(super) const LONGEST_PATH: usize = 0x600;
+
 /// How many of Linux's clocks are told apart.
 pub(super) const CLOCKS: usize = 8;
 

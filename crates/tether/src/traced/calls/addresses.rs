@@ -84,7 +84,7 @@ pub(super) fn unix_name(thread: &Thread, [address, length]: [u64; 2]) -> nix::Re
 /// A program may use only the Unix sockets that it has made itself.
 pub(super) fn guard_unix(tracer: &mut Tracer, thread: &Thread, place: [u64; 2]) -> Result<(), Failure> {
     let Some(name) = unix_name(thread, place)? else { return Ok(()) };
-    if name.starts_with(&tracer.folder) || tracer.unix_names.contains(&name) {
+    if tracer.places.shown(&name).is_some() || tracer.unix_names.contains(&name) {
         return Ok(());
     }
     let text = name.display().to_string();

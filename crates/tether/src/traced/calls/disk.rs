@@ -2,113 +2,191 @@
 
 use super::{Answer, Failure, PASS, files, returns};
 use crate::DiskRequest;
+use crate::folder::lock;
 use crate::traced::Tracer;
-use crate::traced::journal::Undo;
+use crate::traced::journal::{Edit, Scope};
 use crate::traced::thread::{State, Thread, Wait};
+use crate::traced::vdso::PAGE;
 use nix::errno::Errno;
 use nix::libc;
+use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+/// A change takes so many nanoseconds.
+const CHANGE: u64 = 10_000;
+
 impl Tracer {
-    /// Notes a change of the folder, such as "create" and a path.
-    pub(super) fn record(&mut self, change: &str, path: &Path, undo: Undo) {
-        let path = path.strip_prefix(&self.folder).unwrap_or(path);
-        self.output.step.disk.push(DiskRequest::Change(format!("{change} {}", path.display())));
-        crate::folder::lock(&self.journal).changes.push(undo);
+    /// Notes a change of the disk. It ends the step, so that a fault can come between any two changes.
+    pub(super) fn record(&mut self, text: String, edit: Edit) -> std::io::Result<()> {
+        self.output.step.disk.push(DiskRequest::Change(text.clone()));
+        self.clock.pass(CHANGE);
+        self.must_yield = true;
+        lock(&self.journal).record(text, edit)
+    }
+
+    /// Refuses a change that needs room while the disk is full.
+    pub(super) fn take_room(&mut self, name: &str) -> Result<(), Failure> {
+        if !self.is_disk_full {
+            return Ok(());
+        }
+        self.output.step.disk.push(DiskRequest::Refused(format!("gets ENOSPC for {name}")));
+        Err(Errno::ENOSPC.into())
     }
 }
 
-/// The path and the size of a file that is open, if it lies on the simulated disk and still has a name.
-fn stored(tracer: &Tracer, thread: &Thread, descriptor: u32) -> Option<(PathBuf, u64)> {
-    let link = tracer.machine.has_disk.then(|| format!("/proc/{}/fd/{descriptor}", thread.id))?;
-    let path = std::fs::read_link(link).ok().filter(|path| path.starts_with(&tracer.folder))?;
-    // The link of a removed file ends in " (deleted)".
-    let file = path.metadata().ok().filter(|file| file.is_file())?;
-    Some((path, file.size()))
+/// A file or a folder on the simulated disk.
+pub(super) struct Stored {
+    /// Where the tracer can open it.
+    path: PathBuf,
+    /// What the program calls it.
+    name: String,
+    metadata: Metadata,
+}
+
+impl Stored {
+    /// The file at a real path, if it lies on the simulated disk.
+    pub(super) fn at(tracer: &Tracer, path: &Path) -> Option<Self> {
+        let name = tracer.places.stored_name(path)?;
+        Some(Self { path: path.into(), name, metadata: path.metadata().ok().filter(Metadata::is_file)? })
+    }
+
+    /// The same for a file or folder that is open, and may have no name any more.
+    fn open(tracer: &Tracer, thread: &Thread, descriptor: u32) -> Option<Self> {
+        let path = PathBuf::from(tracer.machine.has_disk.then(|| format!("/proc/{}/fd/{descriptor}", thread.id))?);
+        let name = tracer.places.stored_name(&path.read_link().ok()?)?;
+        // The kernel names a file of `O_TMPFILE` after its inode, which differs from run to run.
+        let name = if name.ends_with(" (deleted)") { "a file without a name".into() } else { name };
+        Some(Self { metadata: path.metadata().ok()?, name, path })
+    }
+
+    fn file(tracer: &Tracer, thread: &Thread, descriptor: u32) -> Option<Self> {
+        Self::open(tracer, thread, descriptor).filter(|file| file.metadata.is_file())
+    }
 }
 
 pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some((path, size)) = stored(tracer, thread, thread.descriptor()) else { return PASS };
+    let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
     let [position, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
     let offset = match thread.call() {
         libc::SYS_sendfile => return Err(Errno::EINVAL.into()),
-        _ if flags as i32 & libc::O_APPEND != 0 => size,
+        _ if flags as i32 & libc::O_APPEND != 0 => metadata.size(),
         libc::SYS_pwrite64 | libc::SYS_pwritev => thread.arguments()[3],
         _ => position,
     };
     let length = files::buffers(thread)?.iter().fold(0, |sum: u64, [_, length]| sum.saturating_add(*length));
-    let mut undo = Undo::of_write(path.clone(), size, offset, length)?;
+    if length == 0 {
+        return PASS;
+    }
+    if offset.saturating_add(length) > metadata.size() {
+        tracer.take_room(&name)?;
+    }
+    let mut edit = lock(&tracer.journal).before_write(&path, offset, length)?;
     let written = thread.attempt(thread.call(), thread.arguments())?;
-    if let Undo::Bytes { length, .. } = &mut undo {
+    if let Edit::Write { length, .. } = &mut edit {
         *length = written;
     }
-    tracer.record(&format!("write {written} bytes at {offset} of"), &path, undo);
-    if flags as i32 & libc::O_DSYNC == 0 { returns(written as i64) } else { Ok(begin_sync(tracer, written as i64)) }
+    tracer.record(format!("write {written} bytes at {offset} of {name}"), edit)?;
+    if flags as i32 & libc::O_DSYNC == 0 {
+        return returns(written as i64);
+    }
+    let file = lock(&tracer.journal).id(metadata.ino());
+    begin_sync(tracer, Scope::Bytes(file, offset..offset + written), &name, written as i64)
 }
 
 /// `ftruncate` and `fallocate`. Allocating only sets the size, so that a log takes no real space in advance.
 pub(super) fn resize(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some((path, size)) = stored(tracer, thread, thread.descriptor()) else { return PASS };
-    let [file, second, offset, length, ..] = thread.arguments();
+    let Some(file) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
+    let [descriptor, second, offset, length, ..] = thread.arguments();
+    let size = file.metadata.size();
     let new_size = match second as i32 {
         _ if thread.call() == libc::SYS_ftruncate => second,
+        _ if (offset as i64) < 0 || length as i64 <= 0 => return Err(Errno::EINVAL.into()),
         0 => size.max(offset.saturating_add(length)),
         libc::FALLOC_FL_KEEP_SIZE => size,
         _ => return Err(Errno::EOPNOTSUPP.into()),
     };
-    resize_by(tracer, thread, &path, new_size, libc::SYS_ftruncate, [file, new_size, 0, 0, 0, 0])?;
-    returns(0)
+    if thread.call() == libc::SYS_fallocate && new_size > size {
+        tracer.take_room(&file.name)?;
+    }
+    resize_by(tracer, thread, &file, new_size, libc::SYS_ftruncate, [descriptor, new_size, 0, 0, 0, 0])
 }
 
-/// Makes a call that gives a file a new size, and returns its result.
+/// Makes a call that gives a file a new size.
 pub(super) fn resize_by(
     tracer: &mut Tracer,
     thread: &mut Thread,
-    path: &Path,
+    file: &Stored,
     new_size: u64,
     call: i64,
     arguments: [u64; 6],
-) -> Result<u64, Failure> {
-    let size = path.metadata().ok().filter(|file| file.is_file() && file.size() != new_size).map(|file| file.size());
-    let undo = size.map(|size| Undo::of_resize(path.into(), size, new_size)).transpose()?;
+) -> Answer {
+    let changes = file.metadata.size() != new_size;
+    let edit = changes.then(|| lock(&tracer.journal).before_resize(&file.path, new_size)).transpose()?;
     let result = thread.attempt(call, arguments)?;
-    if let Some(undo) = undo {
-        tracer.record(&format!("set the size {new_size} of"), path, undo);
+    if let Some(edit) = edit {
+        tracer.record(format!("truncate {} to {new_size} bytes", file.name), edit)?;
     }
-    Ok(result)
+    returns(result as i64)
 }
 
-fn begin_sync(tracer: &mut Tracer, result: i64) -> State {
-    tracer.syncs += 1;
-    tracer.output.step.disk.push(DiskRequest::Sync(tracer.syncs));
-    State::Parked(Wait::Sync { number: tracer.syncs, result })
+fn begin_sync(tracer: &mut Tracer, scope: Scope, name: &str, result: i64) -> Answer {
+    let number = lock(&tracer.journal).begin_sync(scope)?;
+    tracer.output.step.disk.push(DiskRequest::SyncOf(number, format!("fsync {name}")));
+    Ok(State::Parked(Wait::Sync { number, result }))
 }
 
 /// The real call is skipped.
 pub(super) fn sync(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match thread.call() {
-        _ if !tracer.machine.has_disk => PASS,
-        // It promises nothing.
-        libc::SYS_sync_file_range => returns(0),
-        _ => Ok(begin_sync(tracer, 0)),
+        // The real disks are not the program's business.
+        libc::SYS_sync | libc::SYS_syncfs if !tracer.machine.has_disk => returns(0),
+        libc::SYS_sync | libc::SYS_syncfs => begin_sync(tracer, Scope::Everything, "all files", 0),
+        call => match Stored::open(tracer, thread, thread.descriptor()) {
+            None => PASS,
+            // It promises nothing.
+            Some(_) if call == libc::SYS_sync_file_range => returns(0),
+            Some(Stored { name, metadata, .. }) => {
+                let file = lock(&tracer.journal).id(metadata.ino());
+                begin_sync(tracer, Scope::File(file), &name, 0)
+            }
+        },
     }
 }
 
-/// Calls that would change a file behind the journal's back. Programs do without them, as they do on older kernels.
-pub(super) fn bypass(tracer: &mut Tracer, _: &mut Thread) -> Answer {
-    if tracer.machine.has_disk { Err(Errno::ENOSYS.into()) } else { PASS }
-}
-
-/// A shared mapping for writing.
+/// A shared mapping. One that is not for writing may become so by `mprotect`, if its file was opened for that.
 pub(super) fn map(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if let Some((path, _)) = stored(tracer, thread, thread.arguments()[4] as u32)
-        && !tracer.warned.iter().any(|warning| warning.starts_with("mapped "))
+    let [_, _, protection, _, descriptor, _] = thread.arguments();
+    let file = Stored::file(tracer, thread, descriptor as u32).filter(|_| protection as i32 != libc::PROT_READ);
+    if let Some(Stored { path, name, .. }) = file
+        && !lock(&tracer.journal).watch(&path, name.clone())?
     {
-        let name = path.strip_prefix(&tracer.folder).unwrap_or(&path).display().to_string();
         tracer.warn(format!(
-            "mapped {name} for writing, so a power failure loses nothing that it stores there; let it use `write` to test that"
+            "mapped {name} for writing, and a power failure loses nothing behind its first 256 MiB; use a smaller file"
         ));
     }
     PASS
+}
+
+/// `msync`.
+pub(super) fn sync_mapping(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [address, length, flags, ..] = thread.arguments();
+    let mapped = mapped_at(thread, address).filter(|_| flags as i32 & libc::MS_SYNC != 0 && address % PAGE == 0);
+    let watched = mapped.and_then(|(inode, offset)| Some((lock(&tracer.journal).watched(inode)?, offset)));
+    let Some(((file, name), offset)) = watched else { return PASS };
+    // The kernel writes whole pages.
+    let end = offset.saturating_add(length).checked_next_multiple_of(PAGE).unwrap_or(u64::MAX);
+    begin_sync(tracer, Scope::Bytes(file, offset..end), &name, 0)
+}
+
+/// The inode of the file that is mapped at an address, and the offset of that address in the file.
+fn mapped_at(thread: &Thread, address: u64) -> Option<(u64, u64)> {
+    let hex = |text| u64::from_str_radix(text, 16).ok();
+    let maps = std::fs::read_to_string(format!("/proc/{}/maps", thread.id)).ok()?;
+    maps.lines().find_map(|line| {
+        let [range, _, offset, _, inode] = line.split(' ').take(5).collect::<Vec<_>>()[..] else { return None };
+        let (start, end) = range.split_once('-')?;
+        let within = address.checked_sub(hex(start)?).filter(|_| Some(address) < hex(end))?;
+        Some((inode.parse().ok()?, hex(offset)? + within))
+    })
 }

@@ -7,6 +7,7 @@ use crate::traced::thread::{Resume, State, Thread, Wait};
 use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
 use nix::libc;
+use nix::unistd::Pid;
 use rustix::fs::FileType;
 
 /// How many bytes are copied from a program at once.
@@ -91,6 +92,7 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         }
         written += length as i64;
     }
+    tracer.must_yield |= tracer.machine.yields_after_logs && !tracer.output.step.log.is_empty();
     returns(written)
 }
 
@@ -124,8 +126,30 @@ pub(super) fn close(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     change(tracer, thread)
 }
 
-pub(super) fn set_flags(tracer: &mut Tracer, _: &mut Thread) -> Answer {
-    tracer.descriptors.forget_flags();
+/// The commands that the filter does not let pass.
+pub(super) fn fcntl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [file, command, owner, ..] = thread.arguments();
+    match command as i32 {
+        libc::F_SETFL => tracer.descriptors.forget_flags(),
+        libc::F_SETOWN => {
+            return returns(thread.probe(thread.call(), [file, command, tracer.own_id(owner)?, 0, 0, 0])?);
+        }
+        libc::F_GETOWN => {
+            let owner = thread.attempt(thread.call(), thread.arguments())?;
+            return returns(tracer.shown_id(Pid::from_raw(owner as i32)));
+        }
+        _ => return Err(Errno::EINVAL.into()),
+    }
+    PASS
+}
+
+/// The same for `ioctl`. Other requests could steer a real device, and fail as they do on a file that does not have them.
+pub(super) fn ioctl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    match thread.arguments()[1] as u32 as libc::Ioctl {
+        libc::FIONBIO => tracer.descriptors.forget_flags(),
+        libc::FIONREAD | libc::FIOASYNC | libc::TIOCOUTQ => {}
+        _ => return Err(Errno::ENOTTY.into()),
+    }
     PASS
 }
 

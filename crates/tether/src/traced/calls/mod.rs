@@ -1,20 +1,23 @@
-//! The system calls that the tracer answers. All others run at full speed.
+//! The system calls that the tracer answers. `filter` has those that run at full speed, and all others are `refused`.
 
 mod addresses;
 mod disk;
 mod files;
+mod filter;
 mod futex;
 mod options;
 mod paths;
 mod poll;
 mod processes;
+mod refused;
 mod sockets;
 mod system;
 mod time;
 mod timers;
 mod transfer;
+mod translate;
 
-pub(super) use paths::keep_folder_open;
+pub(super) use filter::rules;
 pub(super) use timers::Timer;
 
 use super::Tracer;
@@ -22,8 +25,6 @@ use super::thread::{Resume, State, Thread};
 use crate::Trouble;
 use nix::errno::Errno;
 use nix::libc::*;
-use seccompiler::{BackendError, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompRule};
-use std::collections::BTreeMap;
 
 /// Why a call has no result.
 enum Failure {
@@ -54,14 +55,14 @@ fn returns(result: i64) -> Answer {
     Ok(State::Ready(Resume::Return(result)))
 }
 
-/// Both the filter and the dispatch are made from this table.
 const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_futex], futex::futex),
     (&[SYS_read, SYS_readv, SYS_recvfrom, SYS_recvmsg], files::read),
     (&[SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendfile], files::write),
     (&[SYS_close, SYS_close_range, SYS_dup2, SYS_dup3], files::close),
     (&[SYS_epoll_ctl], files::change),
-    (&[SYS_fcntl, SYS_ioctl], files::set_flags),
+    (&[SYS_fcntl], files::fcntl),
+    (&[SYS_ioctl], files::ioctl),
     (&[SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6, SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2], poll::poll),
     (&[SYS_wait4, SYS_waitid], poll::child),
     (&[SYS_pause, SYS_rt_sigsuspend, SYS_rt_sigtimedwait], poll::signal),
@@ -88,52 +89,70 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_pwrite64, SYS_pwritev], disk::write),
     (&[SYS_ftruncate, SYS_fallocate], disk::resize),
     (&[SYS_fsync, SYS_fdatasync, SYS_sync, SYS_syncfs, SYS_sync_file_range], disk::sync),
-    (&[SYS_copy_file_range, SYS_pwritev2, SYS_openat2, SYS_io_setup], disk::bypass),
     (&[SYS_mmap], disk::map),
+    (&[SYS_msync], disk::sync_mapping),
     (&[SYS_getcwd], paths::current_folder),
+    (&[SYS_readlink, SYS_readlinkat], paths::read_link),
     (&[SYS_open, SYS_openat, SYS_creat], paths::open),
     (
         &[SYS_mkdir, SYS_mkdirat, SYS_mknod, SYS_mknodat, SYS_link, SYS_linkat, SYS_symlink, SYS_symlinkat],
         paths::change,
     ),
     (&[SYS_unlink, SYS_unlinkat, SYS_rmdir, SYS_rename, SYS_renameat, SYS_renameat2, SYS_truncate], paths::change),
-    (&[SYS_chmod, SYS_fchmodat, SYS_chown, SYS_lchown, SYS_fchownat], paths::change),
+    (&[SYS_chmod, SYS_fchmod, SYS_fchmodat, SYS_chown, SYS_fchown, SYS_lchown, SYS_fchownat], paths::set_attributes),
+    (&[SYS_utime, SYS_utimes, SYS_futimesat, SYS_utimensat], paths::set_attributes),
+    (&[SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr], paths::set_attributes),
+    (&[SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr], paths::set_attributes),
     (&[SYS_getpid, SYS_gettid, SYS_getppid], processes::id),
+    (&[SYS_getpgid, SYS_getpgrp, SYS_getsid], processes::group),
     (&[SYS_kill, SYS_tkill, SYS_tgkill], processes::signal),
-    (&[SYS_shmget, SYS_shmat], processes::shared_memory),
+    (&[SYS_shmget, SYS_shmat, SYS_shmctl], processes::shared_memory),
     (&[SYS_getrusage], processes::usage),
     (&[SYS_exit], system::exit),
-    // A process stays in its group and on its core.
-    (&[SYS_setsid, SYS_setpgid, SYS_sched_setaffinity], |_, _| returns(0)),
-    // These would bypass the tracer. Runtimes do without them, as they do on older kernels.
-    (&[SYS_io_uring_setup, SYS_rseq, SYS_futex_waitv, SYS_splice], |_, _| Err(Errno::ENOSYS.into())),
-    (&[SYS_sendmmsg, SYS_recvmmsg], |_, _| Err(Errno::ENOSYS.into())),
+    // A process stays in its group and on its core, and keeps its priority.
+    (&[SYS_setsid, SYS_setpgid, SYS_sched_setaffinity, SYS_setpriority, SYS_ioprio_set], |_, _| returns(0)),
+    (&[SYS_sched_setscheduler, SYS_sched_setparam, SYS_sched_setattr], |_, _| returns(0)),
+    // These would bypass the tracer or the journal. Runtimes do without them, as they do on older kernels.
+    (&[SYS_io_uring_setup, SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_splice, SYS_tee, SYS_vmsplice], missing),
+    (&[SYS_sendmmsg, SYS_recvmmsg, SYS_copy_file_range, SYS_preadv2, SYS_pwritev2, SYS_openat2], missing),
+    (&[SYS_fchmodat2, SYS_pidfd_send_signal, SYS_seccomp, SYS_landlock_create_ruleset, SYS_mseal], missing),
+    (&[SYS_madvise], |_, _| Err(Errno::EINVAL.into())),
 ];
 
-/// The calls at which a thread must stop. Those that are frequent and mostly harmless stop it only for some arguments.
-pub(super) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, BackendError> {
-    let has = |place, mask: i32, value: u64| {
-        SeccompCondition::new(place, SeccompCmpArgLen::Dword, SeccompCmpOp::MaskedEq(mask as u32 as u64), value)
-    };
-    let rule = |call: i64| {
-        let conditions = match call {
-            self::SYS_fcntl => vec![has(1, !0, F_SETFL as u64)?],
-            self::SYS_ioctl => vec![has(1, !0, FIONBIO)?],
-            self::SYS_mmap => vec![has(2, PROT_WRITE, PROT_WRITE as u64)?, has(3, MAP_SHARED, MAP_SHARED as u64)?],
-            _ => return Ok((call, Vec::new())),
-        };
-        Ok((call, vec![SeccompRule::new(conditions)?]))
-    };
-    HANDLERS.iter().flat_map(|(calls, _)| calls.iter().copied()).map(rule).collect()
+fn missing(_: &mut Tracer, _: &mut Thread) -> Answer {
+    Err(Errno::ENOSYS.into())
+}
+
+fn handler_of(call: i64) -> Option<Handler> {
+    // The other calls that take a path or an id only read.
+    let is_translated = || translate::PATHS.iter().chain(translate::IDS).any(|(_, calls)| calls.contains(&call));
+    let handler = HANDLERS.iter().find(|(calls, _)| calls.contains(&call)).map(|(_, handler)| *handler);
+    handler.or_else(|| is_translated().then_some(|_, _| PASS))
 }
 
 impl Tracer {
     /// Answers the call before which a thread stands.
     pub(super) fn answer(&mut self, thread: &mut Thread) -> Result<State, Trouble> {
-        let handler = HANDLERS.iter().find(|(calls, _)| calls.contains(&thread.call()));
-        handler.map_or(PASS, |(_, handler)| handler(self, thread)).or_else(|failure| match failure {
+        let answer = self.dispatch(thread);
+        thread.translated = None;
+        answer.or_else(|failure| match failure {
             Failure::Call(error) => Ok(State::Ready(Resume::error(error))),
             Failure::Program(trouble) => Err(trouble),
         })
+    }
+
+    fn dispatch(&mut self, thread: &mut Thread) -> Answer {
+        self.translate(thread)?;
+        let state = handler_of(thread.call()).unwrap_or(refused::refuse)(self, thread)?;
+        let Some(arguments) = thread.translated.filter(|_| state == State::Ready(Resume::Continue)) else {
+            return Ok(state);
+        };
+        if [SYS_execve, SYS_execveat].contains(&thread.call()) {
+            // If it succeeds it does not return.
+            nix::sys::ptrace::setregs(thread.id, thread.with(arguments))?;
+            return PASS;
+        }
+        // A program expects its registers back as they were, which a probe sees to.
+        returns(thread.probe(thread.call(), arguments)?)
     }
 }

@@ -1,47 +1,37 @@
-//! The names of files on a simulated disk, and the guard that keeps a program from changing anything outside its folder.
+//! The names of files on a simulated disk, and the guard that keeps a program from changing anything outside its machine.
 
-use super::{Answer, Failure, PASS, disk, returns};
-use crate::traced::journal::Undo;
+use super::disk::{self, Stored};
+use super::{Answer, Failure, PASS, returns};
+use crate::folder::lock;
+use crate::traced::Tracer;
+use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
-use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
 use nix::libc::{self, AT_FDCWD};
 use std::ffi::OsStr;
-use std::os::fd::IntoRawFd;
 use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// What a program may write to outside its folder.
-const DEVICES: [&str; 8] =
-    ["/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"];
+/// What a program may write to outside its machine.
+const DEVICES: [&str; 6] = ["/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom", "/dev/ptmx"];
+
+/// The files in `/proc` by which a process changes only itself.
+const OWN_SETTINGS: [&str; 3] = ["comm", "coredump_filter", "oom_score_adj"];
 
 /// Runtimes try these and do without them, so a refusal needs no warning.
-const OPTIONAL: [&str; 4] = ["/dev/tty", "__pycache__", "hsperfdata_", "coredump_filter"];
+const OPTIONAL: [&str; 3] = ["/dev/tty", "__pycache__", "hsperfdata_"];
+
+/// A program without a simulated disk may change real files, but not those that configure the real machine.
+const SYSTEM: [&str; 5] = ["/proc", "/sys", "/dev", "/etc", "/boot"];
 
 /// The most symbolic links in a row, as in Linux.
 const MOST_LINKS: usize = 40;
 
-/// The program has its folder open under this descriptor. So `/proc` has a name for the folder that is the same in every run.
-const FOLDER: i32 = 999;
-
-/// The launcher's part.
-pub(in crate::traced) fn keep_folder_open() -> std::io::Result<()> {
-    // With a low limit of descriptors, the program sees the real name.
-    if let Ok(folder) = rustix::io::fcntl_dupfd_cloexec(std::fs::File::open(".")?, FOLDER) {
-        rustix::io::fcntl_setfd(&folder, rustix::io::FdFlags::empty())?;
-        let _ = folder.into_raw_fd();
-    }
-    Ok(())
-}
-
 /// `getcwd`. Servers tell their peers where their files are, and the real name of the folder is random.
 pub(super) fn current_folder(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let link = |name: &str| std::fs::read_link(format!("/proc/{}/{name}", thread.id)).unwrap_or_default();
-    let current = link("cwd");
-    let has_name = tracer.machine.has_disk && link(&format!("fd/{FOLDER}")) == tracer.folder;
-    let Some(rest) = current.strip_prefix(&tracer.folder).ok().filter(|_| has_name) else { return PASS };
-    let mut path = PathBuf::from(format!("/proc/self/fd/{FOLDER}"));
-    path.extend(rest);
+    let current = std::fs::canonicalize(format!("/proc/{}/cwd", thread.id)).ok();
+    let Some(path) = current.and_then(|path| tracer.places.shown(&path)) else { return PASS };
     let text = [path.as_os_str().as_bytes(), &[0]].concat();
     let [buffer, room, ..] = thread.arguments();
     if room < text.len() as u64 {
@@ -51,35 +41,70 @@ pub(super) fn current_folder(tracer: &mut Tracer, thread: &mut Thread) -> Answer
     returns(text.len() as i64)
 }
 
-/// Whether a path names a device, or a descriptor that is open already.
-fn is_device(path: &Path) -> bool {
-    DEVICES.iter().map(Path::new).any(|device| path == device || path.parent() == Some(device))
+/// `readlink` and `readlinkat`, whose answer may be a real name too.
+pub(super) fn read_link(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let index = usize::from(thread.call() == libc::SYS_readlinkat);
+    let link = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
+    let Some(target) = link.read_link().ok().and_then(|target| tracer.places.shown(&target)) else { return PASS };
+    let arguments = thread.arguments();
+    let bytes = target.as_os_str().as_bytes();
+    let length = bytes.len().min(arguments[index + 2] as usize);
+    thread.write(arguments[index + 1], &bytes[..length])?;
+    returns(length as i64)
+}
+
+/// A path by which the tracer finds what a path of the thread names.
+fn in_proc(thread: &Thread, base: i32, path: &Path) -> PathBuf {
+    let base = if base == AT_FDCWD { "cwd".into() } else { format!("fd/{base}") };
+    let own = PathBuf::from(format!("/proc/{}", thread.id));
+    for (prefix, within) in [("/proc/self", ""), ("/proc/thread-self", ""), ("/dev/fd", "fd")] {
+        if let Ok(rest) = path.strip_prefix(prefix) {
+            return own.join(within).join(rest);
+        }
+    }
+    match ["/dev/stdin", "/dev/stdout", "/dev/stderr"].iter().position(|stream| path == Path::new(stream)) {
+        Some(descriptor) => own.join(format!("fd/{descriptor}")),
+        None => own.join(base).join(path),
+    }
 }
 
 /// The real place of a path that is relative to a descriptor. Its last part need not exist.
 pub(super) fn resolve(thread: &Thread, base: i32, path: &Path, follows: bool) -> nix::Result<PathBuf> {
-    let base = if base == AT_FDCWD { "cwd".into() } else { format!("fd/{base}") };
-    let own = PathBuf::from(format!("/proc/{}", thread.id));
-    let mut path = path.strip_prefix("/proc/self").map_or_else(|_| own.join(base).join(path), |rest| own.join(rest));
+    // An empty path means the base itself, which is a link in `/proc`.
+    let follows = follows || path.components().all(|part| part.as_os_str() == ".");
+    let mut path = in_proc(thread, base, path);
     let real = |path: &Path| path.canonicalize().map_err(|error| Errno::from_raw(error.raw_os_error().unwrap_or(0)));
     for _ in 0..MOST_LINKS {
         let Some((folder, name)) = path.parent().zip(path.file_name()) else { return real(&path) };
         let folder = real(folder)?;
         let place = folder.join(name);
-        // The base itself is a link in `/proc`.
         match place.read_link() {
-            Ok(target) if follows || folder.starts_with(&own) => path = folder.join(target),
+            // The link of a pipe or a socket is no path.
+            Ok(target) if target.is_relative() && folder.starts_with("/proc") => return Ok(place),
+            Ok(target) if follows => path = in_proc(thread, AT_FDCWD, &folder.join(target)),
             _ => return Ok(place),
         }
     }
     Err(Errno::ELOOP)
 }
 
-/// The path in the argument at this place. The calls whose names end in `at` have its base in the argument before.
-fn argument(thread: &Thread, place: usize, has_base: bool, follows: bool) -> nix::Result<PathBuf> {
-    let arguments = thread.arguments();
-    let base = if has_base { arguments[place - 1] as i32 } else { AT_FDCWD };
-    resolve(thread, base, Path::new(OsStr::from_bytes(&thread.read_text(arguments[place])?)), follows)
+/// The path in the argument with this index. A null pointer is an empty path.
+fn text(thread: &Thread, index: usize) -> nix::Result<PathBuf> {
+    let address = thread.arguments()[index];
+    Ok(if address == 0 { PathBuf::new() } else { OsStr::from_bytes(&thread.read_text(address)?).into() })
+}
+
+/// The calls whose names end in `at` have the base of a path in the argument before it.
+fn base(thread: &Thread, index: usize, has_base: bool) -> i32 {
+    if has_base { thread.arguments()[index - 1] as i32 } else { AT_FDCWD }
+}
+
+fn argument(thread: &Thread, index: usize, has_base: bool, follows: bool) -> nix::Result<PathBuf> {
+    let (base, path) = (base(thread, index, has_base), text(thread, index)?);
+    if base != AT_FDCWD && path.is_relative() && crate::traced::descriptors::file(thread, base as u32).is_none() {
+        return Err(Errno::EBADF);
+    }
+    resolve(thread, base, &path, follows)
 }
 
 fn exists(path: &Path) -> bool {
@@ -87,7 +112,8 @@ fn exists(path: &Path) -> bool {
 }
 
 fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
-    if path.starts_with(&tracer.folder) {
+    let is_free = !tracer.machine.has_disk && !SYSTEM.iter().any(|folder| path.starts_with(folder));
+    if is_free || tracer.places.shown(path).is_some() || is_own_in_proc(tracer, path) {
         return Ok(());
     }
     let text = path.display().to_string();
@@ -97,100 +123,157 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
     Err(Errno::EROFS.into())
 }
 
-/// Lets the call happen, and notes it if it succeeds.
-fn carry_out(tracer: &mut Tracer, thread: &mut Thread, change: &str, path: &Path, undo: Undo) -> Answer {
-    let result = thread.attempt(thread.call(), thread.arguments())?;
-    tracer.record(change, path, undo);
-    returns(result as i64)
+/// Whether a real path is a setting, a pipe or a socket of one of the program's processes, or a file in their memory.
+fn is_own_in_proc(tracer: &Tracer, path: &Path) -> bool {
+    let text = path.to_string_lossy();
+    let parts: Vec<&str> = text.split('/').collect();
+    let is_own = |id: &str| tracer.ids.iter().any(|known| id.parse() == Ok(known.as_raw()));
+    match parts[..] {
+        ["", "proc", id, "fd", _] => is_own(id),
+        ["", "proc", id, .., name] => is_own(id) && OWN_SETTINGS.contains(&name),
+        _ => text.starts_with("/memfd:"),
+    }
 }
 
 pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let mut arguments = thread.arguments();
-    let place = usize::from(thread.call() == libc::SYS_openat);
+    let index = usize::from(thread.call() == libc::SYS_openat);
     let flags = match thread.call() {
         libc::SYS_creat => libc::O_WRONLY | libc::O_CREAT | libc::O_TRUNC,
-        _ => arguments[place + 1] as i32,
+        _ => thread.arguments()[index + 1] as i32,
     };
-    let text = thread.read_text(arguments[place])?;
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
-        let Some(replacement) = tracer.private.replacement(&text) else { return PASS };
-        thread.write(vdso::SCRATCH, (replacement + "\0").as_bytes())?;
-        arguments[place] = vdso::SCRATCH;
-        return returns(thread.probe(thread.call(), arguments)?);
-    }
-    if !tracer.machine.has_disk || is_device(Path::new(OsStr::from_bytes(&text))) {
         return PASS;
     }
-    let path = argument(thread, place, place == 1, true)?;
-    if !exists(&path) {
-        return if flags & libc::O_CREAT == 0 { Err(Errno::ENOENT.into()) } else { create(tracer, thread, path) };
-    }
-    guard(tracer, &path)?;
-    if flags & libc::O_TRUNC == 0 || !path.is_file() {
+    let path = argument(thread, index, index == 1, flags & (libc::O_NOFOLLOW | libc::O_EXCL) == 0)?;
+    if DEVICES.iter().any(|device| path == Path::new(device)) {
         return PASS;
     }
-    returns(disk::resize_by(tracer, thread, &path, 0, thread.call(), arguments)? as i64)
-}
-
-/// A call that makes a new name.
-pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: PathBuf) -> Answer {
+    if !exists(&path) && flags & libc::O_CREAT != 0 {
+        return create(tracer, thread, &path, "create");
+    }
     if exists(&path) {
-        return PASS;
+        guard(tracer, &path)?;
     }
-    guard(tracer, &path)?;
-    carry_out(tracer, thread, "create", &path, Undo::Created(path.clone()))
+    if flags & libc::O_TMPFILE == libc::O_TMPFILE {
+        let descriptor = thread.attempt(thread.call(), thread.arguments())?;
+        let file = crate::traced::descriptors::file(thread, descriptor as u32).ok_or(Errno::EBADF)?;
+        lock(&tracer.journal).new_id(file.st_ino);
+        return returns(descriptor as i64);
+    }
+    match Stored::at(tracer, &path).filter(|_| flags & libc::O_TRUNC != 0) {
+        Some(file) => disk::resize_by(tracer, thread, &file, 0, thread.call(), thread.arguments()),
+        None => PASS,
+    }
 }
 
-/// All other calls that change what a path names.
-pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if !tracer.machine.has_disk {
+/// A call that makes a new name. With the verb `link` its file is not new.
+pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb: &str) -> Answer {
+    if exists(path) {
         return PASS;
     }
-    let name = |place, has_base| argument(thread, place, has_base, false);
-    let created = match thread.call() {
-        libc::SYS_mkdir | libc::SYS_mknod => name(0, false)?,
-        libc::SYS_mkdirat | libc::SYS_mknodat => name(1, true)?,
-        libc::SYS_symlink => name(1, false)?,
-        libc::SYS_symlinkat => name(2, true)?,
+    guard(tracer, path)?;
+    let Some(name) = tracer.places.stored_name(path) else { return PASS };
+    tracer.take_room(&name)?;
+    let result = thread.attempt(thread.call(), thread.arguments())?;
+    let mut journal = lock(&tracer.journal);
+    if verb != "link" {
+        journal.new_id(path.symlink_metadata()?.ino());
+    }
+    let entries = vec![journal.entry(path, None)?];
+    drop(journal);
+    tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None })?;
+    returns(result as i64)
+}
+
+/// The other calls that change what a path names.
+pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let name = |index, has_base| argument(thread, index, has_base, false);
+    let arguments = thread.arguments();
+    let is_device = |mode: u64| matches!(mode as u32 & libc::S_IFMT, libc::S_IFCHR | libc::S_IFBLK);
+    let (verb, created) = match thread.call() {
+        libc::SYS_mkdir => ("mkdir", name(0, false)?),
+        libc::SYS_mkdirat => ("mkdir", name(1, true)?),
+        libc::SYS_mknod if !is_device(arguments[1]) => ("create", name(0, false)?),
+        libc::SYS_mknodat if !is_device(arguments[2]) => ("create", name(1, true)?),
+        libc::SYS_symlink => ("create", name(1, false)?),
+        libc::SYS_symlinkat => ("create", name(2, true)?),
         // A second name would let the program write to a file outside.
-        libc::SYS_link => guard(tracer, &argument(thread, 0, false, true)?).and(Ok(name(1, false)?))?,
-        libc::SYS_linkat => guard(tracer, &argument(thread, 1, true, true)?).and(Ok(name(3, true)?))?,
-        libc::SYS_unlink | libc::SYS_rmdir => return remove(name(0, false)?, tracer, thread),
-        libc::SYS_unlinkat => return remove(name(1, true)?, tracer, thread),
-        libc::SYS_rename => return rename([name(0, false)?, name(1, false)?], tracer, thread),
-        libc::SYS_renameat2 if thread.arguments()[4] as u32 & !libc::RENAME_NOREPLACE != 0 => {
-            return Err(Errno::EINVAL.into());
+        libc::SYS_link => ("link", guard(tracer, &name(0, false)?).and(Ok(name(1, false)?))?),
+        libc::SYS_linkat => {
+            let follows = arguments[4] as i32 & libc::AT_SYMLINK_FOLLOW != 0;
+            ("link", guard(tracer, &argument(thread, 1, true, follows)?).and(Ok(name(3, true)?))?)
         }
+        libc::SYS_unlink | libc::SYS_rmdir => return remove(&name(0, false)?, tracer, thread),
+        libc::SYS_unlinkat => return remove(&name(1, true)?, tracer, thread),
+        libc::SYS_rename => return rename([name(0, false)?, name(1, false)?], tracer, thread),
         libc::SYS_renameat | libc::SYS_renameat2 => return rename([name(1, true)?, name(3, true)?], tracer, thread),
         libc::SYS_truncate => {
             let path = argument(thread, 0, false, true)?;
             guard(tracer, &path)?;
-            let arguments = thread.arguments();
-            return returns(disk::resize_by(tracer, thread, &path, arguments[1], thread.call(), arguments)? as i64);
+            let Some(file) = Stored::at(tracer, &path) else { return PASS };
+            return disk::resize_by(tracer, thread, &file, arguments[1], thread.call(), arguments);
         }
-        // Owners and permissions are durable at once.
-        libc::SYS_fchmodat | libc::SYS_fchownat => return guard(tracer, &argument(thread, 1, true, true)?).and(PASS),
-        _ => return guard(tracer, &argument(thread, 0, false, true)?).and(PASS),
+        // A device would be a way to the real machine.
+        _ => return Err(Errno::EPERM.into()),
     };
-    create(tracer, thread, created)
+    create(tracer, thread, &created, verb)
 }
 
-fn remove(path: PathBuf, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if !exists(&path) {
+/// Owners, permissions, times and extended attributes. They are durable at once.
+pub(super) fn set_attributes(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let follows = |index: usize| thread.arguments()[index] as i32 & libc::AT_SYMLINK_NOFOLLOW == 0;
+    let path = match thread.call() {
+        libc::SYS_fchmod | libc::SYS_fchown | libc::SYS_fsetxattr | libc::SYS_fremovexattr => {
+            resolve(thread, thread.descriptor() as i32, Path::new(""), true)?
+        }
+        libc::SYS_fchmodat | libc::SYS_futimesat => argument(thread, 1, true, true)?,
+        libc::SYS_utimensat => argument(thread, 1, true, follows(3))?,
+        libc::SYS_fchownat => argument(thread, 1, true, follows(4))?,
+        libc::SYS_lchown | libc::SYS_lsetxattr | libc::SYS_lremovexattr => argument(thread, 0, false, false)?,
+        _ => argument(thread, 0, false, true)?,
+    };
+    // A file that is open may have no name, and must be guarded all the same.
+    if exists(&path) || path.to_string_lossy().ends_with(" (deleted)") {
+        guard(tracer, &path)?;
+    }
+    PASS
+}
+
+fn remove(path: &Path, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    if !exists(path) {
         return Err(Errno::ENOENT.into());
     }
-    guard(tracer, &path)?;
-    let undo = Undo::Removed { kept: crate::folder::lock(&tracer.journal).keep(&path)?, path: path.clone() };
-    carry_out(tracer, thread, "remove", &path, undo)
+    guard(tracer, path)?;
+    let Some(name) = tracer.places.stored_name(path) else { return PASS };
+    let mut journal = lock(&tracer.journal);
+    let old = journal.id_at(path);
+    let kept = Some(journal.keep(path)?);
+    thread.attempt(thread.call(), thread.arguments())?;
+    let entries = vec![journal.entry(path, old)?];
+    drop(journal);
+    tracer.record(format!("unlink {name}"), Edit::Names { entries, kept })?;
+    returns(0)
 }
 
 fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     guard(tracer, &from)?;
     guard(tracer, &to)?;
-    if from == to {
+    let (old_name, new_name) = match [&from, &to].map(|path| tracer.places.stored_name(path)) {
+        [Some(old), Some(new)] => (old, new),
+        [None, None] => return PASS,
+        // The other one is in memory.
+        _ => return Err(Errno::EXDEV.into()),
+    };
+    let mut journal = lock(&tracer.journal);
+    let moved = journal.id_at(&from);
+    let replaced = journal.id_at(&to);
+    if moved == replaced {
         return PASS;
     }
-    let replaced = exists(&to).then(|| crate::folder::lock(&tracer.journal).keep(&to)).transpose()?;
-    let change = format!("rename {} to", from.strip_prefix(&tracer.folder).unwrap_or(&from).display());
-    carry_out(tracer, thread, &change, &to, Undo::Renamed { from, to: to.clone(), replaced })
+    let kept = replaced.map(|_| journal.keep(&to)).transpose()?;
+    thread.attempt(thread.call(), thread.arguments())?;
+    let entries = vec![journal.entry(&from, moved)?, journal.entry(&to, replaced)?];
+    drop(journal);
+    tracer.record(format!("rename {old_name} to {new_name}"), Edit::Names { entries, kept })?;
+    returns(0)
 }

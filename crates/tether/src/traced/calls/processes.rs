@@ -1,6 +1,6 @@
 //! Process ids and signals.
 //!
-//! Servers put their process ids into random seeds, file names and messages. So on a machine with a simulated disk, threads are
+//! Servers put their process ids into random seeds, file names and messages. So threads are
 //! numbered in the order of their creation. The numbers lie above all real ids, which the C library still uses for its threads.
 
 use super::{Answer, PASS, files, returns};
@@ -9,6 +9,7 @@ use crate::traced::thread::{Resume, Thread, Wait};
 use nix::errno::Errno;
 use nix::libc;
 use nix::sys::ptrace;
+use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 const FIRST_ID: i64 = 5_000_000;
@@ -16,7 +17,7 @@ const FIRST_ID: i64 = 5_000_000;
 impl Tracer {
     /// The id that the program knows for one of its threads.
     pub(in crate::traced) fn shown_id(&self, id: Pid) -> i64 {
-        let place = self.ids.iter().rposition(|known| *known == id).filter(|_| self.machine.has_disk);
+        let place = self.ids.iter().rposition(|known| *known == id);
         place.map_or(id.as_raw().into(), |place| FIRST_ID + place as i64)
     }
 
@@ -24,6 +25,13 @@ impl Tracer {
     pub(super) fn real_id(&self, id: u64) -> Pid {
         let place = usize::try_from(i64::from(id as i32) - FIRST_ID).ok();
         place.and_then(|place| self.ids.get(place).copied()).unwrap_or(Pid::from_raw(id as i32))
+    }
+
+    /// Sends a signal from outside to a process.
+    pub(in crate::traced) fn send_signal(&mut self, process: Pid, signal: Signal) {
+        let _ = kill(process, signal);
+        self.interrupt(process);
+        self.files_changed = true;
     }
 
     /// Wakes a thread that was sent a signal, so that it can handle the signal.
@@ -40,12 +48,19 @@ pub(super) fn id(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match thread.call() {
         libc::SYS_getpid => returns(tracer.shown_id(thread.process)),
         libc::SYS_gettid => returns(tracer.shown_id(thread.id)),
-        _ if !tracer.machine.has_disk => PASS,
         _ => {
             let parent = Pid::from_raw(thread.probe(thread.call(), thread.arguments())? as i32);
             returns(if tracer.ids.contains(&parent) { tracer.shown_id(parent) } else { 1 })
         }
     }
+}
+
+/// `getpgid`, `getpgrp` and `getsid`. All processes are in the group and the session of the first.
+pub(super) fn group(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    if thread.call() != libc::SYS_getpgrp {
+        tracer.own_id(thread.arguments()[0])?;
+    }
+    returns(FIRST_ID)
 }
 
 /// `kill`, `tkill` and `tgkill`. They reach only the program's own threads.
@@ -76,10 +91,7 @@ pub(super) fn signal(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 }
 
 /// The processor time and the memory that the program has used read as zero.
-pub(super) fn usage(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if !tracer.machine.has_disk {
-        return PASS;
-    }
+pub(super) fn usage(_: &mut Tracer, thread: &mut Thread) -> Answer {
     thread.write(thread.arguments()[1], &[0; size_of::<libc::rusage>()])?;
     returns(0)
 }
@@ -89,7 +101,6 @@ pub(super) fn usage(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 pub(super) fn shared_memory(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [id, size, flags, ..] = thread.arguments();
     match thread.call() {
-        _ if !tracer.machine.has_disk => PASS,
         libc::SYS_shmget if id as i32 != libc::IPC_PRIVATE && flags as i32 & libc::IPC_CREAT == 0 => {
             Err(Errno::ENOENT.into())
         }
@@ -99,6 +110,7 @@ pub(super) fn shared_memory(tracer: &mut Tracer, thread: &mut Thread) -> Answer 
             returns(id as i64)
         }
         _ if !tracer.segments.contains(&(id as i32)) => Err(Errno::EINVAL.into()),
+        libc::SYS_shmctl => PASS,
         _ => {
             let address = thread.attempt(libc::SYS_shmat, thread.arguments())?;
             thread.probe(libc::SYS_shmctl, [id, libc::IPC_RMID as u64, 0, 0, 0, 0])?;

@@ -66,8 +66,8 @@ pub(super) fn bind(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 fn bind_unix(tracer: &mut Tracer, thread: &mut Thread, place: [u64; 2]) -> Answer {
     let Some(name) = addresses::unix_name(thread, place)? else { return PASS };
-    let answer = match name.is_absolute() && tracer.machine.has_disk {
-        true => paths::create(tracer, thread, name.clone())?,
+    let answer = match name.is_absolute() {
+        true => paths::create(tracer, thread, &name, "create")?,
         false => returns(thread.attempt(thread.call(), thread.arguments())? as i64)?,
     };
     tracer.unix_names.push(name);

@@ -10,7 +10,7 @@ use crate::traced::descriptors::{self, Target};
 use crate::traced::thread::{State, Thread, Wait};
 use nix::errno::Errno;
 use nix::libc;
-use nix::sys::signal::{Signal, kill};
+use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,8 +75,7 @@ impl Tracer {
             };
             timer.take_expirations(now);
             if self.threads.iter().any(|thread| thread.process == process) {
-                let _ = kill(process, Signal::SIGALRM);
-                self.interrupt(process);
+                self.send_signal(process, Signal::SIGALRM);
             } else {
                 timer.deadline = None;
             }

@@ -77,6 +77,8 @@ pub(super) fn name(socket: usize) -> String {
 impl Network {
     /// `random` chooses the first port, so that a restarted program does not take the ports of its old connections.
     pub(super) fn new(machine: &Machine, private: &Private, random: u64) -> io::Result<Self> {
+        let door = UnixListener::bind(private.path(DOOR))?;
+        private.share(DOOR)?;
         Ok(Self {
             sockets: Vec::new(),
             bound: Vec::new(),
@@ -85,7 +87,7 @@ impl Network {
             may_have_closed: false,
             arrived: VecDeque::new(),
             sent: Vec::new(),
-            door: UnixListener::bind(private.path(DOOR))?,
+            door,
             address: machine.address,
             hosts: machine.hosts.iter().map(|(_, address)| *address).collect(),
             last_port: EPHEMERAL.start + (random % EPHEMERAL.len() as u64) as u16,

@@ -183,7 +183,13 @@ impl Network {
     }
 
     pub(super) fn receive(&mut self, from: SocketAddrV4, to: SocketAddrV4, content: Content) {
-        let Some(&number) = self.connections.get(&(to, from)) else { return };
+        let Some(&number) = self.connections.get(&(to, from)) else {
+            // The connection was that of a program which ran on this machine before.
+            if matches!(content, Content::Data(_) | Content::Accept) {
+                self.send(Packet::new(to, from, Content::Reset));
+            }
+            return;
+        };
         let socket = &mut self.sockets[number];
         let stream = socket.stream.as_mut().expect("it has a connection");
         match content {

@@ -176,7 +176,7 @@ impl Remote {
                     });
                     self.changes += 1;
                 }
-                DiskRequest::Sync(number) => {
+                DiskRequest::Sync(number) | DiskRequest::SyncOf(number, _) => {
                     // The world holds this message back until the write is durable.
                     ctx.write(Write::Sync);
                     ctx.send(ctx.id(), Msg::signal(ctx.id(), Signal::Synced(*number)));

@@ -80,7 +80,12 @@ impl Session {
         let mut folders = lock(&self.folders);
         let folder = match folders.remove(&node).filter(|_| disk.has_folder) {
             Some((folder, boot)) => {
-                folder.lose_power(&|change| disk.has(boot, change), self.tears_writes)?;
+                let _ = disk.has(boot, 0);
+                folder.lose_power(&tether::PowerFailure::new(
+                    tether::FileSystem::Ext4,
+                    &|count| vec![false; count],
+                    self.tears_writes,
+                ))?;
                 folder
             }
             None => {

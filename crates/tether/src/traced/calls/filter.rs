@@ -1,0 +1,62 @@
+//! The system calls that reach the kernel without a stop. They concern only the caller, its memory and the files that it has open.
+//!
+//! All other calls stop the thread. The tracer answers those that it knows, and refuses the rest. So a program that runs as root
+//! cannot rename the real machine, set its clock or mount a file system, and a call that Linux adds later is refused too.
+
+use nix::libc::*;
+use seccompiler::{BackendError, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompRule};
+use std::collections::BTreeMap;
+
+#[rustfmt::skip]
+pub(super) const HARMLESS: &[i64] = &[
+    // Memory.
+    SYS_brk, SYS_mprotect, SYS_munmap, SYS_mremap, SYS_mincore, SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall,
+    SYS_munlockall, SYS_mbind, SYS_set_mempolicy, SYS_get_mempolicy, SYS_membarrier, SYS_memfd_create, SYS_shmdt,
+    SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect,
+    // Threads and children, which are traced in their turn.
+    SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_exit_group, SYS_set_tid_address, SYS_set_robust_list,
+    SYS_arch_prctl, SYS_prctl, SYS_restart_syscall, SYS_getrlimit, SYS_setrlimit, SYS_umask, SYS_fchdir,
+    SYS_sched_get_priority_max, SYS_sched_get_priority_min, SYS_clock_getres,
+    // The caller's user.
+    SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_getgroups, SYS_setuid,
+    SYS_setgid, SYS_setreuid, SYS_setregid, SYS_setresuid, SYS_setresgid, SYS_setgroups, SYS_setfsuid, SYS_setfsgid,
+    SYS_capget, SYS_capset,
+    // What it does with its signals and timers.
+    SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_signalfd,
+    SYS_signalfd4, SYS_timer_create, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete, SYS_getitimer,
+    // Reading what is open, and new descriptors that lead nowhere else.
+    SYS_fstat, SYS_fstatfs, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
+    SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_flock, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,
+    SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1, SYS_inotify_init, SYS_inotify_init1,
+    SYS_inotify_rm_watch,
+    // Facts about the real machine.
+    SYS_sysinfo, SYS_times,
+];
+
+/// The harmless commands of `fcntl`.
+#[rustfmt::skip]
+const COMMANDS: &[i32] = &[
+    F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK, F_OFD_SETLK,
+    F_OFD_SETLKW, F_GETPIPE_SZ, F_SETPIPE_SZ, F_GET_SEALS, F_ADD_SEALS,
+];
+
+/// The harmless requests of `ioctl`.
+const REQUESTS: &[Ioctl] = &[TCGETS, TCGETS2, TIOCGWINSZ, TIOCGPGRP, FIOCLEX, FIONCLEX];
+
+/// The calls that pass, some of them only with certain arguments.
+pub(in crate::traced) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, BackendError> {
+    let condition = |index, test, value: i32| SeccompCondition::new(index, SeccompCmpArgLen::Dword, test, value as u64);
+    let bits =
+        |index, mask: i32, value| SeccompRule::new(vec![condition(index, SeccompCmpOp::MaskedEq(mask as u64), value)?]);
+    let is = |index, value| SeccompRule::new(vec![condition(index, SeccompCmpOp::Eq, value)?]);
+
+    let mut rules: BTreeMap<_, _> = HARMLESS.iter().map(|call| (*call, Vec::new())).collect();
+    rules.insert(SYS_fcntl, COMMANDS.iter().map(|command| is(1, *command)).collect::<Result<_, _>>()?);
+    rules.insert(SYS_ioctl, REQUESTS.iter().map(|request| is(1, *request as i32)).collect::<Result<_, _>>()?);
+    rules.insert(SYS_mmap, vec![bits(3, MAP_SHARED, 0)?, bits(3, MAP_ANONYMOUS, MAP_ANONYMOUS)?]);
+    // The C library's `fstat`.
+    rules.insert(SYS_newfstatat, vec![bits(3, AT_EMPTY_PATH, AT_EMPTY_PATH)?]);
+    // With higher numbers root can take pages of the real machine out of service.
+    rules.insert(SYS_madvise, vec![SeccompRule::new(vec![condition(2, SeccompCmpOp::Lt, MADV_HWPOISON)?])?]);
+    Ok(rules)
+}

@@ -1,0 +1,105 @@
+//! A program knows paths and process ids of its own machine. Before a call is answered, they are replaced with the real ones.
+
+use super::Failure;
+use crate::traced::thread::Thread;
+use crate::traced::{Tracer, vdso};
+use nix::errno::Errno;
+use nix::libc::*;
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+
+/// The calls that take paths, by the indexes of these arguments.
+#[rustfmt::skip]
+pub(super) const PATHS: &[(&[usize], &[i64])] = &[
+    (&[0], &[
+        SYS_open, SYS_creat, SYS_stat, SYS_lstat, SYS_access, SYS_execve, SYS_chdir, SYS_mkdir, SYS_rmdir, SYS_unlink,
+        SYS_readlink, SYS_truncate, SYS_chmod, SYS_chown, SYS_lchown, SYS_utime, SYS_utimes, SYS_mknod, SYS_statfs,
+        SYS_getxattr, SYS_lgetxattr, SYS_listxattr, SYS_llistxattr, SYS_setxattr, SYS_lsetxattr, SYS_removexattr,
+        SYS_lremovexattr,
+    ]),
+    (&[1], &[
+        SYS_openat, SYS_newfstatat, SYS_statx, SYS_faccessat, SYS_faccessat2, SYS_execveat, SYS_mkdirat, SYS_mknodat,
+        SYS_unlinkat, SYS_readlinkat, SYS_fchmodat, SYS_fchownat, SYS_futimesat, SYS_utimensat, SYS_inotify_add_watch,
+    ]),
+    (&[0, 1], &[SYS_rename, SYS_link, SYS_symlink]),
+    (&[0, 2], &[SYS_symlinkat]),
+    (&[1, 3], &[SYS_renameat, SYS_renameat2, SYS_linkat]),
+];
+
+/// The same for the ids of processes and threads, where 0 means the caller. `processes` has the calls that take groups too.
+#[rustfmt::skip]
+pub(super) const IDS: &[(&[usize], &[i64])] = &[
+    (&[0], &[
+        SYS_prlimit64, SYS_pidfd_open, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_getattr,
+        SYS_sched_rr_get_interval, SYS_get_robust_list,
+    ]),
+    (&[1], &[SYS_getpriority, SYS_ioprio_get]),
+];
+
+fn indexes(table: &[(&'static [usize], &[i64])], call: i64) -> &'static [usize] {
+    table.iter().find(|(_, calls)| calls.contains(&call)).map_or(&[], |(indexes, _)| indexes)
+}
+
+impl Tracer {
+    pub(super) fn translate(&mut self, thread: &mut Thread) -> Result<(), Failure> {
+        let mut arguments = thread.arguments();
+        for (&index, scratch) in indexes(PATHS, thread.call()).iter().zip(vdso::PATHS) {
+            // The kernel reports a bad address.
+            let Ok(text) = thread.read_text(arguments[index]) else { continue };
+            let Some(real) = self.real_path(Path::new(OsStr::from_bytes(&text))) else { continue };
+            let real = [real.as_os_str().as_bytes(), &[0]].concat();
+            if real.len() > vdso::LONGEST_PATH {
+                return Err(Errno::ENAMETOOLONG.into());
+            }
+            thread.write(scratch, &real)?;
+            arguments[index] = scratch;
+        }
+        if [SYS_bind, SYS_connect].contains(&thread.call()) {
+            self.translate_socket(thread, &mut arguments)?;
+        }
+        for &index in indexes(IDS, thread.call()) {
+            arguments[index] = self.own_id(arguments[index])?;
+        }
+        thread.translated = (arguments != thread.arguments()).then_some(arguments);
+        Ok(())
+    }
+
+    /// The address of a Unix socket has a path too.
+    fn translate_socket(&self, thread: &Thread, arguments: &mut [u64; 6]) -> nix::Result<()> {
+        let family = (AF_UNIX as u16).to_le_bytes();
+        let address = thread.read(arguments[1], size_of::<sockaddr_un>().min(arguments[2] as u32 as usize));
+        let address = address.unwrap_or_default();
+        let text = address.strip_prefix(&family).and_then(|rest| rest.split(|byte| *byte == 0).next());
+        let Some(real) = text.and_then(|text| self.real_path(Path::new(OsStr::from_bytes(text)))) else {
+            return Ok(());
+        };
+        let address = [&family, real.as_os_str().as_bytes(), &[0]].concat();
+        if address.len() > size_of::<sockaddr_un>() {
+            return Err(Errno::ENAMETOOLONG);
+        }
+        arguments[1] = vdso::PATHS[0];
+        arguments[2] = address.len() as u64;
+        thread.write(arguments[1], &address)
+    }
+
+    /// The real id for an id of the program, or 0 for 0. Other processes do not exist for it.
+    pub(super) fn own_id(&self, id: u64) -> nix::Result<u64> {
+        let real = self.real_id(id);
+        if id as i32 == 0 || self.ids.contains(&real) { Ok(real.as_raw() as u64) } else { Err(Errno::ESRCH) }
+    }
+
+    /// Where a path of the program leads, if that is not where the kernel would look.
+    pub(super) fn real_path(&self, path: &Path) -> Option<PathBuf> {
+        if path.is_relative() {
+            return None;
+        }
+        let real_id = |part: &OsStr| match part.to_str().and_then(|text| text.parse().ok()) {
+            Some(id) => self.real_id(id).to_string().into(),
+            None => part.to_owned(),
+        };
+        let in_proc = || Some(path.iter().map(real_id).collect()).filter(|real| real != path);
+        let in_proc = || if path.starts_with("/proc") { in_proc() } else { None };
+        self.private.replacement(path).or_else(|| self.places.real(path)).or_else(in_proc)
+    }
+}

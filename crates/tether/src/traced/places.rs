@@ -1,0 +1,72 @@
+//! The folders that belong to a machine: what its program calls them, and where they really are.
+
+use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY};
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+/// The name of each folder for the program, and within the real folder of the machine.
+const FOLDERS: [(&str, &str); 5] =
+    [("/var/lib/faultlab", HOME), ("/dev/shm", SHARED_MEMORY), ("/run", RUN), ("/var/run", RUN), ("/tmp", TEMPORARY)];
+
+pub(super) struct Places {
+    root: PathBuf,
+    has_disk: bool,
+}
+
+impl Places {
+    pub(super) fn new(root: PathBuf, has_disk: bool) -> Self {
+        Self { root, has_disk }
+    }
+
+    /// Where a path of the program really leads, if that is into its machine.
+    pub(super) fn real(&self, path: &Path) -> Option<PathBuf> {
+        let (folder, rest) =
+            FOLDERS.iter().find_map(|(name, folder)| Some((*folder, path.strip_prefix(name).ok()?)))?;
+        let first = Path::new(rest.components().next().map_or("".as_ref(), |part| part.as_os_str()));
+        let inside = self.root.join(folder);
+        match folder {
+            TEMPORARY if !self.has_disk || !inside.join(first).exists() && is_installed(first) => return None,
+            SHARED_MEMORY if first != Path::new("") && Path::new("/dev/shm").join(first).is_dir() => return None,
+            RUN if is_mounted(rest) => return None,
+            // Packages make a folder for their sockets, as PostgreSQL does.
+            RUN if Path::new("/run").join(first).is_dir() && fs::create_dir(inside.join(first)).is_ok() => {
+                let _ = fs::set_permissions(inside.join(first), Permissions::from_mode(0o777));
+            }
+            _ => {}
+        }
+        // A slash at the end demands a folder.
+        let slash = path.as_os_str().as_encoded_bytes().ends_with(b"/").then_some("");
+        Some(rest.iter().chain(slash.map(AsRef::as_ref)).fold(inside, |path, part| path.join(part)))
+    }
+
+    /// The other way round.
+    pub(super) fn shown(&self, real: &Path) -> Option<PathBuf> {
+        let within = real.strip_prefix(&self.root).ok()?;
+        let (name, rest) = FOLDERS.iter().find_map(|(name, folder)| Some((name, within.strip_prefix(folder).ok()?)))?;
+        Some(rest.iter().fold(PathBuf::from(name), |path, part| path.join(part)))
+    }
+
+    /// The name of a real path in traces, if it lies on the simulated disk.
+    pub(super) fn stored_name(&self, real: &Path) -> Option<String> {
+        let within = real.strip_prefix(&self.root).ok().filter(|_| self.has_disk)?;
+        let name = match within.strip_prefix(HOME) {
+            Ok(rest) if rest.as_os_str().is_empty() => ".".into(),
+            Ok(rest) => rest.into(),
+            Err(_) => self.shown(real).filter(|_| STORED.iter().any(|folder| within.starts_with(folder)))?,
+        };
+        Some(name.display().to_string())
+    }
+}
+
+/// Whether a name in the real `/tmp` may be a program or its files. The sockets and lock files of real servers are not.
+fn is_installed(name: &Path) -> bool {
+    let is_hidden = name.as_os_str().as_encoded_bytes().starts_with(b".");
+    Path::new("/tmp").join(name).metadata().is_ok_and(|file| file.is_dir() || file.is_file() && !is_hidden)
+}
+
+/// The same for a path within `/run`, where NixOS links to its programs and desktops mount their disks.
+fn is_mounted(path: &Path) -> bool {
+    let [first, second] = [1, 2].map(|depth| Path::new("/run").join(path.iter().take(depth).collect::<PathBuf>()));
+    first.is_symlink() || first != second && second.is_dir()
+}
