@@ -20,7 +20,9 @@ use crate::models::{
     unordered_queue::UnorderedQueue,
 };
 use crate::transactions::{self, Workload};
-use crate::workloads::{adya, bank, echo, final_sum, growing_set, log, long_fork, queues, unique_ids};
+use crate::workloads::{
+    adya, bank, echo, final_sum, growing_set, job_queue, leased_lock, log, long_fork, queues, unique_ids,
+};
 use faultlab_core::engine::trace::Outcome;
 
 /// What a model is held against.
@@ -259,6 +261,18 @@ catalogue!(
             etcd::judge
         )
     },
+    fixed(
+        leased_lock::NAME,
+        "acquire, release: one owner at a time while its lease lasts, and tokens grow",
+        "{:f :acquire, :value {:owner 7}}",
+        |history, request| workload(leased_lock::NAME, leased_lock::judge, history, request)
+    ),
+    fixed(
+        job_queue::NAME,
+        "enqueue, take, acknowledge, drain: a job is delivered until it is done",
+        "{:f :acknowledge, :value 3}",
+        |history, request| workload(job_queue::NAME, job_queue::judge, history, request)
+    ),
 );
 
 /// A model by name, as the first release knew it.

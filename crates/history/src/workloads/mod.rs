@@ -10,6 +10,8 @@
 //! | [`growing_set::judge_everywhere`] | `add`, `read` | the same for the last read of every process |
 //! | [`growing_set::judge_final`] | `add`, `read` | the last read has all that was acknowledged |
 //! | [`queues::total`] | `enqueue`, `dequeue`, `drain` | what is enqueued comes out |
+//! | [`job_queue::judge`] | `enqueue`, `take`, `acknowledge`, `drain` | a job is delivered until it is done |
+//! | [`leased_lock::judge`] | `acquire`, `release` | one owner at a time holds the lock, and its tokens grow |
 //! | [`final_sum::judge`] | `add`, `read` | every last read is a sum that is possible |
 //! | [`unique_ids::judge`] | `generate` | no id is given twice |
 //! | [`echo::judge`] | `echo` | every answer is what was sent |
@@ -32,6 +34,8 @@ pub mod echo;
 pub mod final_sum;
 mod findings;
 pub mod growing_set;
+pub mod job_queue;
+pub mod leased_lock;
 pub mod log;
 pub mod long_fork;
 pub mod queues;
@@ -44,6 +48,7 @@ use super::Verdict;
 use super::history::{BadHistory, Datum, History, Operation};
 use super::judgement::Judgement;
 use super::models::Asked;
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 
@@ -109,6 +114,18 @@ fn closing_reads(history: &History) -> Vec<u32> {
         operation.outcome() == Outcome::Ok && Some(operation.invoked.order) > quiet
     };
     last.into_iter().flatten().filter(closes).collect()
+}
+
+/// The time that an operation names in this field of its argument, if it has the field.
+fn milliseconds(history: &History, operation: &Operation, field: &str) -> Result<Option<Span>, BadHistory> {
+    let Some(value) = operation.input.get(field) else { return Ok(None) };
+    if !history.timed {
+        let message = format!("`{field}` means nothing in a history without times");
+        return Err(BadHistory::at(operation.invoked.line, message, "record the time of each event"));
+    }
+    let millis = value.int().and_then(|millis| u32::try_from(millis).ok());
+    let millis = millis.ok_or_else(|| misshapen(history, operation, field, "a number of milliseconds", value))?;
+    Ok(Some(Span::from_millis(millis.into())))
 }
 
 /// The complaint about an operation that means nothing to a judge.

@@ -1,5 +1,6 @@
 //! Each judge with a history that is right, one for each way to be wrong, and one that shows nothing.
 
+mod locks_and_jobs;
 mod logs;
 mod made_up;
 mod sets;
