@@ -73,7 +73,7 @@ faultlab_kit::settings! {
 faultlab_kit::settings! {
     /// `[workload]` of a process scenario.
     pub(super) struct Load in "workload" {
-        /// "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv", "txn-list-append", "txn-rw-register" or "kafka".
+        /// "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv", "txn-list-append", "txn-rw-register", "kafka", "lock" or "job-queue".
         kind: Kind = Kind::Echo;
         /// How many clients there are; 0 is one for each server. c1 asks n0, c2 asks n1, and so on.
         clients: u32 = 0, to MAX_CLIENTS;
@@ -82,7 +82,7 @@ faultlab_kit::settings! {
         /// When they stop. Default: so that `finish` ends a second before the run.
         #[serde(skip_serializing_if = "Option::is_none")]
         until: Option<Span> = None;
-        /// For sets, counters and logs: the time from `until` to the last reads, in which the servers must converge.
+        /// For sets, counters, logs and job queues: the time from `until` to the last reads, in which the servers must converge and put abandoned jobs back.
         finish: Span = Span::from_secs(10);
         /// When a client gives a request up. Default: "5s", and "1s" for lin-kv.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -101,6 +101,9 @@ faultlab_kit::settings! {
         max_writes_per_key: u32 = 16, from 1;
         /// For logs: whether a client begins to poll a key at its committed offset, and not at 0.
         resume: bool = false;
+        /// For locks: the lease that each `acquire` asks for. Default: a lock is held until it is released.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        lease: Option<Span> = None;
     }
 }
 
@@ -150,6 +153,11 @@ pub(super) fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
             "no answer comes within 0s",
             "write such as timeout = \"1s\"",
         ));
+    }
+    // Servers count whole milliseconds, and the judge allows them an error of a tenth of the lease.
+    if load.lease.is_some_and(|lease| lease < Span::from_millis(10) || lease > Span::from_secs(86_400)) {
+        let help = "write such as lease = \"2s\"";
+        problems.push(SettingProblem::workload("lease", "a lease must last from 10ms to a day", help));
     }
     if load.isolation.is_empty() {
         let help = "write such as isolation = [\"read-committed\"]";

@@ -75,7 +75,7 @@ impl File {
     /// Whether a program that is right under the other file must be right under this one.
     pub(super) fn is_as_fair_as(&self, other: &Self) -> bool {
         let Config { nodes, topology, tolerates, .. } = other.config.clone();
-        let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.isolation.clone());
+        let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.lease, load.isolation.clone());
         Config { nodes, topology, tolerates, ..self.config.clone() } == other.config
             // The commands of servers name their peers.
             && (self.config.nodes == nodes || self.config.nodes < nodes && !self.config.has_driver())
