@@ -2,7 +2,7 @@
 
 use super::super::message::{Directory, Msg};
 use super::super::settings::Load;
-use super::super::workload::{Answer, Client, Event, Kind};
+use super::super::workload::{Answer, Audience, Client, Event, Kind};
 use super::wording::{self, STRICTER};
 use super::{evidence, measures, origins, seat};
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
@@ -12,7 +12,7 @@ use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_history::history::{BadHistory, Datum, History, Recorder};
 use faultlab_history::judgement::{Judgement, Request, Subject};
-use faultlab_history::workloads::{echo, final_sum, growing_set, log, unique_ids};
+use faultlab_history::workloads::{echo, final_sum, growing_set, job_queue, leased_lock, log, unique_ids};
 
 const FIT: Property = Property::always(
     "answers-fit",
@@ -51,6 +51,16 @@ const ORDERED: Property = Property::at_end(
     "Every acknowledged message has one offset, and is polled in order",
     "A consumer knows only its offset, so it cannot notice a message that it has missed.",
 );
+const EXCLUSIVE: Property = Property::at_end(
+    "locks-are-exclusive",
+    "One owner at a time holds the lock, and its fencing tokens grow",
+    "Two holders overwrite each other's work, and a token that does not grow cannot keep the older one out.",
+);
+const DELIVERED: Property = Property::at_end(
+    "jobs-are-delivered",
+    "Every enqueued job is delivered until a worker acknowledges it, and none is invented",
+    "A worker may die with a job in its hands, and the producer has long forgotten that job.",
+);
 
 /// The property of a workload, and the model that judges it.
 fn promise(kind: Kind) -> (Property, &'static str) {
@@ -63,6 +73,8 @@ fn promise(kind: Kind) -> (Property, &'static str) {
         Kind::TxnListAppend => (ISOLATED, "list-append"),
         Kind::TxnRwRegister => (ISOLATED, "rw-register"),
         Kind::Kafka => (ORDERED, log::NAME),
+        Kind::Lock => (EXCLUSIVE, leased_lock::NAME),
+        Kind::JobQueue => (DELIVERED, job_queue::NAME),
     }
 }
 
@@ -85,8 +97,12 @@ impl Answers {
     }
 
     /// The property of each workload.
-    pub(in super::super) const PROMISES: [Property; 7] =
-        [ECHOED, UNIQUE, COMPLETE, SUMMED, LINEARIZABLE, ISOLATED, ORDERED];
+    pub(in super::super) const PROMISES: [Property; 9] =
+        [ECHOED, UNIQUE, COMPLETE, SUMMED, LINEARIZABLE, ISOLATED, ORDERED, EXCLUSIVE, DELIVERED];
+
+    fn audience(&self) -> Audience {
+        Audience::of(self.kind, self.directory.drivers().next().is_some())
+    }
 
     fn record(&mut self, world: &World<Msg>, node: NodeId, client: &Client, findings: &mut Findings) {
         let name = &world.info(node).name;
@@ -124,7 +140,7 @@ impl Answers {
                 world.fault_free_since().is_some_and(|since| Some(since.since(Time::ZERO)) < client.last_reads_at);
             if let Some(refusal) = client.refusal.as_ref().filter(|_| !client.is_finished && is_fault_free) {
                 // For a log, Maelstrom reports the messages that were never read.
-                let note = if self.kind == Kind::Kafka { String::new() } else { format!("; {STRICTER}") };
+                let note = if self.kind == Kind::Kafka { "" } else { self.audience().aside(STRICTER) };
                 let headline =
                     format!("the last reads of {name} failed ({refusal:?}), although no fault was left{note}");
                 return Some(Judgement { verdict: Verdict::Fail, ..Judgement::unknown(headline) });
@@ -154,10 +170,10 @@ impl Answers {
         });
         let history = self.recorder.history();
         if judgement.verdict == Verdict::Fail {
-            return findings.violated(&claim, wording::failure(self.kind, history, &judgement));
+            return findings.violated(&claim, wording::failure(self.kind, history, &judgement, self.audience()));
         }
         if let Some(finding) = origins::unexplained(self.kind, history) {
-            return findings.violated(&claim, format!("{finding}; {STRICTER}"));
+            return findings.violated(&claim, finding + self.audience().aside(STRICTER));
         }
         let mut headline = judgement.headline;
         let mut untested = Vec::new();
@@ -167,8 +183,9 @@ impl Answers {
             untested = evidence::untested(self.kind, history, world, &self.recovered);
             match evidence::in_answers(self.kind, history, self.directory) {
                 Some(lack) if lack.is_decisive => {
-                    findings.unknown(claim.name, &lack.text);
-                    headline = format!("{} · {headline}", lack.text);
+                    let text = lack.text + self.audience().aside(" (Maelstrom does not check this)");
+                    findings.unknown(claim.name, &text);
+                    headline = format!("{text} · {headline}");
                 }
                 lack => untested.extend(lack.map(|lack| lack.text)),
             }

@@ -2,7 +2,7 @@
 
 use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg};
-use super::super::workload::{Client, Kind};
+use super::super::workload::{Client, Function, Kind};
 use super::origins::{Event, events, pairs};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -32,7 +32,7 @@ impl Evidence {
     fn lack(self, what: &str) -> Option<Lack> {
         let is_decisive = self.chances >= ENOUGH_CHANCES;
         let why = match is_decisive {
-            true => format!(", in {} chances (Maelstrom does not check this)", self.chances),
+            true => format!(", in {} chances", self.chances),
             false => "; run longer, or with a higher rate".into(),
         };
         (!self.is_found).then(|| Lack { text: format!("{what}{why}"), is_decisive })
@@ -44,6 +44,8 @@ pub(super) fn in_answers(kind: Kind, history: &History, directory: Directory) ->
     match kind {
         Kind::TxnListAppend | Kind::TxnRwRegister => visible_writes(history, directory),
         Kind::Kafka => visible_commits(history),
+        Kind::Lock => second_grant(history),
+        Kind::JobQueue => redelivery(history),
         _ => None,
     }
 }
@@ -118,6 +120,31 @@ fn visible_commits(history: &History) -> Option<Lack> {
     listed.lack("no answer to `list_committed_offsets` had a committed offset")
 }
 
+/// A lock that stays with its first owner for ever excludes all others too.
+fn second_grant(history: &History) -> Option<Lack> {
+    let mut is_granted = false;
+    let mut again = Evidence::default();
+    for event in events(history) {
+        if let ("acquire", Event::Answered(acquire, _)) = event {
+            let is_grant = !is_refusal(history, acquire);
+            again.chances += u64::from(is_granted);
+            again.is_found |= is_granted && is_grant;
+            is_granted |= is_grant;
+        }
+    }
+    again.lack("the lock was granted only once")
+}
+
+/// A job that does not come back is a violation. So if none came back in a run that passes, no worker left one undone.
+fn redelivery(history: &History) -> Option<Lack> {
+    let mut delivered = OrderedSet::new();
+    let is_found = events(history).any(|event| match event {
+        ("take" | "drain", Event::Answered(_, job)) => *job != Datum::Nil && !delivered.insert(job),
+        _ => false,
+    });
+    Evidence { chances: 0, is_found }.lack("no worker abandoned a job, so redelivery was not tested")
+}
+
 /// The servers and faults that the clients did not test. `served` has the servers that answered a request after a restart.
 pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>, served: &OrderedSet<NodeId>) -> Vec<String> {
     let mut warnings = Vec::new();
@@ -163,8 +190,8 @@ pub(super) fn never_succeeded(history: &History) -> Option<&str> {
     (0..).zip(&history.functions).find(|(function, _)| !succeeded(*function)).map(|(_, name)| &**name)
 }
 
-/// Whether it is a `cas` that found another value.
+/// Whether it is a `cas` that found another value, or a request to a lock that has another owner.
 pub(super) fn is_refusal(history: &History, operation: &Operation) -> bool {
-    history.function(operation) == "cas"
+    Function::is_conditional(history.function(operation))
         && operation.completion.as_ref().is_some_and(|end| end.value == Datum::Bool(false))
 }

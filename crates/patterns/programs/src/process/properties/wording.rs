@@ -1,6 +1,6 @@
 //! Words a judge's finding for the author of a node: what to do, and whether Maelstrom would have let it pass.
 
-use super::super::workload::Kind;
+use super::super::workload::{Audience, Kind};
 use super::evidence::is_refusal;
 use faultlab_check::Verdict;
 use faultlab_core::engine::trace::Outcome;
@@ -9,10 +9,10 @@ use faultlab_history::judgement::{Judgement, Request, Subject};
 use faultlab_history::workloads::growing_set;
 
 /// Ends the message of a rule that only Faultlab has.
-pub(super) const STRICTER: &str = "Maelstrom does not check this";
+pub(super) const STRICTER: &str = "; Maelstrom does not check this";
 
 /// The message for a history that failed.
-pub(super) fn failure(kind: Kind, history: &History, judgement: &Judgement) -> String {
+pub(super) fn failure(kind: Kind, history: &History, judgement: &Judgement, audience: Audience) -> String {
     // The judges advise `--initial`, an option of `faultlab judge`. The protocol leaves no such choice.
     let advice = [("; it passes if registers begin with", "null"), (" It passes with `--initial", "error 20")];
     for (option, cure) in advice {
@@ -24,8 +24,11 @@ pub(super) fn failure(kind: Kind, history: &History, judgement: &Judgement) -> S
             );
         }
     }
+    if audience != Audience::Maelstrom {
+        return judgement.headline.clone();
+    }
     match leniency(kind, history, judgement) {
-        Some(note) => format!("{}; {note}", judgement.headline.trim_end_matches('.')),
+        Some(note) => format!("{}{note}", judgement.headline.trim_end_matches('.')),
         None => judgement.headline.clone(),
     }
 }
@@ -36,11 +39,12 @@ fn leniency(kind: Kind, history: &History, judgement: &Judgement) -> Option<&'st
         (Kind::Broadcast | Kind::GSet, Some("duplicated" | "unexpected" | "failed")) => Some(STRICTER),
         (Kind::Broadcast | Kind::GSet, Some("lost")) => {
             let passes = growing_set::judge(history).ok()?.verdict == Verdict::Pass;
-            passes.then_some("Maelstrom looks only at the very last read, which has it")
+            passes.then_some("; Maelstrom looks only at the very last read, which has it")
         }
         (Kind::LinKv, _) => {
             let lenient = Subject::named("cas-register")?.judge(&without_errors(history), &Request::default()).ok()?;
-            (lenient.verdict == Verdict::Pass).then_some("Maelstrom does not check that the errors 20 and 22 are true")
+            (lenient.verdict == Verdict::Pass)
+                .then_some("; Maelstrom does not check that the errors 20 and 22 are true")
         }
         _ => None,
     }

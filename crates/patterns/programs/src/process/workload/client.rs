@@ -1,15 +1,17 @@
 //! A client: one server, one request at a time, and no retries, because a node need not recognise a repeated request.
 //!
-//! It makes some requests by itself: commits after polls, and the last reads. So a shrunk list of operations cannot lose them.
+//! It makes some requests by itself: commits after polls, acknowledgements of jobs, and the last reads.
+//! So a shrunk list of operations cannot lose them.
 
 use super::super::disk::Disk;
 use super::super::message::{Msg, Timer};
 use super::super::settings::Load;
 use super::super::{STRAY_ANSWERS, TIMEOUTS};
 use super::consumer::Consumer;
-use super::{Answer, Function, Kind, Op};
+use super::{Answer, Audience, Function, Kind, Op};
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_history::history::Datum;
 use std::collections::VecDeque;
@@ -40,6 +42,8 @@ pub(in super::super) struct Client {
     kind: Kind,
     timeout: Span,
     resumes: bool,
+    lease: Option<Span>,
+    finish: Span,
     pub(in super::super) last_reads_at: Option<Span>,
     queue: VecDeque<(Op, Purpose)>,
     open: Option<(Op, Purpose)>,
@@ -47,6 +51,8 @@ pub(in super::super) struct Client {
     id: i64,
     given_up: OrderedSet<i64>,
     consumer: Consumer,
+    /// The owners under which it may hold the lock.
+    owners: OrderedSet<Datum>,
     /// Whether it has made its last reads, or needs none.
     pub(in super::super) is_finished: bool,
     /// How a last read has failed, if one has.
@@ -64,12 +70,15 @@ impl Client {
             kind: load.kind,
             timeout: load.timeout(),
             resumes: load.resume,
+            lease: load.lease,
+            finish: load.finish,
             last_reads_at: load.until.filter(|_| load.kind.has_last_reads()).map(|until| until + load.finish),
             queue: VecDeque::new(),
             open: None,
             id: 0,
             given_up: OrderedSet::new(),
             consumer: Consumer::default(),
+            owners: OrderedSet::new(),
             is_finished: !load.kind.has_last_reads(),
             refusal: None,
             events: Vec::new(),
@@ -82,22 +91,47 @@ impl Client {
         while self.open.is_none()
             && let Some((op, purpose)) = self.queue.pop_front()
         {
-            // The history says from which offsets a poll asks.
-            let poll = (op.function == Function::Poll).then(|| Op::new(Function::Poll, [self.consumer.offsets()]));
-            self.events.push(Event::Begun(poll.unwrap_or_else(|| op.clone())));
+            self.events.push(Event::Begun(self.for_history(&op)));
             self.consumer.begin(&op);
             if op.function == Function::Crash {
                 self.end(&op, purpose, Answer::Ok(Datum::Nil), ctx);
                 continue;
             }
             self.id += 1;
-            ctx.send(self.contact, Msg::new(ctx.id(), &op.request(self.kind, self.id, &self.consumer)));
+            let mut request = op.request(self.kind, self.id, &self.consumer);
+            if let (Function::Acquire, Some(lease)) = (op.function, self.lease) {
+                request["lease_ms"] = milliseconds(lease).into();
+            }
+            ctx.send(self.contact, Msg::new(ctx.id(), &request));
             ctx.arm(Timer::Timeout, self.timeout);
             self.open = Some((op, purpose));
         }
     }
 
+    /// An operation with all that its judge must know, such as the offsets from which a poll asks.
+    fn for_history(&self, op: &Op) -> Op {
+        let time = |name, span| (Datum::text(name), Datum::Int(milliseconds(span)));
+        match op.function {
+            Function::Poll => Op::new(Function::Poll, [self.consumer.offsets()]),
+            Function::Acquire => {
+                let owner = op.arguments.first().map(|owner| (Datum::text("owner"), owner.clone()));
+                let lease = self.lease.map(|lease| time("lease_ms", lease));
+                Op::new(Function::Acquire, [Datum::map(owner.into_iter().chain(lease))])
+            }
+            Function::Abandon => Op::new(Function::Take, []),
+            Function::Drain => Op::new(Function::Drain, [Datum::map([time("after_ms", self.finish)])]),
+            _ => op.clone(),
+        }
+    }
+
     fn end(&mut self, op: &Op, purpose: Purpose, answer: Answer, ctx: &mut Context<Msg>) {
+        match (op.function, &answer) {
+            (Function::Acquire, _) if answer.outcome() != Outcome::Failed => self.owners.extend(op.arguments.clone()),
+            (Function::Release, Answer::Ok(_) | Answer::Mismatch(_)) => {
+                self.owners.retain(|owner| !op.arguments.contains(owner));
+            }
+            _ => {}
+        }
         match &answer {
             Answer::Ok(value) => self.follow_up(op, purpose == Purpose::LastRead, value),
             _ if purpose == Purpose::LastRead => {
@@ -128,9 +162,21 @@ impl Client {
                 Some(read) => self.queue.push_front((Op::new(Function::Commit, [read]), Purpose::Own)),
                 None => self.is_finished |= is_last,
             },
+            Function::Take | Function::Drain if *value != Datum::Nil => {
+                if is_last {
+                    // The queue answers again. If the run ends now, it was too short.
+                    self.refusal = None;
+                    self.queue.push_front((op.clone(), Purpose::LastRead));
+                }
+                self.queue.push_front((Op::new(Function::Acknowledge, [value.clone()]), Purpose::Own));
+            }
             _ => self.is_finished |= is_last,
         }
     }
+}
+
+fn milliseconds(span: Span) -> i64 {
+    (span.as_nanos() / 1_000_000) as i64
 }
 
 impl Actor<Msg> for Client {
@@ -141,6 +187,11 @@ impl Actor<Msg> for Client {
     }
 
     fn on_op(&mut self, id: OpId, op: Op, ctx: &mut Context<Msg>) {
+        if op.function == Function::Acquire {
+            // Otherwise one release that got lost would keep a lock without a lease taken for the rest of the run.
+            let release = |owner: &Datum| (Op::new(Function::Release, [owner.clone()]), Purpose::Own);
+            self.queue.extend(self.owners.iter().map(release));
+        }
         self.queue.push_back((op, Purpose::Asked(id)));
         self.proceed(ctx);
     }
@@ -150,7 +201,8 @@ impl Actor<Msg> for Client {
         let id = body.get("in_reply_to").and_then(Datum::int);
         if let Some((op, purpose)) = self.open.take_if(|_| id == Some(self.id)) {
             ctx.disarm(Timer::Timeout);
-            self.end(&op, purpose, op.answer(self.kind, &body), ctx);
+            let audience = Audience::of(self.kind, self.contact != self.server);
+            self.end(&op, purpose, op.answer(self.kind, &body, audience), ctx);
             self.proceed(ctx);
         } else if !id.is_some_and(|id| self.given_up.remove(&id)) {
             ctx.count(STRAY_ANSWERS, 1);
@@ -160,7 +212,11 @@ impl Actor<Msg> for Client {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if timer == Timer::LastReads {
-            let function = if self.kind == Kind::Kafka { Function::Crash } else { Function::Read };
+            let function = match self.kind {
+                Kind::Kafka => Function::Crash,
+                Kind::JobQueue => Function::Drain,
+                _ => Function::Read,
+            };
             self.queue.push_back((Op::new(function, []), Purpose::LastRead));
         } else if let Some((op, purpose)) = self.open.take() {
             ctx.count(TIMEOUTS, 1);

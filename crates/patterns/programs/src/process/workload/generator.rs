@@ -3,6 +3,7 @@
 use super::super::message::Msg;
 use super::super::settings::Load;
 use super::{Answer, Function, Kind, Op};
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::workload::Workload;
@@ -32,13 +33,15 @@ pub(in super::super) struct Generator {
     keys: Vec<(i64, i64)>,
     next_key: i64,
     unknown: Cell<i64>,
+    /// For each client of a lock, the owner that it releases next.
+    owners: OrderedMap<usize, i64>,
 }
 
 impl Generator {
     pub(in super::super) fn new(load: &Load) -> Self {
         let next_key = load.keys.into();
         let keys = (0..next_key).map(|key| (key, 0)).collect();
-        Self { load: load.clone(), fresh: 0, keys, next_key, unknown: Cell::new(0) }
+        Self { load: load.clone(), fresh: 0, keys, next_key, unknown: Cell::new(0), owners: OrderedMap::new() }
     }
 
     fn fresh(&mut self) -> i64 {
@@ -113,10 +116,31 @@ impl Generator {
             _ => Op::new(Function::Poll, []),
         }
     }
+
+    /// A client acquires and releases in turn, whatever the answers are. So owners that were refused try to release too.
+    fn lock(&mut self, client: usize) -> Op {
+        if let Some(owner) = self.owners.remove(&client) {
+            return Op::new(Function::Release, [owner.into()]);
+        }
+        // With one owner for each client, a delayed release could free the lock that the client has acquired since.
+        let owner = self.fresh() + 1;
+        self.owners.insert(client, owner);
+        Op::new(Function::Acquire, [owner.into()])
+    }
+
+    /// Workers take more than is enqueued, so that the last reads have little to drain.
+    fn job(&mut self, rng: &mut Stream) -> Op {
+        match rng.below(10) {
+            // Jobs begin at 1, because Go's `omitempty` would leave a 0 out of an answer.
+            0..4 => Op::new(Function::Enqueue, [(self.fresh() + 1).into()]),
+            4 => Op::new(Function::Abandon, []),
+            _ => Op::new(Function::Take, []),
+        }
+    }
 }
 
 impl Workload<Msg> for Generator {
-    fn next(&mut self, _: usize, number: u64, rng: &mut Stream) -> Option<Op> {
+    fn next(&mut self, client: usize, number: u64, rng: &mut Stream) -> Option<Op> {
         let of = |function, number| Op::new(function, [Datum::Int(number)]);
         Some(match self.load.kind {
             Kind::Echo => Op::new(Function::Echo, [Datum::text(&format!("Please echo {}", self.fresh()))]),
@@ -125,6 +149,8 @@ impl Workload<Msg> for Generator {
             Kind::TxnListAppend => self.transaction("append", rng),
             Kind::TxnRwRegister => self.transaction("w", rng),
             Kind::Kafka => self.log(number == 0, rng),
+            Kind::Lock => self.lock(client),
+            Kind::JobQueue => self.job(rng),
             _ if rng.below(2) == 0 => Op::new(Function::Read, []),
             Kind::Broadcast => of(Function::Broadcast, self.fresh()),
             Kind::GSet => of(Function::Add, self.fresh()),

@@ -1,4 +1,4 @@
-//! Maelstrom's workloads: which operations there are, how they are drawn, and the client that turns them into requests.
+//! The workloads: which operations there are, how they are drawn, and the client that turns them into requests.
 
 mod client;
 mod consumer;
@@ -30,13 +30,15 @@ pub enum Kind {
     TxnListAppend,
     TxnRwRegister,
     Kafka,
+    Lock,
+    JobQueue,
 }
 
 impl Kind {
     /// Whether it is judged by what clients read after a quiet time.
     #[doc(hidden)]
     pub fn has_last_reads(self) -> bool {
-        matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka)
+        matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka | Self::JobQueue)
     }
 
     /// What its clients can be asked.
@@ -50,6 +52,29 @@ impl Kind {
             Self::LinKv => &[Read, Write, Cas],
             Self::TxnListAppend | Self::TxnRwRegister => &[Txn],
             Self::Kafka => &[Send, Poll, Assign, Crash],
+            Self::Lock => &[Acquire, Release],
+            Self::JobQueue => &[Enqueue, Take, Abandon, Acknowledge],
         }
+    }
+}
+
+/// Who reads the messages about a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Audience {
+    /// The author of a node that Maelstrom can run too, who wants to know where the two differ.
+    Maelstrom,
+    /// Someone who tests a server, and may never have heard of Maelstrom.
+    Servers,
+}
+
+impl Audience {
+    pub(super) fn of(kind: Kind, has_driver: bool) -> Self {
+        let is_in_maelstrom = !matches!(kind, Kind::Lock | Kind::JobQueue);
+        if is_in_maelstrom && !has_driver { Self::Maelstrom } else { Self::Servers }
+    }
+
+    /// A remark about Maelstrom, or nothing for those whom it does not concern.
+    pub(super) fn aside(self, remark: &str) -> &str {
+        if self == Self::Maelstrom { remark } else { "" }
     }
 }

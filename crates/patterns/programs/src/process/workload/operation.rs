@@ -1,8 +1,8 @@
 //! Operations: as a file says them, as a request, and what their answers mean.
 
 use super::super::message::{code, excerpt, surplus};
-use super::Kind;
 use super::consumer::{self, Consumer};
+use super::{Audience, Kind};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_history::history::Datum;
 use serde_json::{Value, json};
@@ -26,10 +26,20 @@ pub(in super::super) enum Function {
     /// The client forgets its offsets.
     Crash,
     Commit,
+    Acquire,
+    Release,
+    Enqueue,
+    /// The client takes a job, and then acknowledges it by itself.
+    Take,
+    /// The client takes a job and forgets it, as a worker does that dies.
+    Abandon,
+    Acknowledge,
+    /// A `take` among the last reads.
+    Drain,
 }
 
 /// Each function in the order of the enum, with an example.
-const EXAMPLES: [(Function, &str); 13] = [
+const EXAMPLES: [(Function, &str); 20] = [
     (Function::Echo, "echo \"text\""),
     (Function::Generate, "generate"),
     (Function::Broadcast, "broadcast 7"),
@@ -43,6 +53,13 @@ const EXAMPLES: [(Function, &str); 13] = [
     (Function::Assign, "assign \"0\" \"1\""),
     (Function::Crash, "crash"),
     (Function::Commit, "commit_offsets {\"0\":7}"),
+    (Function::Acquire, "acquire 7"),
+    (Function::Release, "release 7"),
+    (Function::Enqueue, "enqueue 7"),
+    (Function::Take, "take"),
+    (Function::Abandon, "abandon"),
+    (Function::Acknowledge, "acknowledge 7"),
+    (Function::Drain, "drain"),
 ];
 
 impl Function {
@@ -52,7 +69,16 @@ impl Function {
 
     /// The type of its request.
     fn request(self) -> &'static str {
-        if self == Self::Assign { "list_committed_offsets" } else { self.name() }
+        match self {
+            Self::Assign => "list_committed_offsets",
+            Self::Abandon | Self::Drain => "take",
+            _ => self.name(),
+        }
+    }
+
+    /// Whether the errors 20 and 22 are answers to it: the value or the owner is another one.
+    pub(in super::super) fn is_conditional(name: &str) -> bool {
+        [Self::Cas, Self::Acquire, Self::Release].iter().any(|function| function.name() == name)
     }
 
     /// Whether a request without an answer counts as not done.
@@ -74,7 +100,7 @@ pub(in super::super) enum Answer {
     Ok(Datum),
     /// An error or a timeout, and whether the operation certainly had no effect.
     Error { text: String, is_definite: bool },
-    /// The error of a `cas` that found another value, or none.
+    /// The error of a `cas` that found another value or none, or of a lock that has another owner.
     Mismatch(String),
     /// The protocol allows no such answer, for this reason.
     Misfit(String),
@@ -98,6 +124,9 @@ impl Op {
             (Function::Cas, _) => &["key", "from", "to"],
             (Function::Send, _) => &["key", "msg"],
             (Function::Commit, _) => &["offsets"],
+            (Function::Acquire | Function::Release, _) => &["owner"],
+            (Function::Enqueue | Function::Acknowledge, _) => &["job"],
+            (Function::Take | Function::Abandon | Function::Drain, _) => &[],
             (Function::Generate | Function::Read | Function::Poll | Function::Crash, _) => &[],
         })
     }
@@ -107,6 +136,9 @@ impl Op {
         if !kind.functions().contains(&self.function) {
             let examples: Vec<_> = kind.functions().iter().map(|function| EXAMPLES[*function as usize].1).collect();
             return Some(format!("write such as: {}", examples.join(", ")));
+        }
+        if self.function == Function::Enqueue && self.arguments == [Datum::Nil] {
+            return Some("name the job, as in `enqueue 7`: null means that the queue is empty".into());
         }
         let fields = self.fields(kind).filter(|fields| fields.len() != self.arguments.len())?;
         Some(format!("write: {} {}", self.function.name(), fields.join(" ").to_uppercase()))
@@ -145,7 +177,7 @@ impl Op {
     }
 
     /// What the body of an answer says.
-    pub(super) fn answer(&self, kind: Kind, body: &Datum) -> Answer {
+    pub(super) fn answer(&self, kind: Kind, body: &Datum, audience: Audience) -> Answer {
         let (request, word) =
             (self.function.request(), |name| body.get(name).and_then(Datum::word).unwrap_or_default());
         let value = match (word("type"), body.get("code").and_then(Datum::int)) {
@@ -156,24 +188,26 @@ impl Op {
             ("error", code) => {
                 let code = code.unwrap_or(0);
                 let text = excerpt(format!("error {code} {}", word("text")).trim_end());
-                if self.function == Function::Cas && matches!(code, code::NO_SUCH_KEY | code::OTHER_VALUE) {
+                if Function::is_conditional(request) && matches!(code, code::NO_SUCH_KEY | code::OTHER_VALUE) {
                     return Answer::Mismatch(text);
                 }
                 let is_definite = code::DEFINITE.contains(&code) || self.function.only_reads();
                 return Answer::Error { text, is_definite };
             }
             (other, _) if other.strip_suffix("_ok") != Some(request) => Err(format!("needs the type `{request}_ok`")),
-            _ => self.value(kind, body),
+            _ => self.value(kind, body, audience),
         };
         let misfit = |wrong| format!("the answer to `{request}` {wrong}, and is {}", excerpt(&json!(body).to_string()));
         value.map_err(misfit).map_or_else(Answer::Misfit, Answer::Ok)
     }
 
     /// The value of a successful answer, or what is wrong with it.
-    fn value(&self, kind: Kind, body: &Datum) -> Result<Datum, String> {
+    fn value(&self, kind: Kind, body: &Datum, audience: Audience) -> Result<Datum, String> {
         type Shape = (&'static str, fn(&Datum) -> Option<Datum>);
         const ANY: Shape = ("a value", |value| Some(value.clone()));
         const NUMBER: Shape = ("a whole number", |value| value.int().map(Datum::Int));
+        const TOKEN: Shape =
+            ("a whole number or null", |value| matches!(value, Datum::Int(_) | Datum::Nil).then(|| value.clone()));
         const LIST: Shape = ("a list", list);
         let own: Option<(&str, Shape)> = match (self.function, kind) {
             (Function::Echo, _) => Some(("echo", ANY)),
@@ -186,17 +220,22 @@ impl Op {
             (Function::Send, _) => Some(("offset", NUMBER)),
             (Function::Poll, _) => Some(("msgs", ("a list of [offset, message] for each key", consumer::batches))),
             (Function::Assign, _) => Some(("offsets", ("an offset for each key", consumer::committed))),
+            (Function::Acquire, _) => Some(("token", TOKEN)),
+            (Function::Take | Function::Abandon | Function::Drain, _) => Some(("job", ANY)),
             _ => None,
         };
         let value = match own {
             Some((field, (what, read))) => {
-                body.get(field).and_then(read).ok_or_else(|| format!("needs {what} in `{field}`"))?
+                // A lock need not have tokens, and an empty queue has no job.
+                let default = matches!(kind, Kind::Lock | Kind::JobQueue).then_some(&Datum::Nil);
+                body.get(field).or(default).and_then(read).ok_or_else(|| format!("needs {what} in `{field}`"))?
             }
             None if self.function == Function::Cas => Datum::Bool(true),
             None => Datum::Nil,
         };
         if let Some(field) = surplus(body, own.map(|(field, _)| field)) {
-            return Err(format!("has the surplus field `{}`, which Maelstrom refuses too", excerpt(field)));
+            let note = audience.aside(", which Maelstrom refuses too");
+            return Err(format!("has the surplus field `{}`{note}", excerpt(field)));
         }
         if body.get("msg_id").is_some_and(|id| id.int().is_none()) {
             return Err("needs a whole number in `msg_id`, or no `msg_id`".into());
