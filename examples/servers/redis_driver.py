@@ -1,7 +1,9 @@
-"""A driver for Redis, with the workloads `g-set` and `lin-kv`: redis_driver.py HOST [sentinel] [wait]
+"""A driver for Redis, with the workloads `g-set`, `lin-kv`, `lock` and `job-queue`.
+
+    redis_driver.py HOST [sentinel] [wait] [pop]
 
 With `sentinel`, HOST is a Sentinel that knows the primary. With `wait`, a request succeeds only when a replica has caught up.
-In a Redis Cluster it follows redirections.
+With `pop`, Redis forgets a job as soon as a worker takes it. In a Redis Cluster the driver follows redirections.
 """
 
 import socket
@@ -12,6 +14,20 @@ from driver import NO_SUCH_KEY, OTHER_VALUE, UNAVAILABLE, Body, Refused, serve
 
 HOST, *OPTIONS = sys.argv[1:]
 CAS = "local old = redis.call('GET', KEYS[1]) if old == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) end return old"
+
+# Redis runs a script as one step. Only the owner may delete the lock: its lease may have run out, and another may hold it now.
+ACQUIRE = "if redis.call('SET', 'lock', ARGV[1], 'NX', unpack(ARGV, 2)) then return redis.call('INCR', 'token') end"
+RELEASE = "if redis.call('GET', 'lock') == ARGV[1] then return redis.call('DEL', 'lock') end"
+
+# The score of a job is the time in milliseconds at which it is due. A job that is taken is due again half a second later.
+TAKE = """
+local time = redis.call('TIME')
+local now = time[1] * 1000 + math.floor(time[2] / 1000)
+local job = redis.call('ZRANGEBYSCORE', 'jobs', 0, now, 'LIMIT', 0, 1)[1]
+if job then redis.call('ZADD', 'jobs', now + 500, job) end
+return job
+"""
+POP = "return redis.call('ZPOPMIN', 'jobs')[1]"
 
 
 class Connection:
@@ -95,6 +111,22 @@ def handle(request: Body) -> Body:
             old = replicated("EVAL", CAS, 1, key, expected, value)
             if old != str(expected):
                 raise Refused(NO_SUCH_KEY if old is None else OTHER_VALUE)
+        case {"type": "acquire", "owner": owner}:
+            expiry = ["PX", request["lease_ms"]] if "lease_ms" in request else []
+            token = replicated("EVAL", ACQUIRE, 0, owner, *expiry)
+            if token is None:
+                raise Refused(OTHER_VALUE, "the lock is taken")
+            return {"token": int(token)}
+        case {"type": "release", "owner": owner}:
+            if replicated("EVAL", RELEASE, 0, owner) is None:
+                raise Refused(OTHER_VALUE, "this owner does not hold the lock")
+        case {"type": "enqueue", "job": job}:
+            replicated("ZADD", "jobs", 0, job)
+        case {"type": "take"}:
+            job = replicated("EVAL", POP if "pop" in OPTIONS else TAKE, 0)
+            return {"job": None if job is None else int(job)}
+        case {"type": "acknowledge", "job": job}:
+            replicated("ZREM", "jobs", job)
         case _:
             raise NotImplementedError(request["type"])
     return {}
