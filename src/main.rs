@@ -7,6 +7,10 @@ use std::process::ExitCode;
 /// again after each change of a scenario.
 static SCENARIOS: &[u8] = deflated!("scenarios", without = "scenario.schema.json");
 
+/// The scenarios of real servers, with their drivers.
+static SERVERS: &[u8] =
+    deflated!("examples/servers", without = ".ruff.toml", "README.md", "raft_model.toml", "shards_model.toml");
+
 /// The pages whose names and symptoms `faultlab explain` knows.
 static CATALOGUE: &[u8] = deflated!("book/src/catalogue");
 
@@ -29,7 +33,7 @@ fn files(prefix: &str, deflated: &[u8]) -> Vec<(String, &'static str)> {
 }
 
 fn main() -> ExitCode {
-    faultlab::cli::carry(files("", SCENARIOS));
+    faultlab::cli::carry([files("", SCENARIOS), files("process/", SERVERS)].concat());
     faultlab::cli::main_with_book(
         || [files("", CATALOGUE), files("challenges/", CHALLENGES)].concat(),
         || files("", CHINESE),

@@ -3,6 +3,7 @@
 use super::layout::wrapped;
 use super::output::{self, BOLD, DIM, Report as _, styled};
 use super::{Exit, catalogue, files, numbers};
+use faultlab_ops::Loaded;
 use faultlab_scenario::AnyPattern;
 use faultlab_scenario::Group;
 use std::fmt::Write as _;
@@ -56,10 +57,15 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let path = arguments.path.as_deref().unwrap_or(Path::new("scenarios"));
     // A pattern may have no scenarios here, and that is no mistake.
     let may_be_absent = path == Path::new("scenarios") || rows.iter().any(|row| path == Path::new(row.name));
-    let (scenarios, broken) = match !may_be_absent || is_there(path) || Path::new("scenarios").join(path).exists() {
+    let (mut scenarios, broken) = match !may_be_absent || is_there(path) || Path::new("scenarios").join(path).exists() {
         true => scenarios(path)?,
         false => (Vec::new(), 0),
     };
+    // The built-in folder `scenarios` leaves these out, since it also names what `run` can run.
+    if arguments.path.is_none() && !path.exists() {
+        let programs = files::carried::below(Path::new(files::carried::PROGRAMS));
+        scenarios.extend(programs.iter().flat_map(|name| self::scenarios(name)).flat_map(|(rows, _)| rows));
+    }
     match arguments.json {
         true => {
             let all = serde_json::json!({ "patterns": rows, "scenarios": scenarios });
@@ -87,7 +93,7 @@ pub(super) fn known(path: &Path) -> Vec<ScenarioRow> {
 pub(super) fn scenarios(path: &Path) -> super::Result<(Vec<ScenarioRow>, usize)> {
     let (mut rows, mut broken) = (Vec::new(), 0);
     for file in files::find(&[path.to_path_buf()])? {
-        match files::load(&file) {
+        match files::inspect(&file).map(Loaded::into_scenario) {
             Ok(scenario) => rows.push(ScenarioRow {
                 file: file.display().to_string(),
                 pattern: scenario.pattern(),

@@ -1,11 +1,13 @@
 //! `faultlab show`: a scenario file as it is, to read it or to change a copy.
 
+use super::files::carried;
 use super::{Exit, files, output};
 use std::path::PathBuf;
 
 /// Print a scenario file, or copy it
 ///
 /// The scenarios of `faultlab list` are inside the program. This makes a file of one, as a start for your own.
+/// For a real server, such as process/redis, it also writes the driver, and replaces no file.
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  \
     faultlab show raft/leader_isolated --out mine.toml\n  \
@@ -21,11 +23,22 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let text = files::open(&arguments.file)?.text();
+    let text = files::inspect(&arguments.file)?.text();
     // The schema lies beside the original, and a copy would point to nothing.
     let lines = text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema"));
     let text: String = lines.collect();
+    let starts_programs = carried::starts_programs(files::file_of(&arguments.file));
+    let needed = if starts_programs { carried::needed_by(&text) } else { Vec::new() };
+    let names = needed.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
     match &arguments.out {
+        Some(place) if starts_programs => {
+            files::write_new(place, &text, &needed)?;
+            output::note(&format!("Wrote {}, and beside it {names}", place.display()));
+        }
+        None if starts_programs => {
+            output::data(&text)?;
+            output::note(&format!("With --out FILE, the files that it needs are written too: {names}"));
+        }
         Some(place) => {
             files::keep_inputs(place, &[&arguments.file])?;
             files::write(place, &text)?;

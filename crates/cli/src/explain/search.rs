@@ -12,6 +12,7 @@ use faultlab_render::text::Dictionary;
 use faultlab_report::words::clip;
 use faultlab_scenario::{AnyPattern, SettingInfo};
 use std::cmp::Reverse;
+use std::path::Path;
 use std::sync::LazyLock;
 
 /// What was found.
@@ -52,7 +53,9 @@ static BOOK: LazyLock<Book> = LazyLock::new(Book::read);
 
 static INDEX: LazyLock<Vec<Found>> = LazyLock::new(|| {
     let mut index = of_book(&BOOK);
-    index.extend(carried::all().iter().filter_map(|(file, text)| of_scenario(file, text)));
+    // An assistant may not start programs, so their scenarios are of no use to it.
+    let runnable = carried::all().iter().filter(|(file, _)| !Path::new(file).starts_with(carried::PROGRAMS));
+    index.extend(runnable.filter_map(|(file, text)| of_scenario(file, text)));
     index.extend(catalogue::all().iter().flat_map(|pattern| of_settings(*pattern)));
     index
 });

@@ -1,12 +1,18 @@
 //! Scenarios that the program carries, so that `faultlab run raft/leader_isolated` works in an empty folder.
 //!
 //! A file on disk comes first, below `scenarios/` too. So who changes a scenario in a clone runs the changed one.
+//!
+//! The scenarios below `process/` start real servers, and need files such as drivers, which are carried beside them. They run only
+//! as copies, so that the user can read what will run with their permissions.
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 /// The folder of scenarios in a clone, which may be left out of their names.
 const FOLDER: &str = "scenarios";
+
+/// The folder of the scenarios that start programs.
+pub(crate) const PROGRAMS: &str = "process";
 
 /// Names such as `raft/leader_isolated.toml`, in order, and what the files say.
 static CARRIED: OnceLock<Vec<(String, &'static str)>> = OnceLock::new();
@@ -25,7 +31,7 @@ pub(crate) fn all() -> &'static [(String, &'static str)] {
 
 /// The names of what the program carries, as commands take them.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
-    all().iter().map(|(name, _)| name.trim_end_matches(".toml"))
+    all().iter().filter_map(|(name, _)| name.strip_suffix(".toml"))
 }
 
 /// Where the file or folder is that a path means: `raft/leader_isolated` may be `scenarios/raft/leader_isolated.toml`.
@@ -66,6 +72,38 @@ pub(crate) fn text(path: &Path) -> Option<&'static str> {
 /// The scenarios of a folder that is not on disk; none if the program carries none of it.
 pub(crate) fn below(folder: &Path) -> Vec<PathBuf> {
     let Some(name) = name(folder).filter(|_| !folder.exists()) else { return Vec::new() };
-    let inside = |known: &&str| name.is_empty() || known.strip_prefix(&name).is_some_and(|rest| rest.starts_with('/'));
+    // Whoever runs all scenarios means those that need nothing but this program.
+    let inside = |known: &&str| match name.as_str() {
+        "" => !Path::new(known).starts_with(PROGRAMS),
+        folder => known.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/')),
+    };
     names().filter(inside).map(PathBuf::from).collect()
+}
+
+/// Whether a path means a carried scenario that starts programs, and no file on disk.
+pub(crate) fn starts_programs(path: &Path) -> bool {
+    let is_in_folder = name(path).is_some_and(|name| Path::new(&name).starts_with(PROGRAMS));
+    is_in_folder && text(path).is_some() && !on_disk(path).exists()
+}
+
+/// The names and texts of the files that such a scenario needs: those that it names, and the Python modules that these import.
+pub(crate) fn needed_by(scenario: &str) -> Vec<(&'static str, &'static str)> {
+    let beside = all().iter().filter_map(|(name, text)| Some((name.strip_prefix(PROGRAMS)?.strip_prefix('/')?, *text)));
+    let mut others: Vec<_> = beside.filter(|(name, _)| !name.ends_with(".toml")).collect();
+    let words: Vec<&str> = scenario.split([' ', '\n', '"', '\'']).collect();
+    let mut needed: Vec<_> = others.extract_if(.., |(name, _)| words.contains(name)).collect();
+    let mut next = 0;
+    while let Some(&(_, program)) = needed.get(next) {
+        needed.extend(others.extract_if(.., |(name, _)| imports(program, name)));
+        next += 1;
+    }
+    needed
+}
+
+fn imports(program: &str, file: &str) -> bool {
+    let imported = |line: &str| {
+        let rest = line.strip_prefix("from ").or_else(|| line.strip_prefix("import "))?;
+        Some(format!("{}.py", rest.split(' ').next()?))
+    };
+    program.lines().filter_map(imported).any(|module| module == file)
 }

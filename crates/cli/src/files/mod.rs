@@ -80,7 +80,24 @@ pub(super) fn open_plan(path: &Path, seed: Option<u64>, class: Class, orders: Or
     })
 }
 
+/// Reads a scenario that is only shown or listed, and so needs none of its other files.
+pub(super) fn inspect(path: &Path) -> super::Result<Loaded> {
+    read_with(path, |_| ())
+}
+
 fn open_with(path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
+    let file = file_of(path);
+    if carried::starts_programs(file) {
+        let name = file.display();
+        let copy = format!("{}.toml", file.file_stem().unwrap_or_default().display());
+        let message = format!("{name} starts programs, so it runs only as a copy with its files");
+        let help = format!("write them with `faultlab show {name} --out {copy}`, and then use {copy}");
+        return Err(Failure::input(message, help));
+    }
+    read_with(path, adjust)
+}
+
+fn read_with(path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
     let (file, variant) = variant::split(path);
     let mut source = Source::new(name_of_source(file), read_text(file)?);
     source.variant = variant.map(str::to_owned);
@@ -252,6 +269,28 @@ pub(super) fn write(place: &Path, text: &str) -> super::Result<()> {
     };
     let mut batch = Batch::new(place.parent().unwrap_or(Path::new("")))?;
     batch.add(&name.to_string_lossy(), |file| file.write_all(text.as_bytes()))?;
+    batch.finish()
+}
+
+/// Writes a file and others beside it. If one would replace something else than its own text, none is written.
+pub(super) fn write_new(place: &Path, text: &str, beside: &[(&str, &str)]) -> super::Result<()> {
+    let name = place.file_name().unwrap_or_default().to_string_lossy();
+    if name.is_empty() || beside.iter().any(|(other, _)| *other == name) {
+        let message = format!("the scenario cannot have the name {}", place.display());
+        return Err(Failure::input(message, "choose a name that ends in .toml"));
+    }
+    let folder = place.parent().unwrap_or(Path::new(""));
+    let mut batch = Batch::new(folder)?;
+    for (name, text) in [(&*name, text)].iter().chain(beside) {
+        let path = folder.join(name);
+        // A link that leads nowhere is in the way too.
+        if path.symlink_metadata().is_err() {
+            batch.add(name, |file| file.write_all(text.as_bytes()))?;
+        } else if !(path.is_file() && fs::read(&path).is_ok_and(|bytes| bytes == text.as_bytes())) {
+            let message = format!("{} exists and is different, so nothing was written", path.display());
+            return Err(Failure::input(message, "move it away, or choose another folder with --out"));
+        }
+    }
     batch.finish()
 }
 
