@@ -1,7 +1,8 @@
 //! `compare --same-faults`: the faults of one scenario in another, such as those of a model in real servers.
 
-use crate::files;
+use crate::layout::wrapped;
 use crate::output::Failure;
+use crate::{files, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::trace::{Outcome, RecordKind};
 use faultlab_core::engine::{Span, Time};
@@ -67,6 +68,8 @@ fn rename(value: &mut Value, old: &[String], new: &[String]) {
 /// What one run measured. The times count from its first fault.
 pub(super) struct Figures {
     has_passed: bool,
+    /// Its seed and the reason, if its verdict is unknown.
+    doubt: Option<(u64, String)>,
     latency: Option<Span>,
     failover: Option<Span>,
     outage: Option<Span>,
@@ -86,6 +89,7 @@ impl Figures {
             fault.into_iter().chain(successes.chain(last_answer).map(|record| record.time)).collect();
         Self {
             has_passed: report.verdict == Verdict::Pass,
+            doubt: text::doubt(report).map(|reason| (report.seed, reason)),
             latency: report.stats.latency.quantile(500),
             failover: elected.zip(fault).map(|(elected, fault)| elected.since(fault)),
             outage: times.windows(2).map(|pair| pair[1].since(pair[0])).max(),
@@ -106,8 +110,21 @@ pub(super) fn table(sides: &[Vec<Figures>; 2]) -> String {
         times("median latency", |run| run.latency),
         times("first fault to next leader", |run| run.failover),
         times("longest time without a success", |run| run.outage),
+        doubts("A", &sides[0]),
+        doubts("B", &sides[1]),
     ]
     .concat()
+}
+
+/// Why later seeds were not judged. The verdict of the first stands above the table.
+fn doubts(side: &str, runs: &[Figures]) -> String {
+    let mut doubts = runs.iter().skip(1).filter_map(|run| run.doubt.as_ref());
+    let Some((seed, reason)) = doubts.next() else { return String::new() };
+    let others = match doubts.count() {
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    wrapped(&format!("{side} is unknown with seed {seed}{others}: {reason}"), "  ") + "\n"
 }
 
 fn spread(runs: &[Figures], figure: fn(&Figures) -> Option<Span>) -> String {

@@ -86,7 +86,22 @@ fn causes(report: &RunReport) -> Vec<String> {
     if report.end == End::EventLimit {
         why.push(stopped(report));
     }
+    if why.is_empty() {
+        why.extend(doubt(report));
+    }
     why
+}
+
+/// The first property or bound that left the verdict of a run unknown, and why.
+pub(super) fn doubt(report: &RunReport) -> Option<String> {
+    if report.verdict != Verdict::Unknown {
+        return None;
+    }
+    if let Some(property) = report.properties.iter().find(|property| property.status == Status::Unknown) {
+        return Some(format!("{}: {}", property.judged.claim.name, remark(report, property, false)));
+    }
+    let bound = report.expectations.iter().find(|expectation| expectation.status == Status::Unknown)?;
+    Some(format!("{} could not be measured", bound.name))
 }
 
 /// What there is to say about the verdict in the same line.
@@ -109,7 +124,7 @@ fn reason(report: &RunReport) -> String {
                     fault.name, fault.at
                 )
             }
-            _ => String::new(),
+            _ => doubt(report).map_or_else(String::new, |doubt| format!(": {}", wrapped(&doubt, "  "))),
         },
     }
 }
@@ -221,7 +236,7 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
         }
         PropertyStatus::Unknown if report.end != End::Finished => "the run stopped before this was known".into(),
         PropertyStatus::Unknown if property.judged.claim.name == LINEARIZABLE => {
-            "the search for a legal order reached its limits".into()
+            report.why_unknown(LINEARIZABLE).unwrap_or("the search for a legal order reached its limits").into()
         }
         PropertyStatus::Unknown => {
             report.why_unknown(property.judged.claim.name).unwrap_or("the run showed too little to decide this").into()

@@ -28,7 +28,7 @@ pub(crate) fn line(path: &Path, report: &RunReport) -> String {
     if report.verdict == Verdict::Pass && !report.violates.is_empty() {
         why.push(format!("expected violation: {}", first_of(&report.violates)));
     }
-    let why = if why.is_empty() { String::new() } else { format!("  ({})", why.join(", ")) };
+    let why = if why.is_empty() { String::new() } else { format!("  ({})", one_line(&why.join(", "))) };
     format!("{}{}{why}\n", padded(report.verdict), one_line(&path.display().to_string()))
 }
 
