@@ -43,3 +43,4 @@ mod summaries;
 mod support;
 mod sweeps;
 mod tracing;
+mod workloads;
