@@ -224,6 +224,11 @@ impl Ledger {
         broken: &mut Vec<(&'static str, String)>,
     ) {
         for (name, finding) in findings.found.drain(..) {
+            if let Finding::Declared(property) = &finding
+                && self.0.iter().all(|(claim, _)| claim.name != name)
+            {
+                self.0.push((property.clone(), None));
+            }
             let (claim, standing) =
                 self.0.iter_mut().find(|(claim, _)| claim.name == name).unwrap_or_else(|| {
                     panic!("a monitor may only speak of its own claims, and `{name}` is none of them")

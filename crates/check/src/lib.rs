@@ -142,6 +142,8 @@ enum Finding {
     Broken(String, Option<RecordId>),
     Happened,
     Unknown(String),
+    /// The monitor tests this property too.
+    Declared(Property),
 }
 
 /// Why properties are unknown, by their names.
@@ -181,6 +183,12 @@ impl Findings {
     #[doc(hidden)]
     pub fn attach(&mut self, numbers: Attachment) {
         self.attachments.push(numbers);
+    }
+
+    /// Adds a property to the [claims](Monitor::claims) of a monitor that learns of it only during the run.
+    #[doc(hidden)]
+    pub fn declare(&mut self, property: Property) {
+        self.found.push((property.name, Finding::Declared(property)));
     }
 
     /// The property is broken; `what` was seen, in a sentence.

@@ -98,7 +98,12 @@ pub trait AnyPattern: Sync {
     fn schema(&self) -> schemars::Schema;
     /// Reads a scenario of this pattern; `name` is the file's, for messages.
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError>;
-    /// The same, with what a test adds to each run.
+    /// Whether two violations of a property, by their texts, are of one kind. Shrinking keeps the kind.
+    #[doc(hidden)]
+    fn is_same_failure(&self, _property: &str, _one: &str, _other: &str) -> bool {
+        true
+    }
+    /// Reads a scenario, with what a test adds to each run.
     fn load_with(&self, name: &str, text: &str, added: &Added) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         if added.is_empty() {
             return self.load(name, text);

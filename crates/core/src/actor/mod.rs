@@ -60,6 +60,7 @@ pub mod history;
 mod journal;
 pub mod line;
 mod node;
+mod process;
 mod protocol;
 pub mod state_lines;
 
@@ -71,6 +72,9 @@ pub use exchange::Exchange;
 pub use journal::Journal;
 pub use line::Line;
 pub use node::{Actor, Node, State};
+#[doc(hidden)]
+pub use process::FaultNews;
+pub use process::{Cue, ProcessFault};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol, Undelivered};
 pub use state_lines::StateLines;
 

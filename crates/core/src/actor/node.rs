@@ -46,6 +46,20 @@ pub trait Actor<P: Protocol>: State<P> {
         let _ = condition;
     }
 
+    /// Whether the node's program did this while it handled its last input.
+    #[doc(hidden)]
+    fn has_given(&self, cue: &super::Cue) -> bool {
+        let _ = cue;
+        false
+    }
+
+    /// Whether the actor keeps real files, and decides by [its condition](Self::on_condition) what a failing disk or a crash does to
+    /// them. The world then only times its syncs.
+    #[doc(hidden)]
+    fn keeps_files(&self) -> bool {
+        false
+    }
+
     /// What this node is just now, for timelines and for faults that choose by role: a word such as `leader`.
     fn role(&self) -> &'static str {
         "node"

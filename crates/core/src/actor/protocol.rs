@@ -92,6 +92,18 @@ pub trait Protocol: Data {
     /// they do not.
     const FAILS_REQUESTS: bool = false;
 
+    /// Whether its nodes run real programs. Faults of processes, and those that wait for a [`Cue`](super::Cue), are refused where they
+    /// do not.
+    #[doc(hidden)]
+    const RUNS_PROGRAMS: bool = false;
+
+    /// The message by which such a node learns of a fault of its process. It does not cross the network.
+    #[doc(hidden)]
+    fn of_fault(node: NodeId, news: super::FaultNews) -> Option<Self> {
+        let _ = (node, news);
+        None
+    }
+
     /// Whether [`corrupt`](Self::corrupt) changes anything: faults that corrupt messages unnoticed are refused where it does
     /// not.
     const CORRUPTIBLE: bool = false;

@@ -41,7 +41,7 @@ impl Machine {
     /// A fault begins. What is over at once, such as a crash, leaves nothing here.
     pub(super) fn begin(&mut self, fault: usize, node_fault: &NodeFault) {
         match node_fault {
-            NodeFault::Crash { .. } | NodeFault::ClockStep(_) => {}
+            NodeFault::Crash { .. } | NodeFault::ClockStep(_) | NodeFault::Process(_) => {}
             NodeFault::Slow(slowness) => self.slow.push((fault, *slowness)),
             NodeFault::Stall => self.stalls += 1,
             NodeFault::LyingSync => self.lies += 1,
@@ -55,7 +55,7 @@ impl Machine {
     /// The fault ends; others of its kind may go on.
     pub(super) fn end(&mut self, fault: usize, node_fault: &NodeFault) {
         match node_fault {
-            NodeFault::Crash { .. } | NodeFault::ClockStep(_) => {}
+            NodeFault::Crash { .. } | NodeFault::ClockStep(_) | NodeFault::Process(_) => {}
             NodeFault::Slow(_) => self.slow.retain(|(other, _)| *other != fault),
             NodeFault::Stall => self.stalls -= 1,
             NodeFault::LyingSync => self.lies -= 1,
@@ -129,10 +129,22 @@ impl<P: Protocol> Host<P> {
             || machine.stalls + machine.lies + machine.full + machine.errors > 0
             || !self.disk.lied.is_empty();
         self.works = !machine.work.is_zero();
-        if P::FAILS_REQUESTS {
+        if P::FAILS_REQUESTS || P::RUNS_PROGRAMS {
             let (errors, fast) = machine.worst_errors();
-            self.node.set_condition(Condition { errors, fast, second: self.takes(Span::from_secs(1)) });
+            self.node.set_condition(Condition {
+                errors,
+                fast,
+                second: self.takes(Span::from_secs(1)),
+                is_disk_full: machine.full > 0,
+                syncs_fail: machine.errors > 0,
+                syncs_lie: machine.lies > 0,
+            });
         }
+    }
+
+    /// See [`Actor::keeps_files`](crate::actor::Actor::keeps_files).
+    pub(super) fn keeps_files(&self) -> bool {
+        P::RUNS_PROGRAMS && self.node.actor().keeps_files()
     }
 
     /// How long the machine takes for a piece of work that takes `span` if nothing is wrong.
@@ -149,7 +161,7 @@ impl<P: Protocol> Host<P> {
     pub(super) fn write_failure(&self) -> Option<Impairment> {
         let instant = self.disk.queue.is_instant();
         let full = (self.machine.full > 0).then_some(Impairment::DiskFull);
-        full.or((instant && self.machine.errors > 0).then_some(Impairment::DiskError))
+        full.or((instant && self.machine.errors > 0).then_some(Impairment::DiskError)).filter(|_| !self.keeps_files())
     }
 
     /// A write to a disk that is not well.
@@ -201,9 +213,9 @@ impl<P: Protocol> Host<P> {
                     lost -= 1;
                 }
             }
-            self.machine.torn = survivors.torn;
+            self.machine.torn = survivors.torn && !self.keeps_files();
         }
         self.look_at_machine();
-        lost
+        if self.keeps_files() { 0 } else { lost }
     }
 }

@@ -4,6 +4,7 @@
 //! may wait from its time on. It begins right after the event in which the moment comes, and can target the node where that happened.
 
 use super::fault::{Action, Targets};
+use crate::actor::Cue;
 use crate::engine::Span;
 
 #[doc(hidden)]
@@ -29,6 +30,8 @@ pub struct Moment {
     pub deed: NodeEvent,
     /// Only with messages of this kind.
     pub kind: Option<String>,
+    /// In place of these two: what a real program does.
+    pub cue: Option<Cue>,
     /// The nodes that count, chosen when the fault begins to wait.
     pub on: Targets,
     /// How often they do it until the fault begins, all together; at least once.
@@ -42,7 +45,7 @@ pub struct Moment {
 impl Moment {
     /// The first time that any server does this.
     pub fn new(event: NodeEvent) -> Self {
-        Self { deed: event, kind: None, on: Targets::All, nth: 1, after: Span::ZERO, within: None }
+        Self { deed: event, kind: None, cue: None, on: Targets::All, nth: 1, after: Span::ZERO, within: None }
     }
 }
 

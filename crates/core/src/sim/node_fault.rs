@@ -2,6 +2,7 @@
 //!
 //! A node fault belongs to the machine, not to the process: a crash does not end it, and a node that is down has it too.
 
+use crate::actor::ProcessFault;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
 use crate::engine::{Drift, Factor, NodeId, Share, SignedSpan, Span, SpanRange};
@@ -37,6 +38,8 @@ pub enum NodeFault {
         /// Whether they fail at once, and not after the work on them.
         fast: bool,
     },
+    /// Something happens to the process of a node that runs a real program.
+    Process(ProcessFault),
 }
 
 /// How many times as long things take. For a factor such as 1.3, see [`Factor::pack`].
@@ -99,6 +102,7 @@ impl NodeFault {
             Self::ClockDrift(drift) => format!("let the clock of {whom} drift by {drift}"),
             Self::Errors { share, fast: false } => format!("fail {share} of the requests to {whom}"),
             Self::Errors { share, fast: true } => format!("fail {share} of the requests to {whom} at once"),
+            Self::Process(fault) => fault.describe(whom),
         }
     }
 
@@ -114,13 +118,14 @@ impl NodeFault {
             Self::ClockStep(_) => "clock_step",
             Self::ClockDrift(_) => "clock_drift",
             Self::Errors { .. } => "errors",
+            Self::Process(fault) => fault.word(),
         }
     }
 
     /// What its targets are marked with while the fault lasts.
     pub(super) fn impairment(&self) -> Option<Impairment> {
         match self {
-            Self::Crash { .. } | Self::ClockStep(_) => None,
+            Self::Crash { .. } | Self::ClockStep(_) | Self::Process(_) => None,
             Self::Slow(_) => Some(Impairment::Slow),
             Self::Stall => Some(Impairment::DiskStalled),
             Self::LyingSync => Some(Impairment::SyncLies),

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 
+const WARNING: &str = "Warning";
+const SEPARATOR: &str = " · ";
+
 /// What a property has measured, for the summary of a run. It decides nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -25,6 +28,16 @@ impl Remark {
     /// One that says how a file of the user was read. It is shown even where the others are not.
     pub fn of_file(about: &'static str, text: impl Into<String>) -> Self {
         Self { is_of_file: true, ..Self::new(about, text) }
+    }
+
+    /// What weakens the verdict of a run, each in a sentence. Sweeps and JSON report these too.
+    pub fn warning(sentences: &[String]) -> Self {
+        Self::new(WARNING, sentences.join(SEPARATOR))
+    }
+
+    /// Its sentences, if it is such a warning.
+    pub fn warnings(&self) -> impl Iterator<Item = &str> {
+        self.text.split(SEPARATOR).filter(|_| self.about == WARNING)
     }
 
     /// The same with these numbers.

@@ -4,7 +4,7 @@
 //! `world/faults.rs` carries the decisions out on the nodes.
 
 use super::fault::{Action, Candidate, Fault};
-use super::moment::{Moment, NodeEvent, aim};
+use super::moment::{Moment, aim};
 use super::node_fault::NodeFault;
 use super::targets;
 use crate::engine::digest::Digest;
@@ -58,13 +58,11 @@ pub(super) struct FaultState {
 /// What a fault waits for now.
 struct Awaited {
     fault: usize,
-    event: NodeEvent,
-    kind: Option<String>,
+    moment: Moment,
     /// By node, whether it counts.
     on: Vec<bool>,
     /// How often it must still happen.
     left: u64,
-    after: Span,
     until: Option<Time>,
 }
 
@@ -189,9 +187,8 @@ impl Timetable {
         for node in moment.on.choose(nodes, &mut rng) {
             on[node.index()] = true;
         }
-        let Moment { deed: event, kind, nth, after, within, .. } = moment;
-        let until = within.map(|within| now + within);
-        self.awaited.push(Awaited { fault, event, kind, on, left: nth.max(1), after, until });
+        let until = moment.within.map(|within| now + within);
+        self.awaited.push(Awaited { fault, on, left: moment.nth.max(1), moment, until });
         // If the moment never comes, the fault had its time and met nothing.
         self.states[fault].effect = FaultEffect { begun: true, met: 0 };
         true
@@ -203,18 +200,16 @@ impl Timetable {
         now: Time,
         node: NodeId,
         name: &str,
-        event: NodeEvent,
-        kind: &str,
+        is_it: &dyn Fn(&Moment) -> bool,
     ) -> Vec<(usize, Time)> {
         self.awaited.retain(|awaited| awaited.until.is_none_or(|until| now <= until));
         let mut due = Vec::new();
         for awaited in &mut self.awaited {
-            let is_meant = awaited.kind.as_deref().is_none_or(|meant| meant == kind);
-            if awaited.event == event && is_meant && awaited.on[node.index()] {
+            if awaited.on[node.index()] && is_it(&awaited.moment) {
                 awaited.left -= 1;
                 if awaited.left == 0 {
                     aim(&mut self.faults[awaited.fault].action, name);
-                    due.push((awaited.fault, now + awaited.after));
+                    due.push((awaited.fault, now + awaited.moment.after));
                 }
             }
         }

@@ -203,7 +203,7 @@ impl NemesisTable {
         let targets = harmful.flat_map(|kind| kind.whom.selectors(fault)).map(|(_, who)| size(&who.0, run));
         // The smaller side of a partition is the one that is cut off.
         let Some(servers) = targets.filter(|size| *size > 0).min() else { return Vec::new() };
-        let lasts = fault.lasts.unwrap_or(run.duration);
+        let lasts = fault.length().unwrap_or(run.duration);
         let moments = begin_times(fault, run.duration);
         let wait = longest_wait(fault, run.duration);
         moments.map(|from| Harm { from, until: from + wait + lasts, servers }).collect()

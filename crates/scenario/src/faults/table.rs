@@ -10,6 +10,7 @@ use super::kinds::links::{self, BandwidthTable, ClogTable, DegradeTable};
 use super::kinds::messages::{self, CorruptTable, DelayTable, PickTable};
 use super::kinds::nodes::{self, SlowTable};
 use super::kinds::phases::{self, PhasesTable};
+use super::kinds::processes::{self, CorruptFileTable};
 use super::kinds::{FaultKind, disks, load};
 use super::upon::UponTable;
 use crate::tables::select::Selector;
@@ -34,7 +35,8 @@ pub struct FaultTable {
     /// The moment that it waits for from `at` on: { received = "vote", nth = 2 }, { sent = "commit" } or { write = true }.
     /// The fault begins right after it, and "there" is the node where it happens: crash = "there". `nth` counts on all
     /// servers together, or only on those in `on`. `after` is how long after the moment the fault begins, `within` how
-    /// long it waits at most. Default: the fault begins at `at`.
+    /// long it waits at most. Real programs have more moments: { log = "ready" }, { bytes = "COMMIT" } and
+    /// { call = "rename", file = "*.db" }. Default: the fault begins at `at`.
     pub upon: Option<Box<UponTable>>,
     /// Groups of nodes that cannot reach each other: [["n1"], "rest"]. Nodes in no group reach all others. "rest" is
     /// all servers that no group names.
@@ -79,6 +81,22 @@ pub struct FaultTable {
     /// With `crash`: how long after the end of the fault a node restarts, drawn for each node: "0s..2s". Default
     /// "0s".
     pub restart_delay: Option<SpanRange>,
+    /// Real programs that get SIGTERM, as in a deployment. Their files stay. They start again when they have ended, and not before the
+    /// end of `for`. Only for the pattern `process`.
+    pub terminate: Option<Selector>,
+    /// With `terminate`: how long a program has to end, before it gets SIGKILL. Default "2s".
+    pub grace: Option<Span>,
+    /// Real programs that get SIGKILL. Their files stay, also what was not synced, and their connections are reset. They start again
+    /// after 100 ms, and not before the end of `for`. Only for the pattern `process`.
+    pub kill: Option<Selector>,
+    /// Real programs whose open connections are reset, as by a proxy or a firewall. Only for the pattern `process`.
+    pub reset: Option<Selector>,
+    /// With `reset`: only the connections with this service or node. Default: those with any.
+    pub peer: Option<String>,
+    /// With `reset`: only the connections that have this port at one end. Default: those with any.
+    pub port: Option<u16>,
+    /// A file of a real program that is damaged: { who = "db", file = "data/*.wal" }. Only for the pattern `process`.
+    pub corrupt_file: Option<Box<CorruptFileTable>>,
     /// Nodes that handle nothing until the fault ends.
     pub pause: Option<Selector>,
     /// Nodes that are slower by a factor: { who = "n1", work = 1.3, disk = 5 }.
@@ -91,10 +109,10 @@ pub struct FaultTable {
     /// The first sync that ends after the fault makes all earlier writes durable.
     pub lying_sync: Option<Selector>,
     /// Nodes whose writes fail. A node stops at its first failed write, as in a crash, and restarts when the fault
-    /// ends.
+    /// ends. A real program gets ENOSPC instead.
     pub disk_full: Option<Selector>,
     /// Nodes whose syncs fail. A node stops at its first failed sync, as in a crash, and restarts when the fault
-    /// ends.
+    /// ends. A real program gets EIO instead, and the data that it wanted to sync is gone.
     pub disk_error: Option<Selector>,
     /// Clocks that jump: { who = "n1", by = "-2s" }. With `for` they jump back at the end. Timers are not affected.
     pub clock_step: Option<ClockStepTable>,
@@ -131,7 +149,7 @@ macro_rules! kinds {
         impl FaultTable {
             /// Each kind, and whether this fault names it.
             fn listed(&self) -> impl Iterator<Item = (bool, &'static FaultKind)> + use<> {
-                let Self { at: _, lasts: _, every: _, until: _, upon: _, wipe: _, restart_delay: _, $($field),* } = self;
+                let Self { at: _, lasts: _, every: _, until: _, upon: _, wipe: _, restart_delay: _, grace: _, peer: _, port: _, $($field),* } = self;
                 [$(($field.is_some(), &$kind)),*].into_iter()
             }
         }
@@ -154,6 +172,10 @@ kinds! {
     corrupt: messages::CORRUPT,
     corrupt_silently: messages::CORRUPT_SILENTLY,
     crash: nodes::CRASH,
+    terminate: processes::TERMINATE,
+    kill: processes::KILL,
+    reset: processes::RESET,
+    corrupt_file: processes::CORRUPT_FILE,
     pause: nodes::PAUSE,
     slow: nodes::SLOW,
     errors: errors::ERRORS,

@@ -32,6 +32,8 @@ pub(crate) struct About {
     pub(crate) has_phases: bool,
     /// Whether its nodes can be told to fail requests.
     pub(crate) fails_requests: bool,
+    /// Whether its nodes run real programs.
+    pub(crate) runs_programs: bool,
     /// Whether its nodes work even if `[nodes] work` is zero.
     pub(crate) works: bool,
     /// What holds if a file says nothing else.
@@ -63,6 +65,7 @@ impl About {
             corruptible: P::Protocol::CORRUPTIBLE,
             has_phases: P::Protocol::HAS_PHASES,
             fails_requests: P::Protocol::FAILS_REQUESTS,
+            runs_programs: P::Protocol::RUNS_PROGRAMS,
             works: P::WORKS,
             usual: Usual { latency: P::latency(), max_in_flight: P::MAX_IN_FLIGHT, inbox: P::INBOX, trace: P::TRACE },
         }

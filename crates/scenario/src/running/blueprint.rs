@@ -168,7 +168,7 @@ fn faults(tables: &[FaultTable], duration: Span) -> (Vec<Fault>, Of<Moment>, Of<
         for at in begin_times(table, duration) {
             moments.extend(table.upon.as_ref().map(|upon| (faults.len(), upon.moment())));
             late_copies.extend(late.map(|by| (faults.len(), by)));
-            faults.push(Fault { at: Time::ZERO + at, lasts: table.lasts, action: action.clone() });
+            faults.push(Fault { at: Time::ZERO + at, lasts: table.length(), action: action.clone() });
         }
     }
     (faults, moments, late_copies)

@@ -16,9 +16,12 @@ pub fn is_drawn(kind: &str) -> bool {
     !FaultTable::all_kinds().any(|known| known.name == kind && matches!(known.drawn, Drawn::Never))
 }
 
-/// Every kind of trouble that can be counted.
+/// Every kind of trouble that any pattern can have. Real programs have the faults of processes too.
 pub fn kinds() -> impl Iterator<Item = &'static str> {
-    FaultTable::all_kinds().map(|kind| kind.name).chain(NETWORK)
+    FaultTable::all_kinds()
+        .filter(|kind| !matches!(kind.drawn, Drawn::ForPrograms))
+        .map(|kind| kind.name)
+        .chain(NETWORK)
 }
 
 /// How many faults of each kind had an effect. Random losses, duplicates and reorderings on the network count as one

@@ -135,7 +135,7 @@ fn timetable<'a>(
     if fault.lasts == Some(Span::ZERO) {
         found.add(&place("for"), "a fault of no length does nothing", "write such as for = \"2s\"");
     }
-    match (fault.every, fault.lasts) {
+    match (fault.every, fault.length()) {
         (Some(every), Some(lasts)) if every <= lasts => {
             let message = format!("the fault begins every {every}, but lasts {lasts}");
             found.add(&place("every"), message, "make `every` longer than `for`");
@@ -192,6 +192,15 @@ pub(super) fn victims(file: &Common, about: &About, infos: &[NodeInfo], found: &
             let message = format!("the nodes of {} cannot be told to fail requests", about.name);
             let help = "use `crash`, `pause` or `drop`; `errors` is for the pattern `services`";
             found.add(&["fault", &fault_number, "errors"], message, help);
+        }
+        let cue = fault.upon.as_ref().and_then(|upon| upon.cue()).map(|_| "upon");
+        if let Some(key) = fault.of_processes().or(cue).filter(|_| !about.runs_programs) {
+            let message = format!("this needs real programs, and the nodes of {} are models", about.name);
+            let help = match key {
+                "upon" => "wait for `received`, `sent` or `write`",
+                _ => "use `crash` or `partition`; this fault is for the pattern `process`",
+            };
+            found.add(&["fault", &fault_number, key], message, help);
         }
         if fault.partition_by_phase.is_some() && !about.has_phases {
             let message = format!("the messages of {} belong to no phases", about.name);

@@ -8,7 +8,7 @@ mod operations;
 
 use super::file::own::Common;
 use super::pattern::about::About;
-use super::reading::diagnostic::{Problem, help_for};
+use super::reading::diagnostic::{Problem, help_for, nearest};
 use super::running::blueprint;
 use super::running::configured::AnyConfigured;
 use super::running::effects::EVERY_FAULT;
@@ -174,6 +174,10 @@ fn expectations(file: &Common, properties: Option<Vec<&str>>, about: &About, fou
         for (index, name) in names.iter().enumerate() {
             let is_meant = |property: &&str| former::means(about.former_properties, name, property);
             if let Some(properties) = properties.as_ref().filter(|properties| !properties.iter().any(is_meant)) {
+                // A real program names properties of its own while it runs.
+                if about.runs_programs && nearest(name, properties.iter().copied()).is_none() {
+                    continue;
+                }
                 let help = help_for("properties", name, properties.iter().copied());
                 found.add(&["expect", key, &index.to_string()], format!("there is no property `{name}`"), help);
             }

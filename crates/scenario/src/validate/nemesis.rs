@@ -22,6 +22,11 @@ pub(super) fn problems(file: &Common, about: &About, infos: &[NodeInfo], found: 
     times(nemesis, file.duration, found);
     kinds(nemesis, found);
     without_effect(nemesis, file, infos, found);
+    let mut all = nemesis.kinds.iter().chain(nemesis.phase.iter().flat_map(|phase| &phase.kinds));
+    if !about.runs_programs && all.any(|kind| kind.needs_programs()) {
+        let message = format!("faults of processes need real programs, and the nodes of {} are models", about.name);
+        found.add(&["nemesis", "kinds"], message, "use \"crash\" or \"restart\"");
+    }
     for (index, target) in nemesis.targets.iter().enumerate() {
         victim(&["nemesis", "targets", &index.to_string()], target, about, infos, found);
     }

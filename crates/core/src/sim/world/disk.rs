@@ -24,7 +24,7 @@ impl<P: Protocol> World<P> {
     pub(super) fn finish_sync(&mut self, node: NodeId) {
         let host = &mut self.hosts[node.index()];
         let cause = host.disk.cause;
-        if host.odd_disk && host.machine.errors > 0 {
+        if host.odd_disk && host.machine.errors > 0 && !host.keeps_files() {
             return self.disk_failed(node, Impairment::DiskError, cause);
         }
         let writes = host.end_sync();

@@ -213,6 +213,9 @@ impl<P: Protocol> World<P> {
 
     #[inline(always)]
     fn after_handler(&mut self, node: NodeId, id: RecordId) {
+        if P::RUNS_PROGRAMS && self.timetable.is_waiting() {
+            self.notice_cues(node);
+        }
         match self.hosts[node.index()].works {
             false => self.interpret(node, id),
             true => self.work_first(node, id),

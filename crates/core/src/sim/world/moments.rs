@@ -2,7 +2,7 @@
 
 use super::{Event, World};
 use crate::actor::Protocol;
-use crate::engine::{NodeId, SpanRange};
+use crate::engine::{NodeId, SpanRange, Time};
 use crate::sim::moment::{Moment, NodeEvent};
 
 impl<P: Protocol> World<P> {
@@ -19,8 +19,23 @@ impl<P: Protocol> World<P> {
     /// A node does something that faults may wait for.
     #[cold]
     pub(super) fn noticed(&mut self, node: NodeId, event: NodeEvent, kind: &str) {
-        let name = &self.hosts[node.index()].info.name;
-        for (fault, at) in self.timetable.notice(self.now, node, name, event, kind) {
+        let is_kind = |moment: &Moment| moment.kind.as_deref().is_none_or(|meant| meant == kind);
+        let is_it = |moment: &Moment| moment.cue.is_none() && moment.deed == event && is_kind(moment);
+        let due = self.timetable.notice(self.now, node, &self.hosts[node.index()].info.name, &is_it);
+        self.begin_all(due);
+    }
+
+    /// The program of a node has handled an input.
+    #[cold]
+    pub(super) fn notice_cues(&mut self, node: NodeId) {
+        let host = &self.hosts[node.index()];
+        let is_it = |moment: &Moment| moment.cue.as_ref().is_some_and(|cue| host.node.actor().has_given(cue));
+        let due = self.timetable.notice(self.now, node, &host.info.name, &is_it);
+        self.begin_all(due);
+    }
+
+    fn begin_all(&mut self, due: Vec<(usize, Time)>) {
+        for (fault, at) in due {
             self.queue.push(at, Event::FaultBegin(fault));
         }
     }

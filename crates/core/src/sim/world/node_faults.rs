@@ -2,12 +2,16 @@
 //! what happens at once, to events that are under way.
 
 use super::{Event, World};
-use crate::actor::Protocol;
+use crate::actor::{FaultNews, Input, Protocol};
 use crate::engine::distribution::Distribution;
 use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
 use crate::engine::{NodeId, Span, SpanRange};
+use crate::sim::host::Waiting;
 use crate::sim::node_fault::{NodeFault, NodeSettings};
+
+/// Marks the news of a fault in an inbox. No timer has this serial number.
+const NEWS: u64 = u64::MAX;
 
 impl<P: Protocol> World<P> {
     /// Gives each node its machine, before the run begins.
@@ -32,6 +36,10 @@ impl<P: Protocol> World<P> {
             NodeFault::Crash { wipe, .. } => self.take_down(node, cause, *wipe),
             NodeFault::Stall => self.halt_sync(node),
             NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
+            NodeFault::Process(process_fault) => {
+                let news = FaultNews::Begins { fault: process_fault.clone(), lasts: self.lasts(fault) };
+                self.tell_process(node, news, cause);
+            }
             NodeFault::ClockDrift(_) => self.change_drift(node),
             _ => {}
         }
@@ -49,6 +57,7 @@ impl<P: Protocol> World<P> {
                 self.bring_up(node, delay, cause);
             }
             NodeFault::Stall => self.continue_sync(node),
+            NodeFault::Process(_) if self.lasts(fault) => self.tell_process(node, FaultNews::Ends, cause),
             NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
             NodeFault::ClockDrift(_) => self.change_drift(node),
             _ => {}
@@ -57,6 +66,22 @@ impl<P: Protocol> World<P> {
         if let Some(of) = node_fault.impairment() {
             let cause = self.trace(Some(cause), Some(node), || RecordKind::Mended { of });
             self.restart_failed(node, cause);
+        }
+    }
+
+    fn lasts(&self, fault: usize) -> bool {
+        self.timetable.faults[fault].lasts != Some(Span::ZERO)
+    }
+
+    /// Tells a node of a fault of its process. A paused node learns of it when it goes on.
+    fn tell_process(&mut self, node: NodeId, news: FaultNews, cause: RecordId) {
+        let host = &mut self.hosts[node.index()];
+        if let Some(message) = P::of_fault(node, news).filter(|_| host.up) {
+            let input = Input::Message { from: node, message };
+            // It comes before all that has waited, so that a killed process does nothing more.
+            let earlier = host.inbox.iter().take_while(|waiting| waiting.serial == NEWS).count();
+            host.inbox.insert(earlier, Waiting { input, cause, since: self.now, serial: NEWS });
+            self.wake_if_waiting(node);
         }
     }
 

@@ -12,6 +12,7 @@ pub(crate) mod load;
 pub(crate) mod messages;
 pub(crate) mod nodes;
 pub(crate) mod phases;
+pub(crate) mod processes;
 
 use super::table::FaultTable;
 use super::targets::Candidates;
@@ -104,6 +105,8 @@ impl Whom {
 pub(crate) enum Drawn {
     /// Not at all, because no protocol here promises to tolerate them.
     Never,
+    /// Only in the plans of real programs. No other node can have them.
+    ForPrograms,
     /// Only as a part of what `plans` draws together, such as stale leaders or wrong clocks.
     Together,
     /// By themselves, in these ways.
@@ -114,7 +117,7 @@ impl Drawn {
     /// The ways to draw faults of this kind by themselves.
     pub(crate) fn alone(&self) -> &'static [&'static Draw] {
         match self {
-            Self::Never | Self::Together => &[],
+            Self::Never | Self::ForPrograms | Self::Together => &[],
             Self::Alone(draws) => draws,
         }
     }

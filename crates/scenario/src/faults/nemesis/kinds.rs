@@ -62,6 +62,14 @@ pub enum Kind {
     CrashUpon,
     /// Each server reaches only its two neighbours. Needs four servers and `keep_majority = false`.
     Ring,
+    /// Real programs get SIGTERM, and start again when the fault ends.
+    Terminate,
+    /// Real programs get SIGKILL, and start again when the fault ends.
+    Kill,
+    /// A real program gets SIGKILL at the moment when it has sent something or changed a file, and starts again after 100 ms.
+    KillUpon,
+    /// The connections of real programs are reset.
+    Reset,
 }
 
 /// The longest restart.
@@ -73,7 +81,11 @@ impl Kind {
     /// Whether a server that it targets cannot serve meanwhile.
     pub(crate) fn harms(self) -> bool {
         use Kind::*;
-        !matches!(self, SlowDisk | ClockStep | ClockDrift | SlowLinks | LossyLinks | LateMessage | LateCopy)
+        !matches!(self, SlowDisk | ClockStep | ClockDrift | SlowLinks | LossyLinks | LateMessage | LateCopy | Reset)
+    }
+
+    pub(crate) fn needs_programs(self) -> bool {
+        matches!(self, Self::Terminate | Self::Kill | Self::KillUpon | Self::Reset)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
@@ -128,6 +140,20 @@ impl Kind {
             Self::LateCopy => {
                 late_copy(&mut fault, log_uniform(LATE, rng), messages, rng);
                 fault.late_copy.as_mut().expect("it was drawn").from = who;
+            }
+            Self::Terminate => fault.terminate = Some(who),
+            Self::Kill => fault.kill = Some(who),
+            Self::Reset => {
+                fault.reset = Some(who);
+                fault.lasts = None;
+                return (fault, Span::ZERO);
+            }
+            Self::KillUpon => {
+                let mut upon = UponTable { on: who, ..some_moment(lasts, &["tcp_data"], rng) };
+                upon.sent = upon.received.take();
+                fault.upon = Some(Box::new(upon));
+                fault.kill = Some(Selector(Targets::there()));
+                fault.lasts = None;
             }
             Self::CrashUpon => {
                 let upon = UponTable { on: who, ..some_moment(lasts, messages, rng) };

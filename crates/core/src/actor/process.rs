@@ -1,0 +1,82 @@
+//! For nodes that run real programs: faults of their processes, and what a fault may wait for in them.
+
+use crate::engine::Span;
+
+/// What a fault does to the process of a node. Its machine stays up.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
+pub enum ProcessFault {
+    /// It gets `SIGTERM`, and `SIGKILL` after the grace period.
+    Terminate(Span),
+    /// It gets `SIGKILL`.
+    Kill,
+    /// Its connections are reset.
+    Reset {
+        /// Only those with this service or node.
+        peer: Option<String>,
+        /// Only those with this port at one end.
+        port: Option<u16>,
+    },
+    /// One of its files is damaged.
+    CorruptFile {
+        /// A glob for the name of the file.
+        file: String,
+        /// Whether the file is cut short. Otherwise one bit flips.
+        truncates: bool,
+    },
+}
+
+impl ProcessFault {
+    /// Its kind in a word: the key under which scenario files have it.
+    pub fn word(&self) -> &'static str {
+        match self {
+            Self::Terminate(_) => "terminate",
+            Self::Kill => "kill",
+            Self::Reset { .. } => "reset",
+            Self::CorruptFile { .. } => "corrupt_file",
+        }
+    }
+
+    pub(crate) fn describe(&self, whom: &str) -> String {
+        match self {
+            Self::Terminate(grace) => format!("terminate {whom}, with {grace} of grace"),
+            Self::Kill => format!("kill {whom}"),
+            Self::Reset { peer, port } => {
+                let peer = peer.as_ref().map(|peer| format!(" with {peer}")).unwrap_or_default();
+                let port = port.map(|port| format!(" on port {port}")).unwrap_or_default();
+                format!("reset the connections of {whom}{peer}{port}")
+            }
+            Self::CorruptFile { file, truncates: true } => format!("cut {file} short on {whom}"),
+            Self::CorruptFile { file, truncates: false } => format!("flip a bit of {file} on {whom}"),
+        }
+    }
+}
+
+/// What a node is told of such a fault.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[doc(hidden)]
+pub enum FaultNews {
+    /// If it `lasts`, the node is told of its end too.
+    Begins {
+        fault: ProcessFault,
+        lasts: bool,
+    },
+    Ends,
+}
+
+/// Something that a program does, and a fault waits for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Cue {
+    /// It logs a line with this text.
+    Log(String),
+    /// It sends or receives these bytes.
+    Bytes(String),
+    /// It changes or syncs a file.
+    Disk {
+        /// Only with this system call.
+        call: Option<String>,
+        /// Only a file whose name matches this glob.
+        file: Option<String>,
+    },
+}
