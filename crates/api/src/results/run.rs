@@ -15,6 +15,9 @@ pub struct Data<'r> {
     /// How CSV files were read.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files_read: Vec<&'r str>,
+    /// What weakens the verdict.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<&'r str>,
 }
 
 impl<'r> Data<'r> {
@@ -25,6 +28,7 @@ impl<'r> Data<'r> {
             summary: Summary::with_purposes(report, self_checks),
             graph: report.graph().map(CallGraph::summary),
             files_read: of_files.map(|remark| &*remark.text).collect(),
+            warnings: report.stats.remarks().iter().flat_map(|remark| remark.warnings()).collect(),
         }
     }
 

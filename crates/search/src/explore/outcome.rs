@@ -6,7 +6,7 @@
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* property that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
+use faultlab_check::{Judged, Kind, PropertyStatus, Remark, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, Awaited, Class, Cutoff, Orders, RunOptions, RunReport, Status};
@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
+
+/// A released struct gets no new field, so warnings are counters whose names begin with this.
+pub(super) const WARNING: &str = "warning: ";
 
 /// What became of one seed. Lengths of time are nanoseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +50,7 @@ pub struct Outcome {
     pub latency_p99_ns: Option<u64>,
     /// The share of half-second windows in which an operation took effect, in parts per million.
     pub availability_ppm: Option<u32>,
-    /// The pattern's counters.
+    /// The pattern's counters. The warnings of the run stand here too, each as a name that begins with `warning: `.
     pub counters: BTreeMap<String, u64>,
     /// How many times each kind of fault had an effect.
     pub troubles: BTreeMap<String, u64>,
@@ -100,6 +103,7 @@ impl Outcome {
         let mut broken = broken.into_iter();
         let stats = &report.stats;
         let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
+        let warnings = stats.remarks().iter().flat_map(Remark::warnings).map(|text| (format!("{WARNING}{text}"), 1));
         Self {
             seed: report.seed,
             class,
@@ -114,7 +118,12 @@ impl Outcome {
             latency_p50_ns: quantile(500),
             latency_p99_ns: quantile(990),
             availability_ppm: report.availability().map(faultlab_core::engine::Share::as_ppm),
-            counters: report.counters.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),
+            counters: report
+                .counters
+                .iter()
+                .map(|(name, count)| ((*name).to_owned(), *count))
+                .chain(warnings)
+                .collect(),
             troubles: report.troubles.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),
             digest: report.digest.to_string(),
             our_fault: None,

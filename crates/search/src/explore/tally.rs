@@ -4,11 +4,12 @@
 //! was interrupted, or from several parts put together makes no difference: the summary is the same to the byte.
 
 use super::journal::Header;
-use super::outcome::Outcome;
+use super::outcome::{Outcome, WARNING};
 use super::statistics::wilson;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{Class, troubles};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -23,7 +24,24 @@ pub struct Tally {
     measures: BTreeMap<String, Measured>,
     events: u128,
     idle: u64,
+    /// By their texts without digits, which differ from seed to seed.
+    warnings: BTreeMap<String, Warning>,
+    /// For each property the first seed under which it was unknown.
+    first_unknown: BTreeMap<String, (u64, Class)>,
     our_fault: Option<OurFault>,
+}
+
+/// So many different warnings are counted.
+const MOST_WARNINGS: usize = 64;
+
+/// Something that weakened the verdicts of some seeds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Warning {
+    /// As the first of them had it.
+    pub text: String,
+    /// How many they were.
+    pub seeds: u64,
 }
 
 /// How one measure is spread over seeds.
@@ -125,6 +143,29 @@ impl Tally {
         self.events += u128::from(outcome.events);
         self.idle += u64::from(outcome.is_idle());
         self.measure(outcome);
+        self.add_warnings(outcome);
+    }
+
+    fn add_warnings(&mut self, outcome: &Outcome) {
+        let texts = outcome.counters.keys().filter_map(|name| name.strip_prefix(WARNING));
+        let kinds: BTreeMap<String, &str> = texts.map(|text| (text.replace(char::is_numeric, ""), text)).collect();
+        for (kind, text) in kinds {
+            if self.warnings.len() < MOST_WARNINGS || self.warnings.contains_key(&kind) {
+                self.warnings.entry(kind).or_insert_with(|| Warning { text: text.into(), seeds: 0 }).seeds += 1;
+            }
+        }
+    }
+
+    /// The warnings of the runs, the commonest first.
+    pub fn warnings(&self) -> Vec<&Warning> {
+        let mut warnings: Vec<_> = self.warnings.values().collect();
+        warnings.order_by_key(|warning| std::cmp::Reverse(warning.seeds));
+        warnings
+    }
+
+    /// The first seed under which a property was unknown, and its class.
+    pub fn first_unknown(&self, property: &str) -> Option<(u64, Class)> {
+        self.first_unknown.get(property).copied()
     }
 
     fn add_properties(&mut self, outcome: &Outcome) {
@@ -135,6 +176,7 @@ impl Tally {
         }
         for name in &outcome.unknown {
             entry(&mut self.properties, name).unknown += 1;
+            self.first_unknown.entry(name.clone()).or_insert((outcome.seed, outcome.class));
         }
         let Some(first) = &outcome.first else { return };
         let property = entry(&mut self.properties, &first.property);
@@ -166,7 +208,7 @@ impl Tally {
             ("availability_ppm", outcome.availability_ppm.map(u64::from)),
         ];
         let counters = outcome.counters.iter().map(|(name, count)| (name.as_str(), Some(*count)));
-        for (name, value) in measures.into_iter().chain(counters) {
+        for (name, value) in measures.into_iter().chain(counters.filter(|(name, _)| !name.starts_with(WARNING))) {
             if let Some(value) = value {
                 let measured = entry(&mut self.measures, name);
                 measured.all.record(Span::from_nanos(value));
@@ -382,7 +424,7 @@ impl Tally {
             classes: self.classes.clone(),
             properties: self.properties.iter().map(property).collect(),
             sometimes: self.sometimes.clone(),
-            troubles: troubles::kinds().map(trouble).collect(),
+            troubles: troubles::kinds().map(trouble).chain(self.troubles.clone()).collect(),
             distributions: self.measures.iter().map(|(name, measure)| (name.clone(), distribution(measure))).collect(),
             our_fault: self.our_fault.clone(),
         }

@@ -178,7 +178,7 @@ pub(crate) fn shrink_to(
     let mut document = scenario.document();
     passes::forget_expectations(&mut document);
     let most_events = report.stats.events.saturating_mul(2).max(10_000);
-    let trial = Trial { pattern, property: first.property, leads, ending, most_events };
+    let trial = Trial { pattern, property: first.property, leads, ending, original: &first.text, most_events };
     let size_before = size(&document);
     let mut search =
         Search::new(trial, (Draft::new(document), Found::new(first.clone(), &report)), jobs, budget, watch);

@@ -201,7 +201,8 @@ fn replace(document: &mut Document, mut other: Document, sections: &[&str]) {
 }
 
 /// What a fault says beside what it does.
-const CIRCUMSTANCES: [&str; 7] = ["at", "for", "every", "until", "upon", "wipe", "restart_delay"];
+const CIRCUMSTANCES: [&str; 10] =
+    ["at", "for", "every", "until", "upon", "wipe", "restart_delay", "grace", "peer", "port"];
 
 /// What a fault may say without need.
 const BESIDE: [&str; 5] = ["every", "until", "upon", "wipe", "restart_delay"];

@@ -16,6 +16,8 @@ pub(super) struct Trial<'a> {
     pub(super) leads: bool,
     /// What the text of the violation must end with.
     pub(super) ending: &'a str,
+    /// The text of the violation with which the search began.
+    pub(super) original: &'a str,
     /// A cut can make a run explode.
     pub(super) most_events: u64,
 }
@@ -36,6 +38,7 @@ impl Trial<'_> {
         let report = candidate.scenario(self.pattern)?.run_until(candidate.seed(), cutoff);
         let broken = broken(&report).into_iter().find(|broken| self.leads || broken.property == self.property);
         let broken = broken.filter(|broken| broken.property == self.property && broken.text.ends_with(self.ending));
+        let broken = broken.filter(|broken| self.pattern.is_same_failure(self.property, self.original, &broken.text));
         // The result is a file, and a pattern may refuse files whose values are valid.
         let broken = broken.filter(|_| draft::load(self.pattern, &candidate.document()).is_some());
         let accepted = broken.map(|broken| (candidate, Found::new(broken, &report)));
