@@ -175,7 +175,7 @@ pub fn main(build: Build) -> ExitCode {
         let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit());
         let result = match arguments.command {
             Command::Run(arguments) => run::run(&arguments.in_effect()),
-            Command::Sweep(arguments) => sweep::run(&arguments.in_effect()),
+            Command::Sweep(arguments) => sweep::run(&arguments.in_effect_with(sweep::Arguments::implied_change)),
             Command::Check(arguments) => check::run(&arguments.in_effect()),
             Command::Merge(arguments) => merge::run(&arguments.in_effect()),
             Command::Bugs(arguments) => bugs::run(&arguments),

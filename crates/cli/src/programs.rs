@@ -3,10 +3,13 @@
 use super::files::{self, Batch};
 use super::output::{self, BAD, BOLD, DIM, Failure, styled};
 use super::{Exit, Result, consent};
+use faultlab_core::engine::digest::Digest;
 use faultlab_programs::{Cause, Scenario, Stop};
-use faultlab_scenario::{AnyScenario, Document, RunReport, ScenarioError};
+use faultlab_scenario::{AnyScenario, Document, RunOptions, RunReport, ScenarioError};
+use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{BufReader, BufWriter};
+use std::hash::Hasher;
+use std::io::{BufReader, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
@@ -45,7 +48,7 @@ pub(super) fn replay(scenario: &dyn AnyScenario, tape: &Path) -> Result<()> {
     let no_programs = || Failure::input("this scenario runs no programs, so it has no tape", "leave --tape out");
     let scenario = Scenario::of(scenario).ok_or_else(no_programs)?;
     let file = File::open(tape).map_err(|error| files::unreadable(tape, &error))?;
-    scenario.tape().read(&mut BufReader::new(file)).map_err(|error| {
+    scenario.replay(&mut BufReader::new(file)).map_err(|error| {
         Failure::input(format!("{} is not a tape: {error}", tape.display()), "name the tape.jsonl that a run wrote")
     })
 }
@@ -70,18 +73,70 @@ pub(super) fn with_progress<T>(scenario: &dyn AnyScenario, work: impl FnOnce() -
     })
 }
 
-/// Adds the tape and the logs to the files of a run.
+/// Adds the tape, the logs, the story and the history of a test to the files of a run.
 pub(super) fn add_files(scenario: &dyn AnyScenario, batch: &mut Batch) -> Result<()> {
-    let Some(tape) = Scenario::of(scenario).map(Scenario::tape) else { return Ok(()) };
+    let Some(scenario) = Scenario::of(scenario) else { return Ok(()) };
+    if let Some(story) = scenario.story() {
+        batch.add("story.txt", |file| file.write_all((story.join("\n") + "\n").as_bytes()))?;
+    }
+    if let Some(history) = scenario.history() {
+        batch.add("history.jsonl", |file| file.write_all(history.as_bytes()))?;
+    }
+    let tape = scenario.tape();
     batch.add("tape.jsonl", |file| tape.write(&mut BufWriter::new(file)))?;
     batch.add("nodes.log", |file| tape.write_logs(&mut BufWriter::new(file)))
+}
+
+/// What the summary of a run says of one of its programs. A run repeats only with the same files.
+#[derive(serde::Serialize)]
+pub(super) struct Described {
+    name: String,
+    /// The digests of its executable and of the other files in its command, by their paths.
+    files: BTreeMap<String, String>,
+    path_variable: String,
+}
+
+/// The programs of a scenario; none if it runs none, or replays a tape.
+pub(super) fn describe(scenario: &dyn AnyScenario) -> Vec<Described> {
+    let digest = |path: PathBuf| {
+        let mut digest = Digest::default();
+        digest.write(&std::fs::read(&path).ok()?);
+        Some((path.display().to_string(), digest.to_string()))
+    };
+    let describe = |(name, files, path_variable): (String, Vec<PathBuf>, String)| Described {
+        name,
+        files: files.into_iter().filter_map(digest).collect(),
+        path_variable,
+    };
+    let started = Scenario::of(scenario).filter(|scenario| !scenario.tape().is_read());
+    started.into_iter().flat_map(Scenario::programs).map(describe).collect()
+}
+
+/// How many runs `--crash-points` needs. It makes the healthy run to find out.
+pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario) -> Result<u64> {
+    let healthy = Scenario::of(scenario).expect("only scenarios of programs have the setting").healthy();
+    let report = healthy.run(&RunOptions::default());
+    if let Some((property, seen)) = report.violations().find(|(_, seen)| seen != "it never happened") {
+        let message = format!("{}: the run without faults already breaks {property}: {seen}", path.display());
+        return Err(Failure::input(message, "mend that first; crash points are those of a healthy run"));
+    }
+    let (points, ways) = healthy.crash_points();
+    if points == 0 {
+        let message = format!("{}: no server changes a file, so there is no crash point", path.display());
+        return Err(Failure::input(
+            message,
+            "leave --crash-points out; a `setup` does not count, since it runs before",
+        ));
+    }
+    output::note(&format!("The healthy run changes or syncs a file {points} times. Each is tried in {ways} ways."));
+    Ok(points * ways)
 }
 
 /// The logs of a run as its page has them, if there are any. Of a very long log it has the end.
 pub(super) fn logs(scenario: &dyn AnyScenario, report: &RunReport) -> Option<serde_json::Value> {
     const MOST_LINES: usize = 50_000;
     // Another seed has another tape.
-    let lines = Scenario::of(scenario).filter(|_| report.seed == scenario.seed())?.tape().logs();
+    let lines = Scenario::of(scenario).filter(|_| report.seed == scenario.seed())?.logs();
     let last = lines.iter().skip(lines.len().saturating_sub(MOST_LINES));
     let rows = last.map(|(time, node, text)| serde_json::json!([time.as_nanos(), node, text]));
     (!lines.is_empty()).then(|| rows.collect())

@@ -5,6 +5,7 @@ use super::journal::{self, Journal};
 use super::numbers::{how_many, jobs};
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
+use super::run::ci;
 use super::sweep_report::{self, Explanation, Shown};
 use super::{Exit, catalogue, files, interrupt, programs, progress};
 use faultlab_ops::Limits;
@@ -32,9 +33,9 @@ pub(super) struct Arguments {
     #[arg(value_name = "FILE")]
     file: PathBuf,
 
-    /// Number of seeds
-    #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = how_many, allow_negative_numbers = true)]
-    seeds: u64,
+    /// Number of seeds [default: 1000, or all crash points]
+    #[arg(long, value_name = "N", value_parser = how_many, allow_negative_numbers = true)]
+    seeds: Option<u64>,
 
     /// The first seed
     #[arg(long, value_name = "K", default_value_t = 0, value_parser = super::run::seed, allow_negative_numbers = true)]
@@ -56,6 +57,15 @@ pub(super) struct Arguments {
     /// Stop after the first failure
     #[arg(long)]
     fail_fast: bool,
+
+    /// For real programs: record a healthy run, and then kill the server or cut its power after each write, rename and sync of that
+    /// run in turn. Each seed is one such fault
+    #[arg(long, conflicts_with_all = ["mix", "order"])]
+    crash_points: bool,
+
+    /// Also write a JUnit file, with a test for each scenario and variant
+    #[arg(long, value_name = "FILE", num_args = 0..=1, default_missing_value = "junit.xml")]
+    junit: Option<PathBuf>,
 
     /// Folder for the results: DIR/<pattern>/<scenario>/sweep/
     #[arg(long, value_name = "DIR", default_value = "out")]
@@ -91,6 +101,15 @@ pub(super) struct Arguments {
     verbose: bool,
 }
 
+const SEEDS: u64 = 1_000;
+
+impl Arguments {
+    /// The setting for which an option stands. The commands that replay a seed then have it too.
+    pub(super) fn implied_change(&self) -> Option<&'static str> {
+        self.crash_points.then_some("config.crash_points=true")
+    }
+}
+
 /// The seeds from `from` on.
 pub(super) fn seeds(from: u64, count: u64) -> super::Result<Range<u64>> {
     let end = from.checked_add(count).ok_or_else(|| {
@@ -106,14 +125,21 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let part = arguments.shard.map(|part| part.resolve(&variable)).transpose()?;
     let arguments = &Arguments { part, ..arguments.clone() };
     let files = files::with_variants(vec![arguments.file.clone()]);
-    if files.len() == 1 {
-        return one(arguments);
-    }
+    arguments.junit.iter().try_for_each(|place| files::keep_inputs(place, &files))?;
     // Several sweeps are compared, so each has a line.
-    let quiet = !arguments.json && !arguments.verbose;
+    let quiet = arguments.quiet || files.len() > 1 && !arguments.json && !arguments.verbose;
     let mut worst = Exit::Passed;
+    let mut tests = Vec::new();
     for file in files {
-        worst = worst.max(one(&Arguments { file, quiet, ..arguments.clone() })?);
+        let result = one(&Arguments { file: file.clone(), quiet, ..arguments.clone() });
+        if let Some(place) = &arguments.junit {
+            tests.push((
+                file.clone(),
+                result.as_ref().map_or_else(|failure| ci::Outcome::of(&file, Err(failure)), |(_, test)| test.clone()),
+            ));
+            files::write(place, &ci::junit(&tests))?;
+        }
+        worst = worst.max(result?.0);
         if interrupt::asked() {
             break;
         }
@@ -122,15 +148,20 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 }
 
 /// Sweeps the seeds of one scenario or variant.
-fn one(arguments: &Arguments) -> super::Result {
+fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let loaded = files::open_plan(&arguments.file, None, Class::Written, arguments.order)?;
     let scenario = loaded.scenario();
     programs::check_repeatable(&arguments.file, scenario, "a sweep")?;
     // A program may have changed although its scenario has not, so earlier results say nothing about it.
     let fresh = arguments.fresh || Scenario::of(scenario).is_some();
     let folder = folder(arguments, scenario);
-    let mix = arguments.mix.unwrap_or_else(|| default_mix(scenario, &folder, fresh));
-    let header = header(arguments, scenario, &loaded.text(), mix)?;
+    let (mix, count) = if arguments.crash_points {
+        let left = programs::crash_points(&arguments.file, scenario)?.saturating_sub(arguments.from).max(1);
+        (Mix::only(Class::Written), arguments.seeds.map_or(left, |seeds| seeds.min(left)))
+    } else {
+        (arguments.mix.unwrap_or_else(|| default_mix(scenario, &folder, fresh)), arguments.seeds.unwrap_or(SEEDS))
+    };
+    let header = header(arguments, scenario, &loaded.text(), mix, count)?;
     let mut options = sweep::Options::default();
     options.seeds = header.part();
     options.mix = Some(mix);
@@ -166,13 +197,19 @@ fn default_mix(scenario: &dyn AnyScenario, folder: &Path, fresh: bool) -> Mix {
     if !fresh && journal::stored_mix(folder) == Some(general) { general } else { catalogue::mix(scenario.pattern()) }
 }
 
-fn header(arguments: &Arguments, scenario: &dyn AnyScenario, text: &str, mix: Mix) -> super::Result<Header> {
+fn header(
+    arguments: &Arguments,
+    scenario: &dyn AnyScenario,
+    text: &str,
+    mix: Mix,
+    count: u64,
+) -> super::Result<Header> {
     let (part, parts) = arguments.part.unwrap_or((1, 1));
-    if parts > arguments.seeds {
-        let message = format!("{} seeds cannot be divided into {parts} parts", arguments.seeds);
+    if parts > count {
+        let message = format!("{count} seeds cannot be divided into {parts} parts");
         return Err(Failure::input(message, "choose fewer parts in --shard, or more --seeds"));
     }
-    let seeds = seeds(arguments.from, arguments.seeds)?;
+    let seeds = seeds(arguments.from, count)?;
     let (file, drawn) = (arguments.file.display().to_string(), (mix, arguments.order));
     Ok(Header::new(scenario, &file, text, drawn, seeds, (part, parts)))
 }
@@ -218,7 +255,7 @@ fn finish(
     header: &Header,
     swept: &Swept,
     (ran, took): (u64, Duration),
-) -> super::Result {
+) -> super::Result<(Exit, ci::Outcome)> {
     let subject = Subject::from(header);
     let tally = &swept.tally;
     let complete = !swept.was_interrupted;
@@ -251,7 +288,7 @@ fn finish(
             false => "Interrupted: run the same command again to continue".into(),
         });
     }
-    written.map(|()| exit(&shown))
+    written.map(|()| (exit(&shown), shown.as_test()))
 }
 
 fn write(shown: &Shown<'_>, png: bool) -> super::Result<()> {

@@ -25,6 +25,12 @@ static CHANGED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 impl<A: clap::Args> WithChanges<A> {
     /// Puts the changes into effect, and returns the command's own arguments.
     pub(crate) fn in_effect(self) -> A {
+        self.in_effect_with(|_| None)
+    }
+
+    /// The same with one more change, for which one of the command's own options stands.
+    pub(crate) fn in_effect_with(mut self, implied: impl FnOnce(&A) -> Option<&'static str>) -> A {
+        self.set.extend(implied(&self.arguments).map(String::from));
         let _ = CHANGES.set(self.set);
         self.arguments
     }

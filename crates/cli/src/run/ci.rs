@@ -12,23 +12,25 @@ use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
 
 /// Something that is not as it should be, and the line of the file that says how it should be.
-pub(super) struct Complaint {
-    line: usize,
+#[derive(Clone)]
+pub(crate) struct Complaint {
+    pub(crate) line: usize,
     /// A property, a bound, or `scenario` for a mistake in the file.
-    about: String,
-    message: String,
+    pub(crate) about: String,
+    pub(crate) message: String,
 }
 
 /// What became of a scenario file or a variant.
-pub(super) enum Outcome {
+#[derive(Clone)]
+pub(crate) enum Outcome {
     /// It ran; the complaints say why it did not pass.
-    Ran { title: String, pattern: &'static str, is_unknown: bool, complaints: Vec<Complaint> },
+    Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint> },
     /// It could not run.
     Mistaken(Vec<Complaint>),
 }
 
 impl Outcome {
-    pub(super) fn of(path: &Path, result: Result<&RunReport, &Failure>) -> Self {
+    pub(crate) fn of(path: &Path, result: Result<&RunReport, &Failure>) -> Self {
         match result {
             Ok(report) => {
                 let text = files::text_of(path).unwrap_or_default();
@@ -38,7 +40,7 @@ impl Outcome {
                 };
                 let complaints = text::complaints(report).into_iter().map(complaint).collect();
                 let is_unknown = report.verdict == faultlab_check::Verdict::Unknown;
-                Self::Ran { title: report.title.clone(), pattern: report.pattern, is_unknown, complaints }
+                Self::Ran { title: report.title.clone(), pattern: report.pattern.into(), is_unknown, complaints }
             }
             Err(failure) => {
                 let complaint = |(line, message)| Complaint { line, about: "scenario".to_owned(), message };
@@ -99,7 +101,7 @@ fn value(text: &str) -> String {
 }
 
 /// The JUnit file: a test suite with a test for each scenario and variant.
-pub(super) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
+pub(crate) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
     let is_unknown = |outcome: &Outcome| matches!(outcome, Outcome::Ran { is_unknown: true, .. });
     let is_error = |outcome: &Outcome| matches!(outcome, Outcome::Mistaken(_)) || is_unknown(outcome);
     let errors = runs.iter().filter(|(_, outcome)| is_error(outcome)).count();

@@ -1,6 +1,6 @@
 //! `faultlab run`: run scenarios, print summaries, write pages, traces and charts.
 
-mod ci;
+pub(crate) mod ci;
 mod results;
 
 pub(super) use results::CARDS;

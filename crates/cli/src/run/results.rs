@@ -16,8 +16,9 @@ pub(super) const PAGE: &str = "report.html";
 pub(crate) const CARDS: &str = "failure.txt";
 
 /// Every file that a run may leave.
-const NAMES: [&str; 18] = [
+const NAMES: [&str; 19] = [
     "summary.json",
+    "story.txt",
     PAGE,
     CARDS,
     "history.jsonl",
@@ -68,7 +69,15 @@ fn write_rest(
     replay: &str,
     png: bool,
 ) -> Result<()> {
-    let summary = crate::json::pretty(&text::summary(report));
+    #[derive(serde::Serialize)]
+    struct Summary<D> {
+        #[serde(flatten)]
+        data: D,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        programs: Vec<programs::Described>,
+    }
+
+    let summary = crate::json::pretty(&Summary { data: text::summary(report), programs: programs::describe(scenario) });
     batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
     if !report.failures.is_empty() {
         let cards: Vec<String> =

@@ -27,6 +27,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     out.push_str(&fact("Varied", &indented(&shown.explanation.varied_in_words(tally.verdicts().seeds))));
     out.push_str(&fact("Median run", &indented(&median(tally))));
     out.push_str(&fact("Not tried", &indented(&not_tried.join(", "))));
+    out.extend(shown.warnings().iter().map(|warning| fact("Warning", &indented(warning))));
     if shown.complete {
         let details =
             if shown.explanation.cards.is_empty() { shown.folder.to_path_buf() } else { shown.folder.join(CARDS) };
@@ -63,6 +64,11 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
             let text = format!("{} ({})", example.seen, options.trim_start());
             let _ = writeln!(out, "    {}", styled(DIM, &wrapped(&text, "    ")));
         }
+        if let Some(disk) =
+            shown.explanation.cards.iter().find(|card| card.property == *name).and_then(|card| card.disk.as_ref())
+        {
+            let _ = writeln!(out, "    {}", wrapped(disk, "    "));
+        }
         // One setting often gives up several properties.
         for weak in shown.explanation.weak_settings(name) {
             let text = match named.contains(&weak.reason) {
@@ -87,15 +93,12 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
 /// What the sweep could not find out.
 fn unknown(out: &mut String, shown: &Shown<'_>) {
     let tally = shown.tally;
-    let unknown = tally.properties().iter().filter(|(_, property)| property.unknown > 0);
-    let unknown = unknown.map(|(name, property)| format!("{name}: unknown for {}", count(property.unknown, "seed")));
-    let never = tally.never_happened().map(|name| format!("{name}: it never happened, so these runs prove little"));
     let fault = tally.our_fault().map(|OurFault { seed, class, said }| {
         let seeds = count(tally.verdicts().our_faults, "seed");
         format!("{seeds} stopped by an error in faultlab, first seed {seed} of class {class}: {said}")
     });
     let idle = shown.idle().map(|idle| format!("{idle}, {IDLE}"));
-    for text in unknown.chain(never).chain(idle).chain(fault) {
+    for text in shown.doubts().into_iter().chain(idle).chain(fault) {
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "?"), wrapped(&text, "  "));
     }
 }

@@ -2,10 +2,12 @@
 
 use crate::text;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyScenario, Orders, RunOptions, WeakSetting};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::tally::{Example, Tally};
 use faultlab_search::explore::varied;
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// What the plans changed, and how properties broke under them.
@@ -15,6 +17,8 @@ pub(crate) struct Explanation {
     pub(super) cards: Vec<Card>,
     /// The settings that plans changed, as in `config.nodes`; `None` if that is not known.
     pub(super) varied: Option<Vec<String>>,
+    /// For each property that was unknown: why it was so in the first such seed, and the options of that seed.
+    pub(super) doubts: BTreeMap<String, String>,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -23,6 +27,8 @@ pub(super) struct Card {
     pub(super) text: String,
     /// The settings of that plan that give the property up.
     pub(super) weak: Vec<WeakSetting>,
+    /// For real programs: under which file system it broke.
+    pub(super) disk: Option<String>,
 }
 
 impl Explanation {
@@ -37,7 +43,7 @@ impl Explanation {
         let seeds = from..from + tally.verdicts().seeds;
         // A plan that stopped Faultlab could do so again when it is drawn.
         let varied = tally.our_fault().is_none().then(|| varied::settings(scenario, mix, orders, seeds));
-        Self { cards: cards(file, scenario, orders, tally), varied }
+        Self { cards: cards(file, scenario, orders, tally), varied, doubts: doubts(scenario, orders, tally) }
     }
 
     /// The settings that give up a property that broke.
@@ -71,7 +77,23 @@ fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally)
         let failure = report.failures.iter().find(|failure| failure.property == name)?;
         let replay = text::replay(file, &text::plan_options(example, &order));
         let weak = plan.weak_settings().into_iter().filter(|weak| weak.explains(name)).collect();
-        Some(Card { property: name.to_owned(), text: text::card(&*plan, &report, failure, &replay), weak })
+        let disk = Scenario::of(&*plan).and_then(Scenario::disk).map(String::from);
+        Some(Card { property: name.to_owned(), text: text::card(&*plan, &report, failure, &replay), weak, disk })
     };
     properties.into_iter().filter_map(|(name, property)| card(name, property.fewest_events.as_ref()?)).collect()
+}
+
+fn doubts(scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> BTreeMap<String, String> {
+    let mut by_seed: BTreeMap<_, Vec<&String>> = BTreeMap::new();
+    for name in tally.properties().keys() {
+        tally.first_unknown(name).into_iter().for_each(|seed| by_seed.entry(seed).or_default().push(name));
+    }
+    let mut doubts = BTreeMap::new();
+    for ((seed, class), names) in by_seed {
+        let report = scenario.draw(class, orders, seed).run(&RunOptions::default());
+        let options = format!("--seed {seed} --class {class}{}", text::order_option(&orders.to_string()));
+        let doubt = |name: &String| Some((name.clone(), format!("{} ({options})", report.why_unknown(name)?)));
+        doubts.extend(names.into_iter().filter_map(doubt));
+    }
+    doubts
 }

@@ -18,6 +18,10 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     let _ = writeln!(out, "{}\n", verdict(shown.verdict()));
     classes(&mut out, tally);
     properties(&mut out, tally);
+    let doubts = shown.explanation.doubts.iter().map(|(name, why)| format!("{name} is unknown: {why}"));
+    for text in doubts.chain(shown.warnings().iter().map(|warning| format!("Warning {warning}"))) {
+        let _ = writeln!(out, "{}\n", crate::layout::wrapped(&text, "  "));
+    }
     our_faults(&mut out, tally);
     plans(&mut out, shown);
     never(&mut out, tally);

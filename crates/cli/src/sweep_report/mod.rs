@@ -10,15 +10,16 @@ use super::files::Batch;
 use super::layout::wrapped;
 use super::numbers::{count, short, thousands};
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::run::CARDS;
-use super::text::verdict;
+use super::run::{CARDS, ci};
+use super::text::{self, verdict};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::{Class, WeakSetting};
 use faultlab_search::explore::statistics::wilson;
-use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts};
+use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts, Warning};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::Path;
@@ -49,6 +50,11 @@ struct Json<'a> {
     varied: Option<&'a [String]>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     weak_settings: Vec<Cause<'a>>,
+    /// Why properties were unknown.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    doubts: &'a BTreeMap<String, String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<&'a Warning>,
 }
 
 /// A setting that gives up a property that broke.
@@ -70,7 +76,62 @@ impl Shown<'_> {
                 weak_settings.push(Cause { property: &card.property, setting, reason, cure });
             }
         }
-        Json { summary, idle_seeds: self.tally.idle(), varied: self.explanation.varied.as_deref(), weak_settings }
+        Json {
+            summary,
+            idle_seeds: self.tally.idle(),
+            varied: self.explanation.varied.as_deref(),
+            weak_settings,
+            doubts: &self.explanation.doubts,
+            warnings: self.tally.warnings(),
+        }
+    }
+
+    /// What the sweep could not find out, and why.
+    fn doubts(&self) -> Vec<String> {
+        let mut told = Vec::new();
+        let mut lines = Vec::new();
+        for (name, property) in self.tally.properties().iter().filter(|(_, property)| property.unknown > 0) {
+            // One cause often leaves all properties unknown.
+            let why = self.explanation.doubts.get(name).filter(|why| !told.contains(why));
+            told.extend(why);
+            let why = why.map(|why| format!(": {why}")).unwrap_or_default();
+            lines.push(format!("{name}: unknown for {}{why}", count(property.unknown, "seed")));
+        }
+        lines.extend(
+            self.tally.never_happened().map(|name| format!("{name}: it never happened, so these runs prove little")),
+        );
+        lines
+    }
+
+    /// The commonest warnings of its runs.
+    fn warnings(&self) -> Vec<String> {
+        let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
+        self.tally.warnings().into_iter().take(WARNINGS).map(tell).collect()
+    }
+
+    /// The sweep as a test for continuous integration.
+    pub(super) fn as_test(&self) -> ci::Outcome {
+        let broken = self.tally.properties().iter().filter_map(|(name, property)| {
+            let example = property.fewest_events.as_ref()?;
+            let replay = text::replay(self.file, &text::plan_options(example, &self.subject.order));
+            Some((name.clone(), format!("{} (in {}; replay: {replay})", example.seen, count(property.broken, "seed"))))
+        });
+        let complaints: Vec<_> = match self.verdict() {
+            Verdict::Pass => Vec::new(),
+            Verdict::Fail => broken.collect(),
+            Verdict::Unknown => {
+                vec![("unknown".into(), self.doubts().into_iter().next().unwrap_or("the sweep did not end".into()))]
+            }
+        };
+        ci::Outcome::Ran {
+            title: self.subject.title.clone(),
+            pattern: self.subject.pattern.clone(),
+            is_unknown: self.verdict() == Verdict::Unknown,
+            complaints: complaints
+                .into_iter()
+                .map(|(about, message)| ci::Complaint { line: 1, about, message })
+                .collect(),
+        }
     }
 
     /// The warning if most runs completed almost no operation.
@@ -92,6 +153,9 @@ impl Shown<'_> {
 /// What to make of a sweep whose runs are [idle](Shown::idle).
 const IDLE: &str =
     "so they prove little; try a longer `duration`, timeouts that fit the network, or --mix calm=1,faults=1";
+
+/// So many warnings are printed. The JSON has all.
+const WARNINGS: usize = 4;
 
 /// Every file that a sweep may leave beside its journal.
 const NAMES: [&str; 6] =
@@ -240,6 +304,12 @@ fn line(shown: &Shown<'_>) -> String {
     }
     if let Some(idle) = shown.idle() {
         let _ = write!(out, "; {idle}");
+    }
+    if let Some(doubt) = shown.doubts().first().filter(|_| shown.verdict() == Verdict::Unknown) {
+        let _ = write!(out, "; {doubt}");
+    }
+    if let Some(warning) = shown.warnings().first().filter(|_| shown.verdict() == Verdict::Pass) {
+        let _ = write!(out, "; warning {warning}");
     }
     out + "\n"
 }

@@ -3,10 +3,10 @@
 //! Only this module starts programs, and it asks the gate first. A program that uses the library with its own scenarios needs no
 //! gate. One that runs files which its user may not have read sets one, as the command does.
 
-use super::servers::Start;
+use super::node::Plan;
 use super::settings::{Config, Timing};
 use std::sync::OnceLock;
-use tether::{Folder, Program, Trouble};
+use tether::{Folder, Launch, Machine, Program, Trouble};
 
 /// Decides whether a program may start. It gets the name under which the scenario was loaded, and the command with its
 /// environment, in one line. It is called for each node of each run, from any thread.
@@ -26,28 +26,31 @@ pub(super) fn is_given(origin: &str, config: &Config) -> bool {
 
 /// Starts the program of a scenario, if it may.
 pub(super) fn start(
-    origin: &str,
-    config: &Config,
-    start: &Start,
+    plan: &Plan,
+    launch: &Launch,
+    machine: &Machine,
     folder: &Folder,
     seed: u64,
 ) -> Result<Box<dyn Program>, Trouble> {
-    if !is_given(origin, config) {
+    if !is_given(&plan.origin, &plan.config) {
         return Err(Trouble::NotAllowed);
     }
-    match config.time {
-        Timing::Simulated => tether::simulated_on(&start.machine, &start.launch, folder, seed),
-        Timing::Told => tether::told(&start.launch, folder),
-        Timing::Real => tether::real(&start.launch, folder),
+    match plan.config.time {
+        Timing::Simulated => tether::simulated_on(machine, launch, folder, seed),
+        Timing::Told => tether::told(launch, folder),
+        Timing::Real => tether::real(launch, folder),
     }
 }
 
 /// The commands with their environment and files. Different commands give different lines, and no character of one can steer a terminal.
 pub(super) fn command_line(config: &Config) -> String {
-    let variables = config.env.iter().map(|(name, value)| format!("{}={}", quoted(name), quoted(value)));
+    let own = config.services.values().map(|service| &service.env).chain(config.test.iter().map(|test| &test.env));
+    let variables =
+        config.env.iter().chain(own.flatten()).map(|(name, value)| format!("{}={}", quoted(name), quoted(value)));
     let words = |command: &Vec<String>| command.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
-    let commands = config.commands().map(words).collect::<Vec<_>>().join(" & ");
-    let files = config.files.iter().map(|(name, text)| format!("({}: {})", quoted(name), quoted(text)));
+    let commands = config.commands().iter().map(words).collect::<Vec<_>>().join(" & ");
+    let files = config.files.iter().chain(config.services.values().flat_map(|service| &service.files));
+    let files = files.map(|(name, text)| format!("({}: {})", quoted(name), quoted(text)));
     variables.chain([commands]).chain(files).collect::<Vec<_>>().join(" ")
 }
 

@@ -5,7 +5,7 @@ use super::segment::Signal;
 use super::services;
 use super::settings::{Config, Load};
 use super::workload::{Answer, Op};
-use faultlab_core::actor::Protocol;
+use faultlab_core::actor::{FaultNews, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_history::history::Datum;
@@ -73,8 +73,13 @@ pub(super) enum Timer {
     LastReads,
     /// A connection must repeat or acknowledge a segment.
     Transport,
-    /// A driver asks again whether its server listens.
+    /// A node asks again whether those are ready that it waits for.
     Probe,
+    /// A program is to start.
+    Launch,
+    /// It has not ended in time after `SIGTERM`.
+    Grace,
+    EndOfTest,
 }
 
 impl Protocol for Msg {
@@ -82,6 +87,12 @@ impl Protocol for Msg {
     type Op = Op;
     type Ret = Answer;
     type Disk = Disk;
+
+    const RUNS_PROGRAMS: bool = true;
+
+    fn of_fault(node: NodeId, news: FaultNews) -> Option<Self> {
+        Some(Self::signal(node, Signal::Fault(news)))
+    }
 
     fn kind(&self) -> &'static str {
         self.kind
@@ -144,7 +155,8 @@ impl Msg {
         let head = head.ok_or("has a `body` that is no object, or has two types")?;
         let src = directory.find(&src).ok_or("does not have the node's own name as its `src`")?;
         if src != server && !directory.is_client(src) {
-            return Err("has another server's name as its `src` (Maelstrom allows this)".into());
+            let aside = if directory.is_driver(server) { "" } else { " (Maelstrom allows this)" };
+            return Err(format!("has another server's name as its `src`{aside}"));
         }
         let to =
             (dest != OPERATOR).then(|| directory.find(&dest).ok_or("has a `dest` that does not exist")).transpose()?;
@@ -199,6 +211,8 @@ fn intern(kind: &str) -> &'static str {
 }
 
 /// The nodes by their numbers: first the servers, then the services, then the clients, then their drivers.
+///
+/// An application has no services of Maelstrom and no clients. Its instances count as servers, and its test as drivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Directory {
     first_service: u32,
@@ -209,6 +223,11 @@ pub(super) struct Directory {
 
 impl Directory {
     pub(super) fn of(config: &Config, load: &Load) -> Self {
+        if let Some(test) = &config.test {
+            let servers = config.servers();
+            let end = servers + test.instances + u32::from(test.finally.is_some());
+            return Self { first_service: servers, first_client: servers, first_driver: servers, end };
+        }
         let first_client = config.nodes + services::NAMES.len() as u32;
         let first_driver = first_client + load.clients(config);
         let drivers = if config.has_driver() { load.clients(config) } else { 0 };

@@ -5,18 +5,22 @@
 //!                                     └─▶ Tape: what it wrote   (every later one)
 //! ```
 //!
-//! Reading order: `message`, `servers` (what each node runs), `node/` (programs, their connections and their tape), `workload/` (clients), `services`, `properties/`, `scenario/`.
+//! Reading order: `application` and `machines` (what each node runs), `message`, `node/` (programs, their connections and their tape),
+//! `workload/` (clients), `services` (those of Maelstrom), `properties/`, `story/` (the explanation), `scenario/`.
 
+mod application;
+mod command;
 mod consent;
 mod disk;
+mod machines;
 mod message;
 mod node;
 mod properties;
 mod scenario;
 mod segment;
-mod servers;
 mod services;
 mod settings;
+mod story;
 mod workload;
 
 pub use consent::{Gate, require_consent};
@@ -30,10 +34,11 @@ pub use tether::init;
 pub use workload::Kind;
 
 use faultlab_check::Monitor;
-use faultlab_core::engine::Span;
+use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::Cluster;
 use faultlab_core::sim::workload::{Pace, Workload};
-use faultlab_scenario::{Counter, Headline, Measure, Pattern, SettingProblem};
+use faultlab_scenario::{Counter, Headline, Measure, Mistake, Pattern, SettingProblem, Tolerance};
+use machines::Machines;
 use message::{Directory, Msg};
 use settings::{Config, Load};
 use workload::{Client, Generator, Op};
@@ -56,9 +61,9 @@ impl Pattern for Nodes {
     type Load = Load;
 
     const NAME: &'static str = "process";
-    const SUMMARY: &'static str = "programs that speak Maelstrom's protocol, in simulated time";
+    const SUMMARY: &'static str = "your own programs and real servers, in simulated time";
     const ESSAY: &'static str = include_str!("README.md");
-    const ROLES: &'static [&'static str] = servers::ROLES;
+    const ROLES: &'static [&'static str] = machines::ROLES;
     const AIMS: &'static [&'static str] = &[];
     const HEADLINES: &'static [Headline] = &[
         Headline::counter("messages", SERVER_MESSAGES.name),
@@ -69,15 +74,25 @@ impl Pattern for Nodes {
         settings::problems(config, load)
     }
 
+    fn mistakes(config: &Config, load: &Load, _latency: Span) -> Vec<Mistake> {
+        application::mistakes(config, load)
+    }
+
+    /// What a real program must survive is up to the file system, so no kind of power failure excuses it.
+    fn tolerance(_: &Config) -> Tolerance {
+        Tolerance { patience: Span::from_millis(100), drift: Share::from_ppm(500_000), any_write_lost: true }
+    }
+
     fn cluster(config: &Config, load: &Load) -> Cluster<Msg> {
         let directory = Directory::of(config, load);
+        let machines = Machines::of(config, directory);
         let seat = node::Seat::default();
-        let remote = |node| node::Remote::new(node, config, load, seat.clone());
+        let remote = |node| node::Remote::new(node, machines.get(node).job, config, load, seat.clone());
         let mut cluster = Cluster::new();
         for server in directory.servers() {
-            cluster.server(directory.name(server), remote(server));
+            cluster.server(&machines.get(server).name, remote(server));
         }
-        for (name, service) in services::NAMES.into_iter().zip(services::all()) {
+        for (name, service) in services::NAMES.into_iter().zip(services::all()).filter(|_| !config.is_application()) {
             cluster.bystander(name, service);
         }
         let mut drivers = directory.drivers();
@@ -85,7 +100,7 @@ impl Pattern for Nodes {
             cluster.client(directory.name(client), Client::new(server, drivers.next(), load));
         }
         for driver in directory.drivers() {
-            cluster.bystander(directory.name(driver), remote(driver));
+            cluster.bystander(&machines.get(driver).name, remote(driver));
         }
         cluster
     }
@@ -103,10 +118,7 @@ impl Pattern for Nodes {
     }
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
-        vec![
-            Box::new(properties::Conduct::default()),
-            Box::new(properties::Answers::new(Directory::of(config, load), load)),
-        ]
+        properties::monitors(config, load)
     }
 
     fn counters() -> &'static [Counter] {

@@ -1,11 +1,13 @@
 //! The messages that a node's machine sends, and not its program: segments of connections, probes and ends of syncs.
 
+use super::story;
+use faultlab_core::actor::FaultNews;
 use faultlab_core::engine::digest::Digest;
 use std::fmt;
 use std::net::SocketAddrV4;
 use tether::Content;
 
-/// How many bytes of a segment are shown.
+/// How many characters of a segment are shown.
 const SHOWN: usize = 120;
 
 /// The bytes of the headers of IP and TCP.
@@ -14,11 +16,13 @@ const HEADERS: usize = 40;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Signal {
     Segment(Segment),
-    /// A driver asks whether its server listens, and the server says that it does.
+    /// A node asks whether another is ready, and that one says that it is.
     Probe,
     Ready,
     /// A node tells itself that the sync with this number has ended.
     Synced(u64),
+    /// A fault of its process begins or ends.
+    Fault(FaultNews),
 }
 
 /// A packet with what makes its connection reliable.
@@ -42,6 +46,8 @@ impl Signal {
             Self::Probe => "probe",
             Self::Ready => "ready",
             Self::Synced(_) => "synced",
+            Self::Fault(FaultNews::Begins { fault, .. }) => fault.word(),
+            Self::Fault(FaultNews::Ends) => "may_start",
             Self::Segment(segment) => match segment.content {
                 None => "tcp_ack",
                 Some(Content::Open) => "tcp_open",
@@ -67,7 +73,7 @@ impl Signal {
     }
 }
 
-/// The kind, the ports, the number and the first bytes: `tcp_data 40001→6379 #1 "PING\r\n"`.
+/// The kind, the ports, the number and what the bytes say: `tcp_data 40001→6379 #1 "SET a 1"`.
 impl fmt::Debug for Signal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.kind())?;
@@ -80,18 +86,9 @@ impl fmt::Debug for Signal {
         }
         let bytes = self.bytes();
         if !bytes.is_empty() {
-            let shown = bytes.iter().take(SHOWN).map(|byte| match byte {
-                b' '..=b'~' | b'\r' | b'\n' => char::from(*byte),
-                _ => '·',
-            });
+            let shown: String = story::summarise(bytes).chars().take(SHOWN).collect();
             // Traces are compared by their text, so it must depend on what is left out.
-            write!(
-                f,
-                " {:?} ({} bytes, digest {:08x})",
-                String::from_iter(shown),
-                bytes.len(),
-                Digest::of(&bytes) as u32
-            )?;
+            write!(f, " {shown:?} ({} bytes, digest {:08x})", bytes.len(), Digest::of(&bytes) as u32)?;
         }
         Ok(())
     }

@@ -5,7 +5,8 @@
     reason = "`settings!` makes public methods, and sweeps vary none of these settings"
 )]
 
-use super::servers::{self, Program};
+use super::application::{Service, Test};
+use super::machines::{self, Program};
 use super::workload::{KeyDistribution, Kind, Topology};
 use faultlab_core::engine::{Bytes, Share, Span, SpanRange};
 use faultlab_core::sim::workload;
@@ -28,10 +29,34 @@ pub(crate) enum Timing {
     Real,
 }
 
+/// The rules for what a power failure may do to changes that were not synced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum FileSystem {
+    /// What ext4 does by default.
+    Ext4,
+    /// Only what POSIX promises.
+    Posix,
+}
+
+impl From<FileSystem> for tether::FileSystem {
+    fn from(rules: FileSystem) -> Self {
+        match rules {
+            FileSystem::Ext4 => Self::Ext4,
+            FileSystem::Posix => Self::Posix,
+        }
+    }
+}
+
 faultlab_kit::settings! {
     /// `[config]` of a process scenario.
     pub(super) struct Config in "config" {
-        /// The program and its arguments: ["./node"] or ["python3", "node.py"]. Files are relative to the scenario. There is no shell.
+        /// The services of an application, each in a table such as [config.services.db].
+        services: BTreeMap<String, Service> = BTreeMap::new();
+        /// The test of that application.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        test: Option<Test> = None;
+        /// In place of services, the program of equal servers: ["./node"] or ["python3", "node.py"]. Files are relative to the scenario. There is no shell.
         command: Vec<String> = Vec::new();
         /// Environment variables besides PATH, HOME, LANG and TZ=UTC.
         env: BTreeMap<String, String> = BTreeMap::new();
@@ -51,12 +76,21 @@ faultlab_kit::settings! {
         roles: BTreeMap<String, String> = BTreeMap::new();
         /// Whether `fsync` takes time and a crash loses what was not synced, also without a driver.
         simulate_disk: bool = false;
+        /// The rules for what a power failure does to files: "ext4", or "posix", which promises less. Default: "ext4" under odd seeds, and "posix" under even ones.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        file_system: Option<FileSystem> = None;
+        /// The share of packets whose bytes reach their reader in two pieces, such as "10%". Default: none, and "10%" in a quarter of an application's plans.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        split_writes: Option<Share> = None;
+        /// Whether the seeds of plans are the numbers of crash points, as `sweep --crash-points` sets it.
+        crash_points: bool = false;
         /// "simulated" (any program, on Linux x86-64), "told" (the program uses a small library) or "real" (runs do not repeat).
         time: Timing = Timing::Simulated;
         /// The neighbours that `broadcast` suggests: "grid", "line", "tree2", "tree3", "tree4" or "total".
         topology: Topology = Topology::Grid;
-        /// The kinds of faults that a sweep draws if the file has no [nemesis].
-        tolerates: Vec<NemesisKind> = vec![NemesisKind::Partition, NemesisKind::Pause, NemesisKind::SlowLinks];
+        /// The kinds of faults that a sweep draws if the file has no [nemesis]. Default: ["partition", "pause", "slow-links"], and for an application ["kill", "terminate", "reset", "pause", "partition"].
+        #[serde(skip_serializing_if = "Option::is_none")]
+        tolerates: Option<Vec<NemesisKind>> = None;
         /// How much real time a program may take for one input.
         max_time: Span = Span::from_secs(10), from Span::from_millis(10);
         /// How long a line of output may be.
@@ -107,6 +141,51 @@ faultlab_kit::settings! {
     }
 }
 
+impl Config {
+    pub(super) fn is_application(&self) -> bool {
+        !self.services.is_empty() || self.test.is_some()
+    }
+
+    pub(super) fn has_driver(&self) -> bool {
+        !self.driver.is_empty()
+    }
+
+    /// Whether its servers are asked over sockets.
+    pub(super) fn has_sockets(&self) -> bool {
+        self.has_driver() || self.is_application()
+    }
+
+    pub(super) fn has_disk(&self) -> bool {
+        self.simulate_disk || self.has_sockets()
+    }
+
+    /// How many servers there are.
+    pub(super) fn servers(&self) -> u32 {
+        if self.is_application() { self.services.values().map(|service| service.instances).sum() } else { self.nodes }
+    }
+
+    pub(super) fn tolerated(&self) -> Vec<NemesisKind> {
+        use NemesisKind::*;
+        let usual = || {
+            if self.is_application() {
+                vec![Kill, Terminate, Reset, Pause, Partition]
+            } else {
+                vec![Partition, Pause, SlowLinks]
+            }
+        };
+        self.tolerates.clone().unwrap_or_else(usual)
+    }
+
+    /// The words of all its commands.
+    pub(super) fn commands(&self) -> Vec<Vec<String>> {
+        let of_services = self.services.values().flat_map(|service| service.setup.iter().chain([&service.command]));
+        let of_test = self.test.iter().flat_map(|test| [&test.command].into_iter().chain(&test.finally));
+        let others = self.program.iter().map(|program| &program.command);
+        let short = [&self.command].into_iter().chain(others).chain([&self.driver]).filter(|words| !words.is_empty());
+        short.cloned().chain(of_services.chain(of_test).map(|command| command.words())).collect()
+    }
+}
+
 impl Load {
     pub(super) fn clients(&self, config: &Config) -> u32 {
         if self.clients == 0 { config.nodes } else { self.clients }
@@ -142,11 +221,15 @@ impl Load {
 pub(super) fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
     let mut problems: Vec<_> =
         config.problems().into_iter().chain(load.problems()).chain(load.pace.problem()).collect();
-    if config.command.first().is_none_or(String::is_empty) {
+    if config.crash_points && !config.has_disk() {
+        let help = "add simulate_disk = true to [config]";
+        problems.push(SettingProblem::config("crash_points", "crash points need a simulated disk", help));
+    }
+    if config.command.first().is_none_or(String::is_empty) && !config.is_application() {
         let help = "write such as command = [\"python3\", \"node.py\"] in [config]";
         problems.push(SettingProblem::config("command", "the scenario names no program", help));
     }
-    problems.extend(servers::problems(config));
+    problems.extend(machines::problems(config));
     if load.timeout().is_zero() {
         problems.push(SettingProblem::workload(
             "timeout",

@@ -1,57 +1,57 @@
-//! A node that is a program. Its actor turns messages into lines and lines into messages, and keeps one timer for the program. It is also
-//! the program's machine: it carries its connections, and passes the changes of its files to the simulated disk.
+//! A node that is a program. Its actor is the program's machine: it carries its connections, passes the changes of its files to the
+//! simulated disk, and keeps one timer for it.
+//!
+//! | file | job |
+//! |---|---|
+//! | this one | the actor, and one step of its program |
+//! | `life` | starts, ends and restarts of the program, and the faults of its process |
+//! | `lines` | Maelstrom's protocol: messages as lines, and the requests that come first |
+//! | `transport/` | a small TCP |
+//! | `session`, `tape` | the real programs and folders of a world, and the record of what they did |
+//! | `setup`, `damage` | how a folder begins, and how a fault damages it |
+//! | `stop` | why the programs of a run were stopped |
 
+mod damage;
+mod life;
+mod lines;
 mod session;
+pub(super) mod setup;
 mod stop;
 mod tape;
 mod transport;
 
-pub(super) use session::{Seat, Session};
+pub(super) use life::Phase;
+pub(super) use session::{LOST, Plan, Seat, Session};
+pub(super) use stop::finding;
 #[doc(hidden)]
 pub use stop::{Cause, Stop};
-pub(super) use tape::Tape;
+pub(super) use tape::{Entry, Tape, last_of};
 
-use super::SERVER_MESSAGES;
 use super::disk::{Disk, Write};
-use super::message::{Directory, Msg, OPERATOR, Timer, excerpt, surplus};
+use super::machines::{Job, Machine, ROLES};
+use super::message::{Directory, Msg, Timer, excerpt};
 use super::segment::Signal;
-use super::servers::ROLES;
 use super::settings::{Config, Load, Timing};
 use super::workload::{Kind, Topology};
-use faultlab_core::actor::{Actor, Context, Protocol, StateLines};
+use faultlab_core::actor::{Actor, Condition, Context, Cue, StateLines};
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_history::history::Datum;
-use serde_json::{Value, json};
+use life::Life;
 use std::collections::VecDeque;
-use std::net::SocketAddrV4;
-use tether::{Clocks, DiskRequest, Event, Packet, Step};
+use tether::{Clocks, Content, DiskRequest, Event, Packet, Step};
 use transport::Transport;
-
-/// How long a program has to answer `init`, and then `topology`.
-const SETUP_TIMEOUT: Span = Span::from_secs(10);
-
-/// How often a driver asks whether its server listens.
-const PROBE_INTERVAL: Span = Span::from_millis(100);
 
 /// The labels of the lines of the log that a node's state shows.
 const LOG_LABELS: [&str; 3] = ["log", "log, 1 before", "log, 2 before"];
 
-/// What a program is for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Job {
-    /// It answers clients itself.
-    Node,
-    /// It has sockets and speaks no JSON. It has yet to listen on `port`, if there is one.
-    Server { port: Option<u16> },
-    /// It speaks for a client, once that client's server has listened.
-    Driver { is_server_ready: bool },
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Remote {
-    job: Job,
+    node: NodeId,
+    pub(super) job: Job,
     directory: Directory,
+    pub(super) life: Life,
+    /// The topology that `broadcast` suggests, and whether the program has yet to be told of it.
     topology: Option<Topology>,
+    needs_topology: bool,
     is_told: bool,
     /// The type and the `msg_id` of the operator's request that the program has yet to answer.
     awaited: Option<(&'static str, i64)>,
@@ -63,36 +63,45 @@ pub(super) struct Remote {
     log: VecDeque<String>,
     role: &'static str,
     transport: Transport,
-    /// The addresses on which it listens.
-    listens: Vec<SocketAddrV4>,
-    /// The seed of this start, and how many changes its files have had since.
-    boot: u64,
-    changes: u64,
+    condition: Condition,
+    /// Whether the program was told that its disk is full.
+    knows_disk_is_full: bool,
     pub(super) seat: Seat,
 }
 
+/// The role of a program until its log gives it another.
+fn usual_role(job: Job) -> &'static str {
+    match job {
+        Job::Node | Job::Server => "node",
+        Job::Driver => "driver",
+        Job::Service | Job::Once => "service",
+        Job::Test | Job::Finally => "test",
+    }
+}
+
+fn clocks(ctx: &Context<Msg>) -> Clocks {
+    Clocks { steady: ctx.steady().as_nanos(), wall: ctx.clock().as_nanos() }
+}
+
 impl Remote {
-    pub(super) fn new(node: NodeId, config: &Config, load: &Load, seat: Seat) -> Self {
+    pub(super) fn new(node: NodeId, job: Job, config: &Config, load: &Load, seat: Seat) -> Self {
         let directory = Directory::of(config, load);
-        let (job, role) = match config.has_driver() {
-            false => (Job::Node, "node"),
-            true if directory.is_driver(node) => (Job::Driver { is_server_ready: false }, "driver"),
-            true => (Job::Server { port: config.port_of(node) }, "node"),
-        };
         Self {
+            node,
             job,
             directory,
+            life: Life::default(),
             topology: (load.kind == Kind::Broadcast).then_some(config.topology),
+            needs_topology: false,
             is_told: config.time == Timing::Told,
             awaited: None,
             held: Vec::new(),
             wake: None,
             log: VecDeque::new(),
-            role,
+            role: usual_role(job),
             transport: Transport::new(directory),
-            listens: Vec::new(),
-            boot: 0,
-            changes: 0,
+            condition: Condition::default(),
+            knows_disk_is_full: false,
             seat,
         }
     }
@@ -101,45 +110,42 @@ impl Remote {
         self.job == Job::Node
     }
 
-    /// Why the run must stop if the program is not ready after this time, or at the end.
-    pub(super) fn unready(&self, timeout: Option<Span>) -> Option<Stop> {
-        match self.job {
-            Job::Server { port } => port.map(|port| Stop::deaf(port, &self.listens, timeout)),
-            _ => self.awaited.map(|(kind, _)| Stop::silent(kind, timeout)),
-        }
+    fn machine(&self) -> &Machine {
+        self.seat.session().plan.machines.get(self.node)
     }
 
-    fn setup_timeout(&self) -> Span {
-        if let Job::Server { .. } = self.job { self.seat.session().config.ready_within } else { SETUP_TIMEOUT }
-    }
-
-    fn names(&self) -> Vec<String> {
-        self.directory.servers().map(|server| self.directory.name(server)).collect()
-    }
-
-    fn deliver(&mut self, src: &str, body: &str, ctx: &mut Context<Msg>) {
-        let dest = self.directory.name(ctx.id());
-        // Maelstrom numbers its messages, and some programs demand the number.
-        let id = self.seat.session().steps();
-        self.step(Some(format!(r#"{{"id":{id},"src":"{src}","dest":"{dest}","body":{body}}}"#)), Vec::new(), ctx);
+    fn stop(&self, stop: Stop) {
+        self.seat.session().stop(self.node, stop);
     }
 
     fn deliver_packets(&mut self, packets: Vec<Packet>, ctx: &mut Context<Msg>) {
-        if packets.is_empty() {
-            return self.transport.arm(ctx);
+        if self.life.phase == Phase::Running && !packets.is_empty() {
+            return self.step(None, packets.into_iter().map(Event::Packet).collect(), ctx);
         }
-        self.step(None, packets.into_iter().map(Event::Packet).collect(), ctx);
+        // Without a program the kernel answers, and has no socket for anything.
+        for Packet { from, to, content, .. } in packets {
+            if matches!(content, Content::Open | Content::Accept | Content::Data(_)) {
+                self.transport.send(&Packet::new(to, from, Content::Reset), ctx);
+            }
+        }
+        self.transport.arm(ctx);
     }
 
     /// Lets the program work, and carries out what it wrote.
-    fn step(&mut self, input: Option<String>, events: Vec<Event>, ctx: &mut Context<Msg>) {
-        let clocks = Clocks { steady: ctx.steady().as_nanos(), wall: ctx.clock().as_nanos() };
-        let Some(step) = self.seat.step(ctx.id(), clocks, input, events) else { return };
+    fn step(&mut self, input: Option<String>, mut events: Vec<Event>, ctx: &mut Context<Msg>) {
+        if self.life.phase != Phase::Running {
+            return;
+        }
+        let is_full = self.condition.is_disk_full && self.keeps_files();
+        if std::mem::replace(&mut self.knows_disk_is_full, is_full) != is_full {
+            events.insert(0, Event::DiskFull(is_full));
+        }
+        let clocks = clocks(ctx);
+        let Some(step) = self.seat.step(self.node, clocks, input, events) else { return };
         self.read_log(&step.log);
-        if let Some(trouble) = &step.trouble {
-            let is_server = matches!(self.job, Job::Server { .. });
-            let stop = if is_server { Stop::of_server(trouble) } else { Stop::of(trouble, self.is_told) };
-            return self.seat.session().stop(ctx.id(), stop);
+        self.life.is_excused |= step.disk.iter().any(|request| matches!(request, DiskRequest::Refused(_)));
+        if let Some(stop) = step.trouble.as_ref().and_then(|trouble| self.stop_for(trouble)) {
+            return self.stop(stop);
         }
         if std::mem::replace(&mut self.wake, step.wake) != step.wake {
             match step.wake {
@@ -148,7 +154,11 @@ impl Remote {
             }
         }
         self.use_machine(&step, ctx);
+        self.notice_readiness(&step, ctx);
         self.send(&step.output, ctx);
+        if let Some(ending) = &step.trouble {
+            self.on_exit(ending, ctx);
+        }
     }
 
     fn read_log(&mut self, lines: &[String]) {
@@ -156,10 +166,10 @@ impl Remote {
             self.log.push_front(excerpt(line));
         }
         self.log.truncate(LOG_LABELS.len());
-        let roles = &self.seat.session().config.roles;
+        let roles = &self.seat.session().plan.config.roles;
         let role_in =
             |line: &String| ROLES.iter().find(|role| roles.get(**role).is_some_and(|text| line.contains(text)));
-        if !matches!(self.job, Job::Driver { .. }) {
+        if self.job != Job::Driver && !self.job.is_test() {
             self.role = lines.iter().rev().find_map(role_in).map_or(self.role, |role| *role);
         }
     }
@@ -167,37 +177,21 @@ impl Remote {
     /// Carries out what the program asked of its disk and its sockets.
     fn use_machine(&mut self, step: &Step, ctx: &mut Context<Msg>) {
         for request in &step.disk {
-            match request {
+            let (number, text) = match request {
                 DiskRequest::Change(text) => {
-                    ctx.write_lazily(Write::Change {
-                        boot: self.boot,
-                        number: self.changes,
-                        text: text.as_str().into(),
-                    });
-                    self.changes += 1;
+                    ctx.write_lazily(Write::Call(text.as_str().into()));
+                    continue;
                 }
-                DiskRequest::Sync(number) | DiskRequest::SyncOf(number, _) => {
-                    // The world holds this message back until the write is durable.
-                    ctx.write(Write::Sync);
-                    ctx.send(ctx.id(), Msg::signal(ctx.id(), Signal::Synced(*number)));
-                }
-                _ => {}
-            }
+                DiskRequest::SyncOf(number, text) => (*number, text.as_str()),
+                DiskRequest::Sync(number) => (*number, "fsync"),
+                _ => continue,
+            };
+            // The world holds this message back until the write is durable.
+            ctx.write(Write::Call(text.into()));
+            ctx.send(self.node, Msg::signal(self.node, Signal::Synced(number)));
         }
         step.packets.iter().for_each(|packet| self.transport.send(packet, ctx));
         self.transport.arm(ctx);
-        if let Job::Server { port: Some(port) } = self.job {
-            self.listens.extend(&step.listens);
-            if step.listens.iter().any(|at| !at.ip().is_loopback() && [0, at.port()].contains(&port)) {
-                self.job = Job::Server { port: None };
-                ctx.disarm(Timer::Timeout);
-            }
-        }
-    }
-
-    fn probe(&self, ctx: &mut Context<Msg>) {
-        ctx.send(self.directory.server_behind(ctx.id()), Msg::signal(ctx.id(), Signal::Probe));
-        ctx.arm(Timer::Probe, PROBE_INTERVAL);
     }
 
     fn on_signal(&mut self, from: NodeId, signal: &Signal, ctx: &mut Context<Msg>) {
@@ -206,112 +200,43 @@ impl Remote {
                 let packets = self.transport.receive(segment, ctx);
                 self.deliver_packets(packets, ctx);
             }
-            Signal::Synced(number) => self.step(None, vec![Event::Synced(*number)], ctx),
-            Signal::Probe if self.unready(None).is_none() => ctx.send(from, Msg::signal(ctx.id(), Signal::Ready)),
+            Signal::Synced(number) => {
+                let event = match self.condition {
+                    _ if !self.keeps_files() => Event::Synced(*number),
+                    Condition { syncs_fail: true, .. } => Event::SyncFailed(*number),
+                    Condition { syncs_lie: true, .. } => Event::SyncFaked(*number),
+                    _ => Event::Synced(*number),
+                };
+                self.life.is_excused |= matches!(event, Event::SyncFailed(_));
+                self.step(None, vec![event], ctx);
+            }
+            Signal::Probe if self.life.is_ready => ctx.send(from, Msg::signal(self.node, Signal::Ready)),
             Signal::Probe => {}
-            Signal::Ready => {
-                self.job = Job::Driver { is_server_ready: true };
-                ctx.disarm(Timer::Probe);
-                self.release_held(ctx);
-            }
-        }
-    }
-
-    fn send(&mut self, lines: &[String], ctx: &mut Context<Msg>) {
-        let mut to_servers = 0;
-        let mut to_operator = Vec::new();
-        for line in lines.iter().filter(|line| !line.is_empty()) {
-            match Msg::parse(line, ctx.id(), self.directory) {
-                Ok((Some(to), message)) => {
-                    to_servers += u64::from(!self.directory.is_client(to));
-                    ctx.send(to, message);
-                }
-                Ok((None, answer)) => to_operator.push(answer),
-                Err(wrong) => return self.seat.session().stop(ctx.id(), Stop::malformed(line, &wrong)),
-            }
-        }
-        if to_servers > 0 {
-            ctx.count(SERVER_MESSAGES, to_servers);
-        }
-        to_operator.iter().for_each(|answer| self.on_setup_answer(answer, ctx));
-    }
-
-    /// Sends a request of the operator.
-    fn set_up(&mut self, (kind, id): (&'static str, i64), mut body: Value, ctx: &mut Context<Msg>) {
-        body["type"] = kind.into();
-        body["msg_id"] = id.into();
-        self.awaited = Some((kind, id));
-        ctx.arm(Timer::Timeout, SETUP_TIMEOUT);
-        self.deliver(OPERATOR, &body.to_string(), ctx);
-    }
-
-    fn on_setup_answer(&mut self, answer: &Msg, ctx: &mut Context<Msg>) {
-        let in_reply_to = answer.fields().get("in_reply_to").and_then(Datum::int);
-        let Some((kind, id)) = self.awaited.filter(|(_, id)| in_reply_to.is_none_or(|other| other == *id)) else {
-            return;
-        };
-        // Maelstrom has a schema for `topology_ok`, and none for `init_ok`.
-        let has_surplus = kind == "topology" && surplus(&answer.fields(), None).is_some();
-        if in_reply_to.is_none() || has_surplus || answer.kind().strip_suffix("_ok") != Some(kind) {
-            return self.seat.session().stop(ctx.id(), Stop::refused(kind, &answer.body));
-        }
-        if let Some(topology) = self.topology.take() {
-            return self.set_up(("topology", id + 1), json!({ "topology": topology.of(&self.names()) }), ctx);
-        }
-        self.awaited = None;
-        ctx.disarm(Timer::Timeout);
-        self.release_held(ctx);
-    }
-
-    fn release_held(&mut self, ctx: &mut Context<Msg>) {
-        for request in std::mem::take(&mut self.held) {
-            self.on_message(request.src, request, ctx);
+            Signal::Ready => self.on_ready(from, ctx),
+            Signal::Fault(news) => self.on_fault(news, ctx),
         }
     }
 }
 
 impl Actor<Msg> for Remote {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
-        // JavaScript counts exactly up to here.
-        let seed = ctx.choose(1 << 53);
-        self.boot = seed;
-        self.seat.start(ctx.id(), seed, ctx.disk());
-        if !ctx.disk().has_folder {
-            ctx.write(Write::NewFolder);
-        }
-        match self.job {
-            Job::Server { port } => {
-                if port.is_some() {
-                    ctx.arm(Timer::Timeout, self.setup_timeout());
-                }
-                return self.step(None, Vec::new(), ctx);
-            }
-            Job::Driver { .. } => self.probe(ctx),
-            Job::Node => {}
-        }
-        let mut init = json!({ "node_id": self.directory.name(ctx.id()), "node_ids": self.names() });
-        if self.is_told {
-            init["seed"] = seed.into();
-        }
-        self.set_up(("init", 1), init, ctx);
+        self.boot(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
-        if let Some(signal) = &message.signal {
-            return self.on_signal(from, signal, ctx);
+        self.seat.forget_steps();
+        match &message.signal {
+            Some(signal) => self.on_signal(from, signal, ctx),
+            None => self.on_line(from, message, ctx),
         }
-        let is_ready = self.awaited.is_none() && self.job != Job::Driver { is_server_ready: false };
-        if !is_ready && self.directory.is_client(from) {
-            return self.held.push(message);
-        }
-        self.deliver(&self.directory.name(message.src), &message.body, ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        self.seat.forget_steps();
         match timer {
             Timer::Timeout => {
                 if let Some(stop) = self.unready(Some(self.setup_timeout())) {
-                    self.seat.session().stop(ctx.id(), stop);
+                    self.stop(stop);
                 }
             }
             Timer::Transport => {
@@ -323,21 +248,50 @@ impl Actor<Msg> for Remote {
                 self.wake = None;
                 self.step(None, Vec::new(), ctx);
             }
+            Timer::Launch => self.on_due(ctx),
+            Timer::Grace => self.kill("gets SIGKILL, since it has not ended in time", ctx),
+            Timer::EndOfTest => self.end_test(ctx),
         }
+    }
+
+    fn on_condition(&mut self, condition: Condition) {
+        self.condition = condition;
+    }
+
+    fn has_given(&self, cue: &Cue) -> bool {
+        self.seat.last_steps().iter().any(|entry| entry.gives(cue))
+    }
+
+    /// In the runs of old tapes a failing disk stopped the node.
+    fn keeps_files(&self) -> bool {
+        !self.seat.session().tape.is_former()
     }
 
     fn role(&self) -> &'static str {
         self.role
     }
 
+    fn is_present(&self) -> bool {
+        self.life.phase != Phase::Over
+    }
+
     fn describe(&self, _: &Disk, sheet: &mut StateLines) {
-        sheet.line("program", (self.job, self.awaited), |words| match (self.job, self.awaited) {
+        let Life { phase, is_ready, after, exits, .. } = &self.life;
+        sheet.line("program", (phase, is_ready, after, self.awaited), |words| match (phase, self.awaited) {
             (_, Some((kind, _))) => words.text("has not answered ").text(kind),
-            (Job::Server { port: Some(_) }, _) => words.text("does not listen yet"),
-            (Job::Server { port: None }, _) => words.text("running"),
-            (Job::Driver { is_server_ready: false }, _) => words.text("waits for its server"),
-            _ => words.text("initialised"),
+            (Phase::Over, _) => words.text("has ended"),
+            (Phase::Waiting, _) => match after.first() {
+                Some(other) => words.text("waits for ").node(*other),
+                None => words.text("waits for its start"),
+            },
+            _ if self.job == Job::Driver && !after.is_empty() => words.text("waits for its server"),
+            _ if self.job.speaks_json() => words.text("initialised"),
+            _ if *is_ready => words.text("running"),
+            _ => words.text("does not listen yet"),
         });
+        if let Some((_, how)) = exits.last() {
+            sheet.line("last exit", exits.len(), |words| words.text(how));
+        }
         if let counts @ (open @ 1.., stalled) = self.transport.counts() {
             sheet.line("connections", counts, |words| words.shown(&open).text(", ").shown(&stalled).text(" stalled"));
         }

@@ -1,50 +1,70 @@
 //! The programs of one world. The first world of a run starts them and records the tape. Every later world replays it.
 
 use super::super::consent;
-use super::super::disk::Disk;
-use super::super::message::Directory;
-use super::super::settings::Config;
+use super::super::machines::Machines;
+use super::super::settings::{Config, FileSystem};
+use super::setup;
 use super::stop::Stop;
 use super::tape::{Entry, Tape, lock};
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::survival::OnCrash;
+use faultlab_core::engine::{NodeId, Span, Time};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
-use tether::{Clocks, Event, Folder, Program, Step, Trouble};
+use tether::{Clocks, Event, Folder, PowerFailure, Program, Step};
 
-type Started = Result<Box<dyn Program>, Trouble>;
+/// A program, or the step that says why there is none.
+type Started = Result<Box<dyn Program>, Box<Step>>;
+
+/// How the note begins that tells what a power failure took back.
+pub(in super::super) const LOST: &str = "lost in the power failure";
+
+/// So many of the lost changes are named.
+const NAMED: usize = 6;
+
+/// What the programs of a run need to know of its scenario.
+pub(in super::super) struct Plan {
+    /// The name under which the scenario was loaded.
+    pub(in super::super) origin: String,
+    pub(in super::super) config: Config,
+    pub(in super::super) machines: Machines,
+    pub(in super::super) file_system: FileSystem,
+    pub(in super::super) on_crash: OnCrash,
+    /// When random faults end, and when the final check begins, if there is one.
+    pub(in super::super) until: Span,
+    pub(in super::super) finally_at: Option<Span>,
+    pub(in super::super) has_endless_fault: bool,
+    /// Whether a fault waits for a line of a log.
+    pub(in super::super) awaits_logs: bool,
+    /// The properties that the file expects to break.
+    pub(in super::super) violates: Vec<String>,
+}
+
+/// What came before a start of a program.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Boot {
+    New,
+    AfterPowerFailure,
+    /// Its last process has ended.
+    Again,
+}
 
 pub(in super::super) struct Session {
-    pub(in super::super) config: Config,
+    pub(in super::super) plan: Arc<Plan>,
     pub(in super::super) tape: Arc<Tape>,
-    /// The name under which the scenario was loaded.
-    origin: String,
-    directory: Directory,
-    /// Whether a power failure leaves half of a write.
-    tears_writes: bool,
     is_recording: bool,
     steps: AtomicUsize,
-    /// The folder of each node, and the seed of the program that worked in it last.
-    folders: Mutex<OrderedMap<NodeId, (Folder, u64)>>,
+    folders: Mutex<OrderedMap<NodeId, Folder>>,
     stopped: OnceLock<Stop>,
 }
 
 impl Session {
-    pub(in super::super) fn new(
-        origin: String,
-        config: Config,
-        directory: Directory,
-        tears_writes: bool,
-        tape: Arc<Tape>,
-    ) -> Self {
-        tape.directory.get_or_init(|| directory);
+    pub(in super::super) fn new(plan: Arc<Plan>, tape: Arc<Tape>) -> Self {
+        tape.plan.get_or_init(|| plan.clone());
         Self {
-            directory,
-            tears_writes,
-            config,
-            origin,
+            plan,
             is_recording: tape.claim(),
             tape,
             steps: Default::default(),
@@ -54,7 +74,7 @@ impl Session {
     }
 
     /// How many steps the programs have made.
-    pub(super) fn steps(&self) -> usize {
+    pub(in super::super) fn steps(&self) -> usize {
         self.steps.load(Ordering::Relaxed)
     }
 
@@ -65,9 +85,17 @@ impl Session {
         times.resize(self.steps().max(known), now);
     }
 
+    /// A machine has lost its power. Until now its kernel could write changes back.
+    pub(in super::super) fn power_off(&self, node: NodeId, now: Time) {
+        if let Some(folder) = lock(&self.folders).get(&node) {
+            // If the files cannot be read, the next start reports that.
+            let _ = folder.advance_to(now.as_nanos());
+        }
+    }
+
     /// Stops all programs because of one. They run the same code, so each would take as long to fail in the same way.
     pub(in super::super) fn stop(&self, node: NodeId, stop: Stop) {
-        let stop = self.stopped.get_or_init(|| stop.at(node, &self.tape.name(node), &self.tape));
+        let stop = self.stopped.get_or_init(|| stop.at(self.tape.name(node), self.tape.last_lines(node, self.steps())));
         self.tape.stop.get_or_init(|| stop.clone());
     }
 
@@ -75,27 +103,41 @@ impl Session {
         self.stopped.get()
     }
 
-    fn start(&self, node: NodeId, seed: u64, disk: &Disk) -> Started {
-        let start = self.config.start_of(node, self.directory);
+    /// Starts the program of a node. `lost` hears of the changes that a power failure has taken back.
+    fn start(&self, node: NodeId, seed: u64, boot: Boot, lost: &mut Vec<String>) -> Started {
+        let plan = &self.plan;
+        let mut start = plan.machines.start_of(node, &plan.config);
+        start.machine.yields_after_logs = plan.awaits_logs;
         let mut folders = lock(&self.folders);
-        let folder = match folders.remove(&node).filter(|_| disk.has_folder) {
-            Some((folder, boot)) => {
-                let _ = disk.has(boot, 0);
-                folder.lose_power(&tether::PowerFailure::new(
-                    tether::FileSystem::Ext4,
-                    &|count| vec![false; count],
-                    self.tears_writes,
-                ))?;
-                folder
-            }
-            None => {
-                let folder = Folder::new()?;
-                start.files.iter().try_for_each(|(name, text)| std::fs::write(folder.path().join(name), text))?;
-                folder
-            }
+        let folder = match folders.remove(&node).filter(|_| boot != Boot::New) {
+            Some(folder) => folder,
+            None => setup::new_folder(plan, &start)?,
         };
-        let (folder, _) = folders.entry(node).or_insert((folder, seed));
-        consent::start(&self.origin, &self.config, &start, folder, seed)
+        let folder = folders.entry(node).or_insert(folder);
+        if boot == Boot::AfterPowerFailure {
+            let survivors = |count| plan.on_crash.survivors(seed, node.0, 0, count).kept;
+            let failure = PowerFailure::new(plan.file_system.into(), &survivors, plan.on_crash == OnCrash::Torn);
+            *lost = folder.lose_power(&failure).map_err(|trouble| Box::new(trouble.into()))?;
+        }
+        consent::start(plan, &start.launch, &start.machine, folder, seed).map_err(|trouble| Box::new(trouble.into()))
+    }
+
+    /// The next step of the run: what `work` does while the tape is recorded, and otherwise what the tape has. `None` if the programs
+    /// are stopped.
+    fn next(&self, mut entry: Entry, work: impl FnOnce(&Entry) -> Step) -> Option<Arc<Entry>> {
+        if self.stopped().is_some() {
+            return None;
+        }
+        let index = self.steps.fetch_add(1, Ordering::Relaxed);
+        if self.is_recording {
+            entry.step = Arc::new(work(&entry));
+            return Some(self.tape.record(entry));
+        }
+        let recorded = self.tape.replay(index, &entry);
+        if recorded.is_none() {
+            self.stop(NodeId(entry.node), Stop::diverged(index, entry.input.as_deref()));
+        }
+        recorded
     }
 }
 
@@ -104,6 +146,8 @@ impl Session {
 pub(in super::super) struct Seat {
     /// The actor's pristine copy has none, so a crash drops the program, which kills it.
     program: Option<Arc<Mutex<Started>>>,
+    /// Its steps since the actor's last input began.
+    last_steps: Vec<Arc<Entry>>,
     /// Shared by all servers of a world.
     session: Arc<OnceLock<Session>>,
 }
@@ -117,39 +161,67 @@ impl Seat {
         self.session.get().expect("a scenario attaches a session to each of its worlds")
     }
 
-    pub(super) fn start(&mut self, node: NodeId, seed: u64, disk: &Disk) {
+    pub(super) fn start(&mut self, node: NodeId, clocks: Clocks, seed: u64, boot: Boot) {
         let session = self.session();
+        let mut lost = Vec::new();
         if session.is_recording && session.stopped().is_none() {
-            self.program = Some(Arc::new(Mutex::new(session.start(node, seed, disk))));
+            self.program = Some(Arc::new(Mutex::new(session.start(node, seed, boot, &mut lost))));
         }
+        let describe = |_: Option<&Folder>| match &lost[lost.len().saturating_sub(NAMED)..] {
+            [] => "starts again".into(),
+            last if last.len() == lost.len() => format!("{LOST}: {}", last.join("; ")),
+            last => format!("{LOST}: {} earlier changes; {}", lost.len() - last.len(), last.join("; ")),
+        };
+        if boot != Boot::New && self.session().plan.config.has_disk() {
+            self.note(node, clocks, &describe);
+        }
+    }
+
+    /// Kills the program, and all that it has started.
+    pub(super) fn end(&mut self) {
+        self.program = None;
     }
 
     /// What the program does with this input; `None` if the programs are stopped.
     pub(super) fn step(
-        &self,
+        &mut self,
         node: NodeId,
         clocks: Clocks,
         input: Option<String>,
         events: Vec<Event>,
     ) -> Option<Arc<Step>> {
-        let session = Some(self.session()).filter(|session| session.stopped().is_none())?;
-        let place = session.steps.fetch_add(1, Ordering::Relaxed);
-        let Some(program) = &self.program else {
-            let step = session.tape.replay(place, node, clocks, input.as_deref(), &events);
-            if step.is_none() {
-                session.stop(node, Stop::diverged(place, input.as_deref()));
-            }
-            return step;
-        };
-        let step = Arc::new(match &mut *lock(program) {
+        let work = |entry: &Entry| match &mut *lock(self.program.as_ref().expect("the recording world has started it"))
+        {
             Ok(program) => {
-                events.iter().for_each(|event| program.notify(event));
-                program.step(clocks, input.as_deref())
+                entry.events.iter().for_each(|event| program.notify(event));
+                program.step(clocks, entry.input.as_deref())
             }
-            Err(trouble) => trouble.clone().into(),
+            Err(failure) => (**failure).clone(),
+        };
+        let entry = self.session().next(Entry::new(node, clocks, input, events), work)?;
+        self.last_steps.push(entry.clone());
+        Some(entry.step.clone())
+    }
+
+    /// Puts on the tape what the machine does besides. `deed` does it, with the real folder if there is one, and returns its words.
+    pub(super) fn note(&self, node: NodeId, clocks: Clocks, deed: &dyn Fn(Option<&Folder>) -> String) {
+        let session = self.session();
+        if session.tape.is_former() {
+            return;
+        }
+        session.next(Entry::new(node, clocks, None, Vec::new()), |_| {
+            let mut step = Step::default();
+            step.notes.push(deed(lock(&session.folders).get(&node)));
+            step
         });
-        session.tape.record(Entry { node: node.0, clocks, input, events, step: step.clone() });
-        Some(step)
+    }
+
+    pub(super) fn last_steps(&self) -> &[Arc<Entry>] {
+        &self.last_steps
+    }
+
+    pub(super) fn forget_steps(&mut self) {
+        self.last_steps.clear();
     }
 }
 

@@ -1,8 +1,8 @@
 //! Why the programs of a run were stopped, and what their author can do about it.
 
+use super::super::machines::Job;
 use super::super::message::excerpt;
-use super::tape::Tape;
-use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::engine::Span;
 use std::net::SocketAddrV4;
 use tether::Trouble;
 
@@ -33,20 +33,56 @@ pub struct Stop {
     pub log: Vec<String>,
 }
 
+const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, and one that refuses to run as root needs a `user`";
+
+/// What the end of a log says about why its program has ended: its last lines, or the message above a stack trace.
+pub(in super::super) fn finding(log: &[String]) -> Option<String> {
+    /// How Go, Rust, Node.js, Java and Python begin or end a stack trace.
+    const TRACES: [&str; 5] = ["goroutine ", "note: run with `RUST_BACKTRACE", "    at ", "\tat ", "Traceback "];
+    let lines: Vec<&str> = log
+        .iter()
+        .map(String::as_str)
+        .filter(|line| !line.trim().is_empty() && !line.starts_with("{\"antithesis_"))
+        .collect();
+    let has_trace = lines.iter().any(|line| TRACES.iter().any(|trace| line.starts_with(trace)));
+    let is_message = |line: &&str| {
+        let first = line.split(' ').next().unwrap_or_default();
+        first == "panic:" || line.starts_with("fatal error:") || first.contains("Error") || first.contains("Exception")
+    };
+    let after_panic = lines.iter().rposition(|line| line.contains(" panicked at ")).map(|index| index + 1);
+    let message =
+        after_panic.or(lines.iter().rposition(is_message).filter(|_| has_trace)).and_then(|index| lines.get(index));
+    let last = || lines[lines.len().saturating_sub(3)..].iter().map(|line| line.trim()).collect::<Vec<_>>().join(" | ");
+    Some(message.map_or_else(last, |line| (*line).to_owned())).filter(|text| !text.is_empty())
+}
+
 impl Stop {
     fn new(cause: Cause, message: String, help: &'static str) -> Self {
         Self { cause, message, help, log: Vec::new() }
     }
 
-    /// The same with the node's name and log.
-    pub(super) fn at(self, node: NodeId, name: &str, tape: &Tape) -> Self {
-        let log = if self.cause == Cause::Diverged { Vec::new() } else { tape.last_lines(node) };
-        Self { message: format!("{name} {}", self.message), log, ..self }
+    /// The same with the node's name and the end of its log. A program that has ended has usually said why.
+    pub(in super::super) fn at(self, name: String, log: Vec<String>) -> Self {
+        let log = if self.cause == Cause::Diverged { Vec::new() } else { log };
+        let has_ended = self.cause == Cause::Down && self.message.starts_with("ended ");
+        let why = finding(&log).filter(|_| has_ended).map(|lines| format!(": {lines}")).unwrap_or_default();
+        Self { message: format!("{name} {}{why}", self.message), log, ..self }
     }
 
-    pub(in super::super) fn of(trouble: &Trouble, is_told: bool) -> Self {
+    pub(in super::super) fn of(trouble: &Trouble, job: Job, is_told: bool) -> Self {
         let help = match trouble {
+            Trouble::Ended(_) if job.is_service() => SERVICE_HAS_ENDED,
+            Trouble::Ended(_) if job == Job::Server => {
+                "look for the cause in its log; a server must stay in the foreground, and not become a daemon"
+            }
             Trouble::Ended(_) => "a node must read its input until it is killed; a wrapper script must wait for it",
+            Trouble::NotTraced(_) if job != Job::Node && !tether::CAN_SIMULATE => {
+                "run Faultlab in a Linux virtual machine or container for x86-64; here it can replay the tape of such a run with --tape, and run programs without sockets"
+            }
+            Trouble::NotTraced(_) if job != Job::Node => {
+                "allow ptrace (in Docker: --cap-add SYS_PTRACE), and use no debugger"
+            }
+            Trouble::NoUser(_) => "name a user that exists, such as \"nobody\"",
             Trouble::NotTraced(_) => {
                 "allow ptrace (in Docker: --cap-add SYS_PTRACE) and use no debugger, or choose the time \"told\" or \"real\""
             }
@@ -68,28 +104,35 @@ impl Stop {
         )
     }
 
-    /// The same for a server behind a driver.
-    pub(super) fn of_server(trouble: &Trouble) -> Self {
-        let mut stop = Self::of(trouble, false);
-        if matches!(trouble, Trouble::Ended(_)) {
-            stop.help = "look for the cause in its log; a server must stay in the foreground, and not become a daemon";
+    /// A service has ended so often, the last time in this way.
+    pub(in super::super) fn crash_loop(times: usize, how: &str) -> Self {
+        let times = if times == 1 { String::new() } else { format!(" {times} times") };
+        Self::new(Cause::Down, format!("ended by itself{times} ({how})"), SERVICE_HAS_ENDED)
+    }
+
+    /// A service did not do what makes it ready, within its timeout or else until the run ended.
+    pub(super) fn late(deed: &str, timeout: Option<Span>) -> Self {
+        let help = "look for the cause in its log, or raise `ready_within` in [config]";
+        match timeout {
+            Some(timeout) => Self::new(Cause::Down, format!("did not {deed} within {timeout}"), help),
+            None => Self::new(Cause::Limit, format!("did not {deed} before the run ended"), help),
         }
-        stop
     }
 
     /// A server did not listen on its port within its timeout, or else until the run ended. It listens on `others`.
-    pub(super) fn deaf(port: u16, others: &[SocketAddrV4], timeout: Option<Span>) -> Self {
+    pub(super) fn deaf(port: u16, others: &[SocketAddrV4], timeout: Option<Span>, job: Job) -> Self {
         let mut place = if port == 0 { "any port".into() } else { format!("port {port}") };
         if !others.is_empty() {
             let others: Vec<String> = others.iter().map(SocketAddrV4::to_string).collect();
             place += &format!(" for other nodes (only on {})", others.join(", "));
         }
-        let help =
-            "let it listen on 0.0.0.0 or {address}, name its port as `ready` in [config], or raise `ready_within`";
-        match timeout {
-            Some(timeout) => Self::new(Cause::Down, format!("did not listen on {place} within {timeout}"), help),
-            None => Self::new(Cause::Limit, format!("did not listen on {place} before the run ended"), help),
-        }
+        let help = match job {
+            Job::Server => {
+                "let it listen on 0.0.0.0 or {address}, name its port as `ready` in [config], or raise `ready_within`"
+            }
+            _ => "let it listen on 0.0.0.0, correct its `port`, or raise `ready_within` in [config]",
+        };
+        Self { help, ..Self::late(&format!("listen on {place}"), timeout) }
     }
 
     pub(super) fn malformed(line: &str, wrong: &str) -> Self {

@@ -1,36 +1,85 @@
 //! What the programs of a run read and wrote, step by step. As a file it has one JSON object for each step.
+//!
+//! The first step has the version of the format. Version 1 has none; its runs had other rules for disk faults, which a replay keeps.
 
-use super::super::message::{Directory, excerpt};
+use super::super::message::excerpt;
+use super::super::story;
+use super::damage;
+use super::session::Plan;
 use super::stop::Stop;
+use faultlab_core::actor::Cue;
 use faultlab_core::engine::{NodeId, Span, Time};
+use serde::de::Error as _;
 use serde::{Deserialize, Serialize};
 use std::io::{self, Write};
+use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use tether::{Clocks, Event, Step};
+use tether::{Clocks, Content, DiskRequest, Event, Packet, Step};
+
+const VERSION: u32 = 2;
 
 /// How many lines of a node's log explain a stop.
 const LAST_LINES: usize = 32;
 
 #[derive(Deserialize, Serialize)]
-pub(super) struct Entry {
-    pub(super) node: u32,
+pub(in super::super) struct Entry {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    version: Option<u32>,
+    pub(in super::super) node: u32,
     pub(super) clocks: Clocks,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) input: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) events: Vec<Event>,
-    pub(super) step: Arc<Step>,
+    pub(in super::super) events: Vec<Event>,
+    pub(in super::super) step: Arc<Step>,
+}
+
+impl Entry {
+    /// One whose step has yet to be made.
+    pub(super) fn new(node: NodeId, clocks: Clocks, input: Option<String>, events: Vec<Event>) -> Self {
+        Self { version: None, node: node.0, clocks, input, events, step: Arc::default() }
+    }
+
+    /// Whether the program did in this step what a fault waits for.
+    pub(super) fn gives(&self, cue: &Cue) -> bool {
+        match cue {
+            Cue::Log(text) => self.step.log.iter().any(|line| line.contains(text)),
+            Cue::Bytes(text) => {
+                let arrived = self
+                    .events
+                    .iter()
+                    .filter_map(|it| if let Event::Packet(packet) = it { Some(packet) } else { None });
+                arrived.chain(&self.step.packets).any(|Packet { content, .. }| {
+                    matches!(content, Content::Data(bytes) | Content::Datagram(bytes) if story::find(bytes, text.as_bytes()).is_some())
+                })
+            }
+            Cue::Disk { call, file } => self.step.disk.iter().any(|request| {
+                let (DiskRequest::Change(text) | DiskRequest::SyncOf(_, text)) = request else { return false };
+                let (verb, rest) = text.split_once(' ').unwrap_or_default();
+                // `write 5 bytes at 0 of FILE`, `rename FILE to FILE`, `truncate FILE to 5 bytes`.
+                let files = if verb == "write" { rest.split_once(" of ").unwrap_or_default().1 } else { rest };
+                let mut files = files.split(" to ").take(if verb == "rename" { 2 } else { 1 });
+                call.as_ref().is_none_or(|call| call == verb)
+                    && file.as_ref().is_none_or(|glob| files.any(|name| damage::matches(glob, name)))
+            }),
+            _ => false,
+        }
+    }
 }
 
 #[derive(Default)]
 #[doc(hidden)]
 pub struct Tape {
     is_claimed: AtomicBool,
-    entries: Mutex<Vec<Entry>>,
+    /// The version of its file, if it was read from one.
+    version: OnceLock<u32>,
+    entries: Mutex<Vec<Arc<Entry>>>,
     /// When each step took place. The clocks of a node may show other times.
     pub(super) times: Mutex<Vec<Time>>,
-    pub(super) directory: OnceLock<Directory>,
+    /// The faults of the run in words, if a trace was kept.
+    faults: OnceLock<Vec<(Time, String)>>,
+    pub(super) plan: OnceLock<Arc<Plan>>,
     pub(super) stop: OnceLock<Stop>,
     /// How far the run has come: in events, and in words.
     pub(in super::super) progress: Mutex<(u64, String)>,
@@ -40,29 +89,68 @@ pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// The last lines of a log.
+pub(in super::super) fn last_of<'a>(log: impl DoubleEndedIterator<Item = &'a String>) -> Vec<String> {
+    let mut last: Vec<String> = log.rev().take(LAST_LINES).map(|line| excerpt(line)).collect();
+    last.reverse();
+    last
+}
+
 impl Tape {
     /// Whether the caller is the first, and has to record.
     pub(super) fn claim(&self) -> bool {
         !self.is_claimed.swap(true, Ordering::Relaxed)
     }
 
-    pub(super) fn record(&self, entry: Entry) {
-        lock(&self.entries).push(entry);
+    /// Whether it was read from a file.
+    #[doc(hidden)]
+    pub fn is_read(&self) -> bool {
+        self.version.get().is_some()
     }
 
-    /// The step at this place, if it was recorded for the same input.
-    pub(super) fn replay(
-        &self,
-        place: usize,
-        node: NodeId,
-        clocks: Clocks,
-        input: Option<&str>,
-        events: &[Event],
-    ) -> Option<Arc<Step>> {
-        let is_same = |entry: &&Entry| {
-            (entry.node, entry.clocks, entry.input.as_deref(), &entry.events[..]) == (node.0, clocks, input, events)
+    /// Whether it was read from a file of version 1.
+    pub(in super::super) fn is_former(&self) -> bool {
+        self.version.get() == Some(&1)
+    }
+
+    pub(super) fn record(&self, mut entry: Entry) -> Arc<Entry> {
+        let mut entries = lock(&self.entries);
+        entry.version = entries.is_empty().then_some(VERSION);
+        let entry = Arc::new(entry);
+        entries.push(entry.clone());
+        entry
+    }
+
+    /// The step with this index, if it was recorded for the same input.
+    pub(super) fn replay(&self, index: usize, wanted: &Entry) -> Option<Arc<Entry>> {
+        let is_same = |entry: &&Arc<Entry>| {
+            (entry.node, entry.clocks) == (wanted.node, wanted.clocks)
+                && entry.input == wanted.input
+                && entry.events == wanted.events
         };
-        lock(&self.entries).get(place).filter(is_same).map(|entry| entry.step.clone())
+        lock(&self.entries).get(index).filter(is_same).cloned()
+    }
+
+    pub(in super::super) fn entries(&self, indexes: Range<usize>) -> Vec<Arc<Entry>> {
+        lock(&self.entries).iter().skip(indexes.start).take(indexes.len()).cloned().collect()
+    }
+
+    /// The steps that a run has made, each with its time.
+    pub(in super::super) fn timed(&self) -> Vec<(Time, Arc<Entry>)> {
+        let times = lock(&self.times).clone();
+        times.into_iter().zip(lock(&self.entries).iter().cloned()).collect()
+    }
+
+    pub(in super::super) fn plan(&self) -> Option<&Plan> {
+        self.plan.get().map(|plan| &**plan)
+    }
+
+    pub(in super::super) fn set_faults(&self, faults: Vec<(Time, String)>) {
+        self.faults.get_or_init(|| faults);
+    }
+
+    pub(in super::super) fn faults(&self) -> Vec<(Time, String)> {
+        self.faults.get().cloned().unwrap_or_default()
     }
 
     /// Why the programs were stopped, if they were.
@@ -71,12 +159,11 @@ impl Tape {
         self.stop.get()
     }
 
-    pub(super) fn last_lines(&self, node: NodeId) -> Vec<String> {
+    /// The end of a node's log after so many steps of the run.
+    pub(in super::super) fn last_lines(&self, node: NodeId, steps: usize) -> Vec<String> {
         let entries = lock(&self.entries);
-        let log = entries.iter().filter(|entry| entry.node == node.0).flat_map(|entry| &entry.step.log);
-        let mut last: Vec<String> = log.rev().take(LAST_LINES).map(|line| excerpt(line)).collect();
-        last.reverse();
-        last
+        let log = entries.iter().take(steps).filter(|entry| entry.node == node.0).flat_map(|entry| &entry.step.log);
+        last_of(log)
     }
 
     /// How far the run has come, in words.
@@ -103,7 +190,9 @@ impl Tape {
         let mut known = Vec::new();
         let mut found = Vec::new();
         for (place, entry) in entries.iter().enumerate() {
-            for warning in &entry.step.warnings {
+            for warning in
+                entry.step.warnings.iter().chain(entry.step.notes.iter().filter(|it| it.starts_with(damage::NO_FILE)))
+            {
                 if known.contains(&warning) {
                     continue;
                 }
@@ -118,9 +207,15 @@ impl Tape {
     }
 
     /// Takes the steps of a file in place of a recording.
-    #[doc(hidden)]
-    pub fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
-        *lock(&self.entries) = serde_json::Deserializer::from_reader(file).into_iter().collect::<Result<_, _>>()?;
+    pub(in super::super) fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
+        let entries: Vec<Arc<Entry>> =
+            serde_json::Deserializer::from_reader(file).into_iter().collect::<Result<_, _>>()?;
+        let version = entries.first().and_then(|first| first.version).unwrap_or(1);
+        if version > VERSION {
+            return Err(serde_json::Error::custom(format!("it has version {version}, which needs a newer Faultlab")));
+        }
+        self.version.get_or_init(|| version);
+        *lock(&self.entries) = entries;
         self.claim();
         Ok(())
     }
@@ -134,27 +229,18 @@ impl Tape {
     /// Writes the logs of all nodes in the order of the run, each line with its node and that node's clock.
     #[doc(hidden)]
     pub fn write_logs(&self, out: &mut dyn Write) -> io::Result<()> {
-        for Entry { node, clocks, step, .. } in lock(&self.entries).iter() {
-            for line in &step.log {
-                writeln!(out, "{} {} {line}", self.name(NodeId(*node)), Span::from_nanos(clocks.wall))?;
+        for entry in lock(&self.entries).iter() {
+            let notes = entry.step.notes.iter().map(|note| format!("({note})"));
+            for line in notes.chain(entry.step.log.iter().cloned()) {
+                writeln!(out, "{} {} {line}", self.name(NodeId(entry.node)), Span::from_nanos(entry.clocks.wall))?;
             }
         }
         out.flush()
     }
 
-    /// The lines of all logs in the order of the run, each with its time and its node. Long lines are cut short.
-    #[doc(hidden)]
-    pub fn logs(&self) -> Vec<(Time, String, String)> {
-        let mut lines = Vec::new();
-        let times = lock(&self.times).clone();
-        for (entry, time) in lock(&self.entries).iter().zip(times) {
-            lines.extend(entry.step.log.iter().map(|line| (time, self.name(NodeId(entry.node)), excerpt(line))));
-        }
-        lines
-    }
-
-    pub(super) fn name(&self, node: NodeId) -> String {
-        self.directory.get().map_or_else(|| format!("n{}", node.0), |directory| directory.name(node))
+    pub(in super::super) fn name(&self, node: NodeId) -> String {
+        let machine = self.plan().and_then(|plan| plan.machines.iter().find(|(other, _)| *other == node));
+        machine.map_or_else(|| format!("n{}", node.0), |(_, machine)| machine.name.clone())
     }
 }
 
@@ -176,13 +262,17 @@ mod tests {
         assert!(!tape.claim(), "a tape that was read records nothing");
         let clocks = Clocks { steady: 5, wall: 7 };
         let events = [Event::Synced(3)];
-        let step = tape.replay(0, NodeId(1), clocks, Some("ping"), &events).unwrap();
-        assert_eq!(step.packets[0].content, tether::Content::Data(b"foobar"[..].into()));
-        assert_eq!(tape.replay(1, NodeId(1), clocks, Some("ping"), &events), None);
-        assert_eq!(tape.replay(0, NodeId(0), clocks, Some("ping"), &events), None);
-        assert_eq!(tape.replay(0, NodeId(1), Clocks::default(), Some("ping"), &events), None);
-        assert_eq!(tape.replay(0, NodeId(1), clocks, None, &events), None);
-        assert_eq!(tape.replay(0, NodeId(1), clocks, Some("ping"), &[]), None);
+        assert!(tape.is_former());
+        let replay = |index, node, clocks, input: Option<&str>, events: &[Event]| {
+            tape.replay(index, &Entry::new(NodeId(node), clocks, input.map(String::from), events.into()))
+        };
+        let entry = replay(0, 1, clocks, Some("ping"), &events).unwrap();
+        assert_eq!(entry.step.packets[0].content, Content::Data(b"foobar"[..].into()));
+        assert!(replay(1, 1, clocks, Some("ping"), &events).is_none());
+        assert!(replay(0, 0, clocks, Some("ping"), &events).is_none());
+        assert!(replay(0, 1, Clocks::default(), Some("ping"), &events).is_none());
+        assert!(replay(0, 1, clocks, None, &events).is_none());
+        assert!(replay(0, 1, clocks, Some("ping"), &[]).is_none());
         let mut written = Vec::new();
         tape.write(&mut written).unwrap();
         assert_eq!(String::from_utf8(written).unwrap(), STORED);

@@ -1,32 +1,44 @@
-//! What every program must do, whatever its workload. `traffic` stops storms, and `races` reads the logs.
+//! What every program must do, whatever its workload. `traffic` stops storms, `races` reads the logs, and `statements` has the
+//! properties that programs state themselves.
 //!
-//! `answers` judges the workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost.
+//! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost. `application` judges
+//! the test of an application.
 
 mod answers;
+mod application;
 mod evidence;
 mod measures;
 mod origins;
 mod races;
+mod statements;
 mod traffic;
 mod wording;
 
 pub(super) use answers::Answers;
+pub(super) use application::{Application, history};
 pub(super) use measures::MEASURES;
+pub(super) use statements::{STATED, is_statement};
 
-use super::message::Msg;
-use super::node::{Cause, Remote, Seat, Stop};
-use super::settings::Timing;
+use super::machines::Job;
+use super::message::{Directory, Msg};
+use super::node::{Cause, Remote, Seat, Session, Stop};
+use super::settings::{Config, Load, Timing};
 use super::workload::Client;
 use faultlab_check::{Findings, Monitor, Property, Remark};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use statements::Statements;
 use traffic::Traffic;
 
-const RUNNING: Property = Property::always(
+pub(super) const RUNNING: Property = Property::always(
     "nodes-keep-running",
     "Every node answers `init` or listens, and none ends by itself",
     "A program that ends has usually met an exception or a message that it does not know.",
 );
+
+/// The same for an application.
+const SERVING: Property =
+    Property { claim: "Every service gets ready, also after a fault, and does not keep ending", ..RUNNING };
 
 const WELL_FORMED: Property = Property::always(
     "messages-are-well-formed",
@@ -40,25 +52,102 @@ const NO_RACES: Property = Property::at_end(
     "Only one thread runs at a time here, so a race does no harm until the program runs elsewhere. Build with `go build -race` to look for one.",
 );
 
+/// A service is in a loop if it has failed so often without a fault, the last time so shortly before the end.
+const LOOP: (usize, Span) = (3, Span::from_millis(2_500));
+
+pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
+    let conduct = Box::new(Conduct { traffic: Traffic::default(), is_application: config.is_application() });
+    match &config.test {
+        Some(test) => vec![conduct, Box::new(Application::new(test))],
+        None => {
+            vec![conduct, Box::new(Answers::new(Directory::of(config, load), load)), Box::new(Statements::default())]
+        }
+    }
+}
+
+/// Whether every run, or some workload, has a property of this name.
+fn is_built_in(name: &str) -> bool {
+    let own = [RUNNING, WELL_FORMED, NO_RACES, statements::READABLE];
+    let all = own.into_iter().chain(Application::PROPERTIES).chain(Answers::PROMISES);
+    let others = [
+        "answers-fit",
+        faultlab_check::NO_PANIC.name,
+        faultlab_scenario::EVERY_FAULT.name,
+        faultlab_check::PROGRESS.name,
+        faultlab_check::SETTLING.name,
+    ];
+    all.map(|property| property.name).chain(others).any(|known| known == name)
+}
+
 /// The seat of a server, which leads to the session of them all.
 pub(super) fn seat(world: &World<Msg>) -> &Seat {
     &world.actor::<Remote>(NodeId(0)).expect("the first node is a server").seat
 }
 
-#[derive(Default)]
-pub(super) struct Conduct {
+struct Conduct {
     traffic: Traffic,
+    is_application: bool,
+}
+
+fn services(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
+    let remotes = world.ids().filter_map(|node| Some((node, world.actor::<Remote>(node)?)));
+    remotes.filter(|(_, remote)| remote.job.is_service())
+}
+
+/// Stops the run if a service takes too long to get ready. A fault may hold it up, so the time counts from the end of the last one.
+fn watch_starts(world: &World<Msg>, session: &Session) {
+    let Some(calm) = world.fault_free_since() else { return };
+    let timeout = session.plan.config.ready_within;
+    for (node, service) in services(world) {
+        let is_late =
+            service.life.unready_since.is_some_and(|since| calm.max(Time::from_nanos(since)) + timeout <= world.now());
+        if let Some(stop) = service.unready(Some(timeout)).filter(|_| is_late) {
+            session.stop(node, stop);
+        }
+    }
+}
+
+/// Stops the run, which is over, for a program that has never got ready or keeps ending.
+fn watch_ends(world: &World<Msg>, session: &Session) {
+    let calm = world.fault_free_since().unwrap_or(Time::MAX);
+    for (node, service) in services(world) {
+        let recent: Vec<_> = service.life.failures().filter(|(at, _)| calm <= Time::from_nanos(*at)).collect();
+        if let Some((at, how)) = recent.last().filter(|_| recent.len() >= LOOP.0)
+            && Time::from_nanos(*at) + LOOP.1 >= world.now()
+        {
+            session.stop(node, Stop::crash_loop(recent.len(), how));
+        }
+    }
+    let is_undisturbed = |node: &NodeId| world.incarnation(*node) == 0;
+    for (node, remote) in
+        world.ids().filter(is_undisturbed).filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
+    {
+        // A service may still be starting after a fault.
+        let may_be_late = remote.job.is_test() || remote.job.is_service() && calm != Time::ZERO;
+        if let Some(stop) = remote.unready(None).filter(|_| !may_be_late) {
+            session.stop(node, stop);
+        }
+    }
 }
 
 impl Monitor<Msg> for Conduct {
     fn claims(&self) -> Vec<Property> {
-        vec![RUNNING, WELL_FORMED, NO_RACES]
+        if self.is_application { vec![SERVING, NO_RACES] } else { vec![RUNNING, WELL_FORMED, NO_RACES] }
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         self.traffic.step(world);
-        seat(world).session().stamp(world.now());
-        let Some(Stop { cause, message, .. }) = seat(world).session().stopped() else { return };
+        let session = seat(world).session();
+        session.stamp(world.now());
+        world
+            .changed()
+            .iter()
+            .filter(|node| !world.is_up(**node))
+            .for_each(|node| session.power_off(*node, world.now()));
+        if self.is_application && session.stopped().is_none() {
+            watch_starts(world, session);
+        }
+        let Some(Stop { cause, message, .. }) = session.stopped() else { return };
         match cause {
             Cause::Down => findings.violated(&RUNNING, message),
             Cause::Malformed => findings.violated(&WELL_FORMED, message),
@@ -68,11 +157,8 @@ impl Monitor<Msg> for Conduct {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let session = seat(world).session();
-        for node in world.ids().filter(|node| world.incarnation(*node) == 0) {
-            if let Some(stop) = world.actor::<Remote>(node).and_then(|remote| remote.unready(None)) {
-                session.stop(node, stop);
-            }
-        }
+        self.step(world, findings);
+        watch_ends(world, session);
         self.step(world, findings);
         if let Some(stop) = session.stopped() {
             findings.remark(Remark::new("Stopped", &stop.message));
@@ -81,12 +167,27 @@ impl Monitor<Msg> for Conduct {
             findings.violated(&NO_RACES, race);
         }
         let mut warnings = session.tape.warnings();
-        warnings.extend((session.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
+        warnings
+            .extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
         warnings.extend(world.ids().find_map(|node| stray(world, node)));
+        warnings.extend(
+            services(world).filter(|_| session.stopped().is_none()).filter_map(|(node, it)| restarts(world, node, it)),
+        );
         if !warnings.is_empty() {
-            findings.remark(Remark::new("Warning", warnings.join(" · ")));
+            findings.remark(Remark::warning(&warnings));
         }
     }
+}
+
+/// A service may end and be started again, but its author should know.
+fn restarts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
+    let (_, how) = service.life.exits.last()?;
+    let hint = if service.job == Job::Service && service.life.failures().next().is_none() {
+        "; a job needs once = true"
+    } else {
+        ""
+    };
+    Some(format!("{} ended by itself ({how}) and was started again{hint}", world.info(node).name))
 }
 
 /// Maelstrom ignores such answers, so they are no violation.

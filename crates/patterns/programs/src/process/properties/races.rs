@@ -17,7 +17,7 @@ pub(super) fn first(tape: &Tape) -> Option<String> {
     let accesses: Vec<String> =
         report[1.min(report.len())..].split(|line| line.is_empty()).filter_map(access).collect();
     let places = if accesses.is_empty() { String::new() } else { format!(": {}", accesses.join(", ")) };
-    Some(format!("n{} logged a data race{places}; nodes.log has the whole report", node.0))
+    Some(format!("{} logged a data race{places}; nodes.log has the whole report", tape.name(node)))
 }
 
 /// `write at main.go:31`, if this paragraph of a report is the stack of an access.

@@ -37,9 +37,9 @@ impl Traffic {
         if session.stopped().is_some() {
             return;
         }
-        let limit = session.config.max_messages;
+        let limit = session.plan.config.max_messages;
         if self.sent - self.earlier > limit.into() {
-            let sender = world.acted().iter().find(|node| node.0 < session.config.nodes);
+            let sender = world.acted().iter().find(|node| node.0 < session.plan.config.servers());
             session
                 .stop(sender.copied().unwrap_or(NodeId(0)), Stop::storm(&thousands(limit.into()), &commonest(stats)));
         }

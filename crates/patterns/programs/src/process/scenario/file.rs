@@ -1,42 +1,109 @@
 //! A scenario file as its author wrote it, and as it is run.
 
-use super::super::settings::{Config, Load};
+use super::super::command::Command;
+use super::super::machines::Machines;
+use super::super::message::Directory;
+use super::super::node::Plan;
+use super::super::settings::{Config, FileSystem, Load};
 use faultlab_core::engine::Span;
-use faultlab_scenario::{AnyScenario, Document};
+use faultlab_core::engine::survival::OnCrash;
+use faultlab_scenario::{AnyScenario, Document, NemesisKind};
 use serde::de::DeserializeOwned;
+use std::cell::RefCell;
 use std::path::Path;
 use toml::{Table, Value, toml};
+
+/// Without `for` these faults are over at once.
+const INSTANT: [&str; 4] = ["kill", "terminate", "reset", "corrupt_file"];
 
 #[derive(Clone)]
 pub(super) struct File {
     /// The name under which it was loaded.
     pub(super) origin: String,
     pub(super) document: Document,
+    /// For a plan: the document that the same seed gave when tapes had version 1.
+    pub(super) former: Option<Document>,
+    /// The arguments that were replaced with paths.
+    pub(super) replaced: Vec<(String, String)>,
     pub(super) config: Config,
     pub(super) load: Load,
     pub(super) duration: Span,
 }
 
+fn span(table: &Value, key: &str) -> Option<Span> {
+    table.get(key)?.as_str()?.parse().ok()
+}
+
 impl File {
     /// The file of a scenario that was loaded under this name.
     pub(super) fn new(written: &dyn AnyScenario, name: &str) -> Self {
-        let folder = Path::new(name).parent().unwrap_or(Path::new(""));
         let mut document = written.document();
-        let own: Vec<String> = settings::<Config>(&document, "config").files.into_keys().collect();
-        commands(&mut document).for_each(|command| resolve(command, folder, &own));
+        let duration = written.duration();
+        let replaced = resolve(&mut document, Path::new(name).parent().unwrap_or(Path::new("")));
+        // Shrinking shortens the run, and must not shorten this with it.
+        let settle = settings::<Config>(&document, "config").test.map(|test| test.settle(duration).to_string());
+        if let Some((settle, Value::Table(test))) = settle.zip(section(&mut document, "config").get_mut("test")) {
+            test.insert("settle".into(), settle.into());
+        }
         let config = settings(&document, "config");
         let load = settings(&document, "workload");
-        Self { origin: name.to_owned(), document, config, load, duration: written.duration() }
+        Self { origin: name.to_owned(), document, former: None, replaced, config, load, duration }
     }
 
-    /// When clients stop.
+    /// Changes a setting of `[config]`.
+    pub(super) fn set(&mut self, key: &str, value: Value) {
+        section(&mut self.document, "config").insert(key.into(), value);
+        self.config = settings(&self.document, "config");
+    }
+
+    /// When clients and random faults stop.
     pub(super) fn until(&self) -> Span {
-        self.load.end(self.duration)
+        self.config.test.as_ref().map_or_else(|| self.load.end(self.duration), |test| test.until(self.duration))
     }
 
-    /// Whether a power failure leaves half of a write.
-    pub(super) fn tears_writes(&self) -> bool {
-        self.document.0.get("disk").and_then(|disk| disk.get("on_crash")?.as_str()) == Some("torn")
+    /// When the final check begins, if there is one.
+    pub(super) fn finally_at(&self) -> Option<Span> {
+        let test = self.config.test.as_ref().filter(|test| test.finally.is_some())?;
+        Some(self.ends().flatten().fold(self.until(), Span::max) + test.settle(self.duration))
+    }
+
+    pub(super) fn file_system(&self, seed: u64) -> FileSystem {
+        self.config.file_system.unwrap_or(if seed % 2 == 1 { FileSystem::Ext4 } else { FileSystem::Posix })
+    }
+
+    /// Whether a plan may cut the power of a simulated disk.
+    pub(super) fn can_lose_power(&self) -> bool {
+        use NemesisKind::{Blackout, Crash, CrashUpon, Restart};
+        let is_drawn = self.config.tolerated().iter().any(|kind| [Crash, Restart, Blackout, CrashUpon].contains(kind));
+        let is_written = self.list("fault").iter().any(|fault| fault.get("crash").is_some());
+        self.config.has_disk() && (is_drawn || is_written || self.document.0.contains_key("nemesis"))
+    }
+
+    /// What its programs need to know in the run with this seed.
+    pub(super) fn plan(&self, seed: u64) -> Plan {
+        let faults = self.list("fault");
+        let stays_down = |fault: &Value| {
+            let ends_process = fault.get("kill").or(fault.get("terminate")).is_some() && fault.get("for").is_none();
+            ends_process && self.config.services.values().any(|service| !service.restart)
+        };
+        let violates = self.document.0.get("expect").and_then(|expect| expect.get("violates")?.clone().try_into().ok());
+        Plan {
+            origin: self.origin.clone(),
+            config: self.config.clone(),
+            machines: Machines::of(&self.config, Directory::of(&self.config, &self.load)),
+            file_system: self.file_system(seed),
+            on_crash: match self.document.0.get("disk").and_then(|disk| disk.get("on_crash")?.as_str()) {
+                Some("prefix") => OnCrash::Prefix,
+                Some("subset") => OnCrash::Subset,
+                Some("torn") => OnCrash::Torn,
+                _ => OnCrash::Lose,
+            },
+            until: self.until(),
+            finally_at: self.finally_at(),
+            has_endless_fault: self.ends().any(|end| end.is_none()) || faults.iter().any(stays_down),
+            awaits_logs: faults.iter().any(|fault| fault.get("upon").is_some_and(|upon| upon.get("log").is_some())),
+            violates: violates.unwrap_or_default(),
+        }
     }
 
     /// The entries of a list such as `[[fault]]`.
@@ -46,10 +113,17 @@ impl File {
 
     /// The file with what goes without saying. Clients and the nemesis stop together. A client is next to its server or driver, so
     /// `[network]` does not apply to it. A disk that is not simulated takes no time.
-    pub(super) fn completed(&self) -> Document {
-        let (mut document, until) = (self.document.clone(), Value::from(self.until().to_string()));
+    pub(super) fn completed(&self, is_former: bool) -> Document {
+        let mut document = self.former.as_ref().filter(|_| is_former).unwrap_or(&self.document).clone();
+        let until = Value::from(self.until().to_string());
         if let Some(Value::Table(nemesis)) = document.0.get_mut("nemesis") {
             nemesis.entry("until").or_insert(until.clone());
+            if !is_former {
+                nemesis.entry("targets").or_insert(self.targets());
+            }
+        }
+        if self.config.is_application() {
+            return document;
         }
         section(&mut document, "workload").insert("until".into(), until);
         if !self.config.has_disk() {
@@ -72,25 +146,46 @@ impl File {
         document
     }
 
+    /// The targets of random faults. Those of other patterns aim at any role, and a program has only the roles that its file names.
+    fn targets(&self) -> Value {
+        let table = |key: &str, value: Value| Value::Table([(key.to_owned(), value)].into_iter().collect());
+        let servers = self.config.servers();
+        let counts = [1, 1, 1, 2, servers].into_iter().filter(|count| *count <= servers);
+        let roles = self.config.roles.keys().map(|role| table("one", role.as_str().into()));
+        counts.map(|count| table("random", count.into())).chain(roles).collect::<Vec<_>>().into()
+    }
+
     /// Whether a program that is right under the other file must be right under this one.
     pub(super) fn is_as_fair_as(&self, other: &Self) -> bool {
-        let Config { nodes, topology, tolerates, .. } = other.config.clone();
+        let Config { nodes, topology, tolerates, split_writes, .. } = other.config.clone();
         let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.lease, load.isolation.clone());
-        Config { nodes, topology, tolerates, ..self.config.clone() } == other.config
+        let clients = |file: &Self| file.load.clients(&file.config);
+        Config { nodes, topology, tolerates, split_writes, ..self.config.clone() } == other.config
+            && [None, split_writes].contains(&self.config.split_writes)
             // The commands of servers name their peers.
             && (self.config.nodes == nodes || self.config.nodes < nodes && !self.config.has_driver())
+            // A new client would ask a server that no client has asked, and that may not be meant for it.
+            && clients(self) <= clients(other)
             && demands(&self.load) == demands(&other.load)
             && self.overrun() <= other.overrun()
     }
 
+    /// When each fault ends for the last time, and when the nemesis does. `None` is never.
+    fn ends(&self) -> impl Iterator<Item = Option<Span>> {
+        let end = |fault: &Value| {
+            let last_begin = span(fault, if span(fault, "every").is_some() { "until" } else { "at" })?;
+            let wait = fault.get("upon").and_then(|upon| span(upon, "after")).unwrap_or_default();
+            let is_instant = INSTANT.iter().any(|kind| fault.get(kind).is_some());
+            Some(last_begin + wait + span(fault, "for").or(is_instant.then_some(Span::ZERO))?)
+        };
+        let nemesis = self.document.0.get("nemesis").and_then(|nemesis| span(nemesis, "until"));
+        self.list("fault").iter().map(end).chain(nemesis.map(Some))
+    }
+
     /// For how many nanoseconds faults and operations go on after `until`.
     fn overrun(&self) -> u64 {
-        let span = |table: &Value, key| table.get(key)?.as_str()?.parse::<Span>().ok();
-        let last_begin = |fault| span(fault, if span(fault, "every").is_some() { "until" } else { "at" });
-        let faults = self.list("fault").iter().map(|fault| Some(last_begin(fault)? + span(fault, "for")?));
         let operations = self.list("operation").iter().map(|operation| span(operation, "at"));
-        let nemesis = self.document.0.get("nemesis").and_then(|nemesis| span(nemesis, "until"));
-        let ends = faults.chain(operations).map(|end| end.unwrap_or(self.duration)).chain(nemesis);
+        let ends = self.ends().chain(operations).map(|end| end.unwrap_or(self.duration));
         ends.max().map_or(0, |end| end.as_nanos().saturating_sub(self.until().as_nanos()))
     }
 }
@@ -118,30 +213,57 @@ pub(super) fn with(mut document: Document, other: &Document, names: &[&str]) -> 
 /// The words of each command in a scenario of programs.
 #[doc(hidden)]
 pub fn commands(document: &mut Document) -> impl Iterator<Item = &mut Vec<Value>> {
-    let settings = document.0.get_mut("config").and_then(Value::as_table_mut).into_iter().flatten();
-    let commands = settings.flat_map(|(key, value)| match (key.as_str(), value) {
-        ("program", Value::Array(others)) => others.iter_mut().filter_map(|other| other.get_mut("command")).collect(),
-        ("command" | "driver", command) => vec![command],
-        _ => Vec::new(),
-    });
-    commands.filter_map(Value::as_array_mut)
+    written_commands(document).into_iter().filter_map(Value::as_array_mut)
 }
 
-/// A node works in a folder of its own, so the files in its command need absolute paths, unless they are among its `own`.
-fn resolve(command: &mut [Value], folder: &Path, own: &[String]) {
-    for place in 0..command.len() {
-        let word = command[place].as_str().unwrap_or_default();
-        let path = Path::new(".").join(folder).join(word);
-        let is_file = match place {
-            0 => word.contains(std::path::is_separator),
-            _ if own.iter().any(|name| name == word) => false,
-            // The name of a Python module may also be that of its folder.
-            _ => !word.is_empty() && command[place - 1].as_str() != Some("-m") && path.exists(),
-        };
-        // The path must be spelt the same from every folder, or runs would differ. The file itself may be a link that matters.
-        let plain = || Some(path.parent().filter(|_| cfg!(unix))?.canonicalize().ok()?.join(path.file_name()?));
-        if is_file && let Some(path) = plain().or_else(|| std::path::absolute(&path).ok()) {
-            command[place] = path.display().to_string().into();
+/// Each command as it is written: a list of words or a line.
+fn written_commands(document: &mut Document) -> Vec<&mut Value> {
+    fn collect<'a>(table: &'a mut Value, found: &mut Vec<&'a mut Value>) {
+        for (key, value) in table.as_table_mut().into_iter().flatten() {
+            match (key.as_str(), value) {
+                ("command" | "driver" | "setup" | "finally", command) => found.push(command),
+                ("program", Value::Array(others)) => others.iter_mut().for_each(|other| collect(other, found)),
+                ("services", Value::Table(services)) => services.iter_mut().for_each(|(_, it)| collect(it, found)),
+                ("test", test) => collect(test, found),
+                _ => {}
+            }
         }
     }
+    let mut found = Vec::new();
+    document.0.get_mut("config").into_iter().for_each(|config| collect(config, &mut found));
+    found
+}
+
+/// A node works in a folder of its own, so the files in its commands need absolute paths, unless they are among its `files`. Returns
+/// the arguments that have got such a path.
+fn resolve(document: &mut Document, folder: &Path) -> Vec<(String, String)> {
+    let config: Config = settings(document, "config");
+    let own: Vec<&String> =
+        config.files.keys().chain(config.services.values().flat_map(|it| it.files.keys())).collect();
+    let replaced = RefCell::new(Vec::new());
+    for written in written_commands(document) {
+        let command: Command = written.clone().try_into().expect("these settings wrote it");
+        let words = command.words();
+        let path_of = |word: &str, is_program: bool| {
+            let path = Path::new(".").join(folder).join(word);
+            let is_file = match word {
+                _ if own.iter().any(|name| *name == word.trim_start_matches("./")) && !is_program => false,
+                _ if is_program => word.contains(std::path::is_separator),
+                // The name of a Python module may also be that of its folder.
+                _ if word.is_empty() || words.windows(2).any(|pair| pair == ["-m", word]) => false,
+                // In an application `data` and `shop` are the node's own folder and a name, whatever lies beside the scenario.
+                _ if config.is_application() && !word.starts_with("./") && !word.starts_with("../") => {
+                    word.contains(['.', '/']) && path.is_file()
+                }
+                _ => path.exists(),
+            };
+            // The path must be spelt the same from every folder, or runs would differ. The file itself may be a link that matters.
+            let plain = || Some(path.parent().filter(|_| cfg!(unix))?.canonicalize().ok()?.join(path.file_name()?));
+            let path = plain().or_else(|| std::path::absolute(&path).ok()).filter(|_| is_file)?.display().to_string();
+            replaced.borrow_mut().extend((path != word).then(|| (word.to_owned(), path.clone())));
+            Some(path)
+        };
+        *written = command.resolved(&path_of).into();
+    }
+    replaced.into_inner()
 }

@@ -1,10 +1,13 @@
-//! A scenario of programs. It wraps an ordinary scenario of [`Nodes`], and differs from it in four ways:
+//! A scenario of programs. It wraps an ordinary scenario of [`Nodes`], and differs from it in five ways:
 //!
 //! - It has a tape, so that its programs run once however often the run is looked at.
 //! - It finds files beside the scenario, and fills in defaults that depend on the duration (`file`).
 //! - It refuses faults that cannot be injected into a program (`refusals`).
-//! - A sweep draws only the faults that the program claims to tolerate (`plans`).
+//! - A sweep draws only the faults that the program claims to tolerate (`plans`), or tries each of its `crash_points`.
+//! - It tells a failure by the requests and the logs of its programs (`explanation`).
 
+mod crash_points;
+mod explanation;
 mod file;
 mod pattern;
 mod plans;
@@ -14,49 +17,88 @@ mod refusals;
 pub use file::commands;
 pub use pattern::Process;
 
-use super::message::{Directory, Msg};
-use super::node::{Session, Stop, Tape};
-use super::properties::seat;
+use super::machines::Machine;
+use super::message::Msg;
+use super::node::{Plan, Session, Stop, Tape, last_of, setup};
+use super::properties::{self, seat};
 use super::settings::Timing;
 use super::{Nodes, consent};
-use faultlab_check::Verdict;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::engine::{NodeId, Span};
+use faultlab_report::failure::Failure;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
 use faultlab_scenario::{
     Added, AnyPattern, AnyScenario, Class, Cutoff, Document, Orders, Problem, RunOptions, RunReport, ScenarioError,
-    Status,
 };
 use file::File;
 use std::any::Any;
+use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
+use tether::{Step, Trouble};
 
 #[doc(hidden)]
 pub struct Scenario {
     file: File,
     variants: Vec<(String, File)>,
-    /// The scenario of the completed file.
+    /// The scenario of the completed file, and the same for the replay of a tape of version 1.
     inner: Box<dyn AnyScenario>,
+    former: OnceLock<Box<dyn AnyScenario>>,
+    /// Its number, if it is a crash point. That stands for its seed.
+    point: Option<u64>,
     tape: Arc<Tape>,
     recorded: OnceLock<()>,
+    /// Under which file system its failure shows.
+    disk: OnceLock<String>,
+}
+
+/// The ordinary scenario that runs a file with this tape.
+fn ordinary(file: &File, seed: Option<u64>, tape: &Arc<Tape>) -> Result<Box<dyn AnyScenario>, ScenarioError> {
+    let plan = Arc::<OnceLock<Arc<Plan>>>::default();
+    let mut added = Added::default();
+    let (shared_plan, shared_tape) = (plan.clone(), tape.clone());
+    added.world::<Msg>(move |make| {
+        let world = make();
+        let plan = shared_plan.get().expect("it is set before any run");
+        seat(&world).attach(Session::new(plan.clone(), shared_tape.clone()));
+        world
+    });
+    let written = Nodes.load_with("", &file.completed(tape.is_former()).text(&[]), &added)?;
+    let seed = seed.unwrap_or(written.seed());
+    plan.get_or_init(|| Arc::new(file.plan(seed)));
+    Ok(written.draw(Class::Written, Orders::default(), seed))
 }
 
 impl Scenario {
     fn new(file: File, seed: Option<u64>) -> Result<Self, ScenarioError> {
-        let (tape, mut added) = (Arc::<Tape>::default(), Added::default());
-        let (config, shared) = (file.config.clone(), tape.clone());
-        let origin = file.origin.clone();
-        let directory = Directory::of(&file.config, &file.load);
-        let tears_writes = file.tears_writes();
-        added.world::<Msg>(move |make| {
-            let world = make();
-            seat(&world).attach(Session::new(origin.clone(), config.clone(), directory, tears_writes, shared.clone()));
-            world
-        });
-        let inner = Nodes.load_with("", &file.completed().text(&[]), &added)?;
-        let inner = inner.draw(Class::Written, Orders::default(), seed.unwrap_or(inner.seed()));
-        Ok(Self { file, variants: Vec::new(), inner, tape, recorded: OnceLock::new() })
+        let tape = Arc::default();
+        Ok(Self {
+            inner: ordinary(&file, seed, &tape)?,
+            file,
+            variants: Vec::new(),
+            former: OnceLock::new(),
+            point: None,
+            tape,
+            recorded: OnceLock::new(),
+            disk: OnceLock::new(),
+        })
+    }
+
+    /// The scenario that its runs use.
+    fn running(&self) -> &dyn AnyScenario {
+        &**self.former.get().unwrap_or(&self.inner)
+    }
+
+    /// Lets it replay the tape in a file, and start no program.
+    #[doc(hidden)]
+    pub fn replay(&self, file: &mut dyn std::io::Read) -> serde_json::Result<()> {
+        self.tape.read(file)?;
+        if self.tape.is_former()
+            && let Ok(former) = ordinary(&self.file, Some(self.inner.seed()), &self.tape)
+        {
+            self.former.get_or_init(|| former);
+        }
+        Ok(())
     }
 
     /// The scenario behind the trait, if it is one of programs.
@@ -87,45 +129,89 @@ impl Scenario {
         self.file.config.time == Timing::Real
     }
 
-    /// Why a program cannot be started, with its place in the scenario's text. It executes no instruction of any program.
+    /// Under which file system its run has failed, if a power failure has lost anything in it.
+    #[doc(hidden)]
+    pub fn disk(&self) -> Option<&str> {
+        self.disk.get().map(String::as_str)
+    }
+
+    /// The operations that its test has printed, as a file for `faultlab judge`.
+    #[doc(hidden)]
+    pub fn history(&self) -> Option<String> {
+        Some(properties::history(&self.tape, self.file.config.test.as_ref()?.model.as_ref()?))
+    }
+
+    /// For each service or other program: its name, its executable and the other files in its command, and its `PATH`.
+    #[doc(hidden)]
+    pub fn programs(&self) -> Vec<(String, Vec<PathBuf>, String)> {
+        let plan = self.file.plan(0);
+        let describe = |(node, machine): (NodeId, &Machine)| {
+            let launch = plan.machines.start_of(node, &plan.config).launch;
+            let arguments =
+                launch.command[1..].iter().map(PathBuf::from).filter(|path| path.is_absolute() && path.is_file());
+            let files = [launch.executable().ok()?].into_iter().chain(arguments).collect();
+            let own = launch.env.iter().find(|(name, _)| name == "PATH").map(|(_, path)| path.clone());
+            Some((machine.service.clone(), files, own.unwrap_or_else(tether::Launch::inherited_path)))
+        };
+        distinct(&plan).into_iter().filter_map(describe).collect()
+    }
+
+    /// Why a program cannot be started, with its place in the scenario's text. It runs the setups, and no other program.
     #[doc(hidden)]
     pub fn obstacle(&self, text: &str) -> Option<Problem> {
-        let config = &self.file.config;
-        let directory = Directory::of(config, &self.file.load);
-        let path_of = |node: NodeId| match config.program_of(node) {
-            _ if directory.is_driver(node) => "config.driver".into(),
-            Some(place) => format!("config.program.{place}.command"),
-            None => "config.command".to_owned(),
-        };
-        let mut tried = Vec::new();
-        directory.machines().find_map(|node| {
-            let path = Some(path_of(node)).filter(|path| !tried.contains(path))?;
-            tried.push(path.clone());
-            let start = config.start_of(node, directory);
-            let try_in = |folder| consent::start(self.origin(), config, &start, &folder, 0);
-            let trouble = match config.time {
-                Timing::Simulated => tether::Folder::new().and_then(try_in).err()?,
-                Timing::Told | Timing::Real => start.launch.executable().err()?,
+        let plan = self.file.plan(0);
+        distinct(&plan).into_iter().find_map(|(node, machine)| {
+            let start = plan.machines.start_of(node, &plan.config);
+            let launch = |folder| consent::start(&plan, &start.launch, &start.machine, &folder, 0).map(drop);
+            let (key, program, failure) = match plan.config.time {
+                Timing::Told | Timing::Real => (machine.key, &start.launch, start.launch.executable().err()?.into()),
+                Timing::Simulated => match setup::new_folder(&plan, &start) {
+                    Ok(folder) => (machine.key, &start.launch, Step::from(launch(folder).err()?)),
+                    Err(step) if matches!(step.trouble, Some(Trouble::NoUser(_))) => ("user", &start.launch, *step),
+                    Err(step) => ("setup", start.setup.as_ref().unwrap_or(&start.launch), *step),
+                },
             };
-            let Stop { message, help, .. } = Stop::of(&trouble, false);
-            let place = refusals::locate(text, &path.split('.').collect::<Vec<_>>());
-            Some(Problem::new(place, format!("`{}` {message}", start.launch.command[0]), help.to_owned()))
+            let trouble = failure.trouble.as_ref()?;
+            let Stop { message, help, .. } = Stop::of(trouble, machine.job, false);
+            let (message, help) = match (key, trouble) {
+                ("setup", Trouble::Ended(how)) => {
+                    (format!("the setup of `{}` failed ({how})", machine.service), SETUP_HELP)
+                }
+                _ => (format!("`{}` {message}", program.command[0]), help),
+            };
+            let said = last_of(failure.log.iter())
+                .into_iter()
+                .filter(|line| !line.is_empty())
+                .map(|line| format!("its log: {line}"));
+            let said: Vec<String> =
+                said.chain(failure.warnings.iter().map(|warning| format!("it {warning}"))).collect();
+            let help = [&said[said.len().saturating_sub(8)..], &[help.to_owned()]].concat().join("\n");
+            let path: Vec<&str> = machine.table.iter().map(String::as_str).chain([key]).collect();
+            Some(Problem::new(refusals::locate(text, &path), message, help))
         })
     }
 
     /// The same scenario under another seed, which needs another tape.
     fn reseeded(&self, seed: u64) -> Self {
-        Self::new(self.file.clone(), Some(seed)).expect("the file was read before")
+        match self.file.config.crash_points {
+            true => crash_points::draw(self, seed),
+            false => Self::new(self.file.clone(), Some(seed)).expect("the file was read before"),
+        }
     }
 }
 
-/// Numbers that were measured after the programs had been stopped say nothing about them.
-fn without_bounds(mut report: RunReport) -> RunReport {
-    report.expectations.iter_mut().for_each(|expectation| expectation.status = Status::Unknown);
-    if !report.expectations.is_empty() && report.properties.iter().all(|property| property.status != Status::Unmet) {
-        report.verdict = Verdict::Unknown;
+const SETUP_HELP: &str =
+    "it runs in the service's empty folder, with no other service; one that refuses to run as root needs a `user`";
+
+/// The first node for each command of the file.
+fn distinct(plan: &Plan) -> Vec<(NodeId, &Machine)> {
+    let mut found: Vec<(NodeId, &Machine)> = Vec::new();
+    for (node, machine) in plan.machines.iter() {
+        if found.iter().all(|(_, other)| (&other.table, other.key) != (&machine.table, machine.key)) {
+            found.push((node, machine));
+        }
     }
-    report
+    found
 }
 
 impl AnyScenario for Scenario {
@@ -133,10 +219,18 @@ impl AnyScenario for Scenario {
         if let Some(seed) = options.seed.filter(|seed| *seed != self.seed()) {
             return self.reseeded(seed).run(options);
         }
+        let options = &RunOptions { seed: None, ..*options };
         let mut first = None;
-        self.recorded.get_or_init(|| first = Some(self.inner.run(options)));
-        let report = first.unwrap_or_else(|| self.inner.run(options));
-        if self.tape.stop().is_some() { without_bounds(report) } else { report }
+        self.recorded.get_or_init(|| first = Some(self.running().run(options)));
+        self.complete(first.unwrap_or_else(|| self.running().run(options)), options)
+    }
+
+    fn seed(&self) -> u64 {
+        self.point.unwrap_or(self.inner.seed())
+    }
+
+    fn card(&self, failure: &Failure, replay: &str) -> String {
+        self.tell(failure, replay)
     }
 
     fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
@@ -152,12 +246,13 @@ impl AnyScenario for Scenario {
         if let Some(seed) = options.seed.filter(|seed| *seed != self.seed()) {
             return self.reseeded(seed).states(options, window, last);
         }
-        self.recorded.get_or_init(|| drop(self.inner.run(&RunOptions::default())));
-        self.inner.states(options, window, last)
+        self.recorded.get_or_init(|| drop(self.running().run(&RunOptions::default())));
+        self.running().states(&RunOptions { seed: None, ..*options }, window, last)
     }
 
     fn draw(&self, class: Class, orders: Orders, seed: u64) -> Box<dyn AnyScenario> {
-        Box::new(if class == Class::Written { self.reseeded(seed) } else { plans::draw(self, class, orders, seed) })
+        let is_drawn = class != Class::Written && !self.file.config.crash_points;
+        Box::new(if is_drawn { plans::draw(self, class, orders, seed) } else { self.reseeded(seed) })
     }
 
     fn document(&self) -> Document {
@@ -182,7 +277,7 @@ impl AnyScenario for Scenario {
     }
 
     faultlab_scenario::forward! { |this| this.inner;
-        title: &str, about: &str, pattern: &'static str, seed: u64, duration: Span, violates: &[String],
+        title: &str, about: &str, pattern: &'static str, duration: Span, violates: &[String],
         nodes: Vec<(String, bool)>, faults: Vec<&'static str>
     }
 }

@@ -1,7 +1,8 @@
 //! The pattern as a catalogue has it, and the same for the candidates of a shrinker.
 
 use super::super::Nodes;
-use super::super::properties::Answers;
+use super::super::properties::{Answers, Application};
+use super::explanation::kind_of_finding;
 use super::file::File;
 use super::{Scenario, refusals};
 use faultlab_check::Property;
@@ -22,7 +23,7 @@ macro_rules! described_by_nodes {
 
         fn claims(&self) -> Vec<Property> {
             let common = Nodes.claims().into_iter().filter(|claim| !Answers::PROMISES.contains(claim));
-            common.chain(Answers::PROMISES).collect()
+            common.chain(Answers::PROMISES).chain(Application::PROPERTIES).collect()
         }
     };
 }
@@ -65,6 +66,11 @@ pub(super) struct Candidates<'a>(pub(super) &'a File);
 
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
+
+    /// The name of a property that a program states is the kind of its failure.
+    fn is_same_failure(&self, property: &str, one: &str, other: &str) -> bool {
+        self.claims().iter().all(|claim| claim.name != property) || kind_of_finding(one) == kind_of_finding(other)
+    }
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         let scenario = load(name, text)?;

@@ -18,7 +18,7 @@ struct Unsupported {
 
 const DISKS: Unsupported = Unsupported {
     section: "disk",
-    faults: &["stall", "lying_sync", "disk_full", "disk_error", "slow_disk"],
+    faults: &["stall", "lying_sync", "disk_full", "disk_error", "slow_disk", "corrupt_file"],
     message: "this program has real files, and its disk is not simulated",
     help: "add simulate_disk = true to [config], or leave this out: a crash then keeps all that the program wrote",
 };
@@ -28,6 +28,13 @@ const CLOCKS: Unsupported = Unsupported {
     faults: &["clock_step", "clock_drift"],
     message: "a program in real time reads the real clock, which cannot go wrong",
     help: "leave this out, or choose time = \"simulated\" or \"told\"",
+};
+
+const PROCESSES: Unsupported = Unsupported {
+    section: "",
+    faults: &["terminate", "kill", "kill_upon", "reset"],
+    message: "this fault needs simulated time",
+    help: "use `crash`, which kills the program and keeps its folder, or choose time = \"simulated\"",
 };
 
 impl Unsupported {
@@ -62,11 +69,14 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
     let unsupported = (!file.config.has_disk())
         .then_some(DISKS)
         .into_iter()
-        .chain((file.config.time == Timing::Real).then_some(CLOCKS));
+        .chain((file.config.time == Timing::Real).then_some(CLOCKS))
+        .chain((file.config.time != Timing::Simulated).then_some(PROCESSES));
     let refuse = |what: Unsupported| Some(Problem::new(what.place(file, text)?, what.message, what.help.to_owned()));
     let mut problems: Vec<Problem> = unsupported.filter_map(refuse).collect();
     let needed = file.until() + file.load.quiet();
-    if needed >= file.duration {
+    if file.config.is_application() {
+        problems.extend(timetable_problem(file, text));
+    } else if needed >= file.duration {
         let message = format!("the run ends at {}, but the workload needs more than {needed}", file.duration);
         let help = "run longer, or choose a shorter `until` or `finish` in [workload]";
         problems.push(Problem::new(locate(text, &["duration"]), message, help.to_owned()));
@@ -78,6 +88,22 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
         Some(Problem::new(at, format!("`{ask}` is no operation of this workload"), cure))
     }));
     problems
+}
+
+/// Why the test and its final check do not fit into the run.
+fn timetable_problem(file: &File, text: &str) -> Option<Problem> {
+    let message = match file.finally_at() {
+        _ if file.until().is_zero() => {
+            format!("`until` and `settle` leave the test no time in a run of {}", file.duration)
+        }
+        Some(at) if at >= file.duration => {
+            format!("the run ends at {}, but `finally` would begin at {at}", file.duration)
+        }
+        None if file.until() > file.duration => format!("the run ends at {}, before `until`", file.duration),
+        _ => return None,
+    };
+    let help = "run longer, end the faults earlier, or change `until` or `settle` in [config.test]";
+    Some(Problem::new(locate(text, &["duration"]), message, help.to_owned()))
 }
 
 /// Where a value stands in the text, or the nearest table around it.

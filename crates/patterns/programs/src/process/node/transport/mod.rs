@@ -150,6 +150,23 @@ impl Transport {
         }
     }
 
+    /// Resets the connections between some addresses, its own first. Returns what the program gets.
+    pub(super) fn reset(
+        &mut self,
+        is_meant: &dyn Fn(SocketAddrV4, SocketAddrV4) -> bool,
+        ctx: &mut Context<Msg>,
+    ) -> Vec<Packet> {
+        let meant: Vec<Ends> = self.connections.keys().copied().filter(|(own, other)| is_meant(*own, *other)).collect();
+        meant.iter().for_each(|(own, other)| self.send(&Packet::new(*own, *other, Content::Reset), ctx));
+        meant.into_iter().map(|(own, other)| Packet::new(other, own, Content::Reset)).collect()
+    }
+
+    /// The program has ended. What it has written is still delivered.
+    pub(super) fn close_all(&mut self, ctx: &mut Context<Msg>) {
+        let open: Vec<Ends> = self.connections.iter().filter(|(_, it)| !it.has_closed).map(|(ends, _)| *ends).collect();
+        open.into_iter().for_each(|(own, other)| self.send(&Packet::new(own, other, Content::Close), ctx));
+    }
+
     /// Takes a segment from the network. Returns what the program gets.
     pub(super) fn receive(&mut self, segment: &Segment, ctx: &mut Context<Msg>) -> Vec<Packet> {
         let ends = (segment.to, segment.from);

@@ -1,0 +1,139 @@
+//! A command as a file writes it: a list of words, or a line as one would type it into a shell.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+/// Outside quotes these need a shell.
+const OPERATORS: &str = "|&;<>()$`*#~\n";
+
+/// a line such as "redis-server --port 7000", or a list of words
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(untagged, expecting = "a line such as \"redis-server --port 7000\", or a list of words")]
+#[schemars(rename = "ProgramCommand")]
+pub(crate) enum Command {
+    Line(String),
+    Words(Vec<String>),
+}
+
+/// A word of a line, without its quotes.
+struct Word {
+    text: String,
+    span: Range<usize>,
+}
+
+impl Command {
+    /// The program and its arguments.
+    pub(super) fn words(&self) -> Vec<String> {
+        self.resolved(&|_, _| None)
+    }
+
+    /// The same with the paths of the words that name files. `path_of` gets each word, and whether it is the name of a program.
+    ///
+    /// A line with shell operators becomes a script for `sh`. Its files are arguments of that script, so all paths stay words.
+    pub(super) fn resolved(&self, path_of: &dyn Fn(&str, bool) -> Option<String>) -> Vec<String> {
+        let resolve = |(index, word): (usize, String)| path_of(&word, index == 0).unwrap_or(word);
+        let line = match self {
+            Self::Words(words) => return words.iter().cloned().enumerate().map(resolve).collect(),
+            Self::Line(line) => line,
+        };
+        let (words, needs_shell) = split(line).unwrap_or((Vec::new(), true));
+        if !needs_shell && words.first().is_none_or(|word| !word.text.contains('=')) {
+            return words.into_iter().map(|word| word.text).enumerate().map(resolve).collect();
+        }
+        let mut script = String::new();
+        let mut paths = Vec::new();
+        let mut copied = 0;
+        for Word { text, span } in words {
+            let is_output = line[..span.start].trim_end().ends_with('>');
+            if let Some(path) = path_of(&text, false).filter(|_| !is_output) {
+                paths.push(path);
+                script += &format!("{}\"${{{}}}\"", &line[copied..span.start], paths.len());
+                copied = span.end;
+            }
+        }
+        script += &line[copied..];
+        // With `-e` a script of several lines stops at the first that fails.
+        ["sh", "-ec", &script, "sh"].map(String::from).into_iter().chain(paths).collect()
+    }
+
+    /// What is wrong with it.
+    pub(super) fn mistake(&self) -> Option<&'static str> {
+        match self {
+            // A document within a script has rules of its own, which are left to the shell.
+            Self::Line(line) if split(line).is_none() && !line.contains('\n') => Some("a quote is not closed"),
+            _ => self.words().first().is_none_or(|word| word.trim().is_empty()).then_some("it names no program"),
+        }
+    }
+}
+
+/// The words of a line, and whether it needs a shell. `None` if a quote is not closed.
+fn split(line: &str) -> Option<(Vec<Word>, bool)> {
+    let line = line.trim_end();
+    let mut words: Vec<Word> = Vec::new();
+    let mut needs_shell = false;
+    let mut quote = None;
+    let mut characters = line.char_indices();
+    while let Some((start, character)) = characters.next() {
+        let mut end = start + character.len_utf8();
+        let kept = match (quote, character) {
+            (Some(open), _) if open == character => {
+                quote = None;
+                None
+            }
+            (None, '\'' | '"') => {
+                quote = Some(character);
+                None
+            }
+            (None | Some('"'), '\\') => {
+                let (_, escaped) = characters.next()?;
+                end += escaped.len_utf8();
+                needs_shell |= escaped == '\n' || quote.is_some() && !"\"\\".contains(escaped);
+                Some(escaped)
+            }
+            (None, _) if character.is_whitespace() || OPERATORS.contains(character) => {
+                needs_shell |= OPERATORS.contains(character) && !words.is_empty() || !character.is_whitespace();
+                // These end a word. The others are a part of one.
+                if character.is_whitespace() || "|&;<>()".contains(character) {
+                    continue;
+                }
+                Some(character)
+            }
+            _ => {
+                needs_shell |= quote == Some('"') && "$`".contains(character);
+                Some(character)
+            }
+        };
+        match words.last_mut().filter(|word| word.span.end == start) {
+            Some(word) => {
+                word.text.extend(kept);
+                word.span.end = end;
+            }
+            None => words.push(Word { text: kept.into_iter().collect(), span: start..end }),
+        }
+    }
+    quote.is_none().then_some((words, needs_shell))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_has_the_words_that_a_shell_would_give_it_or_goes_to_a_shell() {
+        let path_of = |word: &str, _| word.ends_with(".sql").then(|| format!("/app/{word}"));
+        for (line, words) in [
+            ("\n  postgres -D data -k '' \n", &["postgres", "-D", "data", "-k", ""][..]),
+            (r#"shop --db 'pg://db?a=1&b=2' "é \"x\""y a\ b"#, &["shop", "--db", "pg://db?a=1&b=2", "é \"x\"y", "a b"]),
+            ("psql -f a.sql", &["psql", "-f", "/app/a.sql"]),
+            ("init && psql <a.sql >b.sql", &["sh", "-ec", "init && psql <\"${1}\" >b.sql", "sh", "/app/a.sql"]),
+            ("PORT=80 shop", &["sh", "-ec", "PORT=80 shop", "sh"]),
+            ("shop \"$HOME\"", &["sh", "-ec", "shop \"$HOME\"", "sh"]),
+            ("init\nrun", &["sh", "-ec", "init\nrun", "sh"]),
+        ] {
+            assert_eq!(Command::Line(line.into()).resolved(&path_of), words, "{line}");
+        }
+        assert_eq!(Command::Line("shop 'a".into()).mistake(), Some("a quote is not closed"));
+        assert_eq!(Command::Line(" ".into()).mistake(), Some("it names no program"));
+    }
+}

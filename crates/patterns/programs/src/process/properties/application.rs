@@ -1,0 +1,212 @@
+//! The verdict of an application's test: its exit status, its final check, its history, and whether it has shown anything at all.
+
+use super::super::application::Test;
+use super::super::machines::Job;
+use super::super::message::{Msg, excerpt};
+use super::super::node::{Phase, Remote, Session, Tape, finding};
+use super::super::story::{Outcome, Story};
+use super::seat;
+use super::statements::Statements;
+use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_history::history::{Datum, jsonl};
+use faultlab_history::judgement::{self, NotJudged};
+use faultlab_report::words;
+use serde_json::{Map, Value, json};
+
+pub(super) const SUCCEEDS: Property = Property::always(
+    "test-succeeds",
+    "The test gets answers, checks something, and does not end with a failure",
+    "A test must expect errors and timeouts, since faults cause them. Whatever else ends it is a finding.",
+);
+
+pub(super) const FINAL: Property = Property::always(
+    "final-check",
+    "The command `finally` succeeds, once the test and all faults have ended",
+    "Many invariants hold only at rest: each order has one charge, and each event was delivered.",
+);
+
+pub(super) const FITS: Property = Property::at_end(
+    "history-fits-model",
+    "The operations that the test has printed fit its model",
+    "What clients saw must be what the model could have answered.",
+);
+
+pub(in super::super) struct Application {
+    test: Test,
+    statements: Statements,
+    /// When the last instance of the test has ended by itself.
+    finished: Option<Time>,
+}
+
+fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
+    world
+        .ids()
+        .filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
+        .filter(move |(_, remote)| remote.job == job)
+}
+
+impl Application {
+    pub(in super::super) const PROPERTIES: [Property; 3] = [SUCCEEDS, FINAL, FITS];
+
+    pub(in super::super) fn new(test: &Test) -> Self {
+        Self { test: test.clone(), statements: Statements::default(), finished: None }
+    }
+
+    /// Why the test proves nothing, if so. It also says what became of the test's requests.
+    fn doubt(&self, world: &World<Msg>, session: &Session, findings: &mut Findings) -> Option<String> {
+        let (first, remote) = remotes(world, Job::Test).next()?;
+        let story = Story::of(&session.tape);
+        let own = story.requests.iter().filter(|it| session.plan.machines.get(it.client).job == Job::Test);
+        let outcomes: Vec<Outcome> = own.map(|request| request.outcome).collect();
+        let [answered, errors] =
+            [Outcome::Answered, Outcome::Error].map(|wanted| outcomes.iter().filter(|it| **it == wanted).count());
+        let unanswered = outcomes.len() - answered - errors;
+        let text = format!(
+            "{} by the test: {answered} succeeded, {errors} got an error, {unanswered} no answer",
+            outcomes.len()
+        );
+        let counts = [("succeeded", answered), ("errors", errors), ("unanswered", unanswered)];
+        findings.remark(Remark::new("Requests", text).with_counts(counts.map(|(name, count)| (name, count as u64))));
+
+        let log = session.tape.last_lines(first, session.steps());
+        let last = finding(&log).map(|lines| format!(" (its log: {lines})")).unwrap_or_default();
+        let has_finished = self.finished.is_some() && !log.is_empty();
+        let has_check = self.test.finally.is_some() || self.test.model.is_some() || self.statements.has_checked();
+        match remote.life.after.first() {
+            Some(awaited) => {
+                Some(format!("the test never began, because {} was not ready; run longer", world.info(*awaited).name))
+            }
+            None if answered == 0 => Some(format!(
+                "no request of the test succeeded{last}; let it ask a service by its name and port, such as http://{}",
+                address_of_some_service(session)
+            )),
+            None if has_check || has_finished => None,
+            None => Some(format!(
+                "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
+                if log.is_empty() { "printed nothing" } else { "was still running at the end" }
+            )),
+        }
+    }
+
+    fn judge_history(&self, tape: &Tape, model: &str, findings: &mut Findings) {
+        let mut request = self.test.level.as_ref().and_then(|level| self.test.request(level)).unwrap_or_default();
+        if let Some(initial) = self.test.initial {
+            request = request.initial(Datum::Int(initial));
+        }
+        let text = history(tape, model);
+        let judgement = match judgement::assess(&text, None, Some(model), &request) {
+            Ok(assessment) => assessment.judged.judgement,
+            Err(NotJudged::Bad(bad)) => {
+                let line = (bad.line as usize).checked_sub(1).and_then(|index| text.lines().nth(index)).map(excerpt);
+                let line = line.map(|line| format!(" in {line}")).unwrap_or_default();
+                return findings
+                    .unknown(FITS.name, format!("the history cannot be judged: {}{line}; {}", bad.message, bad.help));
+            }
+            Err(_) => return findings.unknown(FITS.name, format!("there is no model `{model}`")),
+        };
+        let headline = judgement.headline.replace("--initial ", "initial = ");
+        match judgement.verdict {
+            Verdict::Fail => findings.violated(&FITS, headline),
+            Verdict::Pass => findings.remark(Remark::new("History", headline)),
+            Verdict::Unknown if text.lines().count() == 1 => {
+                let form = r#"{"type":"invoke","f":"write","value":1} and then {"type":"ok"}"#;
+                findings.unknown(FITS.name, format!("the test printed no operation; print lines such as {form}"));
+            }
+            Verdict::Unknown => findings.unknown(FITS.name, headline),
+        }
+    }
+}
+
+fn address_of_some_service(session: &Session) -> String {
+    let servers = session.plan.machines.iter().filter_map(|(_, it)| Some(format!("{}:{}", it.service, it.port?)));
+    servers.last().unwrap_or_else(|| "shop:8080".into())
+}
+
+/// The operations that the test has printed, as a file for `faultlab judge`. Each gets its time, and its node as a part of its process.
+pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
+    let mut text =
+        json!({ "format": jsonl::FORMAT, "format_version": jsonl::FORMAT_VERSION, "model": model }).to_string();
+    for (time, entry) in tape.timed() {
+        let Some(machine) = tape.plan().map(|plan| plan.machines.get(NodeId(entry.node))).filter(|it| it.job.is_test())
+        else {
+            continue;
+        };
+        let objects = entry.step.log.iter().filter_map(|line| serde_json::from_str::<Map<String, Value>>(line).ok());
+        for mut event in objects {
+            event["type"] = match event.get("type").and_then(Value::as_str) {
+                Some(kind @ ("invoke" | "ok" | "failed" | "unknown")) => kind.into(),
+                // Jepsen's words.
+                Some("fail") => "failed".into(),
+                Some("info") if event.contains_key("f") => "unknown".into(),
+                _ => continue,
+            };
+            let process = match event.get("process") {
+                None => machine.name.clone(),
+                Some(Value::String(own)) => format!("{}/{own}", machine.name),
+                Some(own) => format!("{}/{own}", machine.name),
+            };
+            event.insert("process".into(), process.into());
+            event.insert("t".into(), time.as_nanos().into());
+            text += &format!("\n{}", Value::Object(event));
+        }
+    }
+    text + "\n"
+}
+
+impl Monitor<Msg> for Application {
+    fn claims(&self) -> Vec<Property> {
+        let given = [true, self.test.finally.is_some(), self.test.model.is_some()];
+        Self::PROPERTIES.into_iter().zip(given).filter(|(_, is_given)| *is_given).map(|(claim, _)| claim).collect()
+    }
+
+    fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        self.statements.step(world, findings);
+        let session = seat(world).session();
+        for node in world.changed() {
+            let Some(remote) =
+                world.actor::<Remote>(*node).filter(|it| it.job.is_test() && it.life.phase == Phase::Over)
+            else {
+                continue;
+            };
+            if let Some((_, how)) = remote.life.failures().next() {
+                let lines = finding(&session.tape.last_lines(*node, session.steps()))
+                    .unwrap_or_else(|| "it printed nothing".into());
+                let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
+                findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
+            }
+            if remotes(world, Job::Test).all(|(_, test)| !test.life.exits.is_empty()) {
+                self.finished.get_or_insert(world.now());
+            }
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        self.statements.end(world, findings);
+        let session = seat(world).session();
+        if let Some(stop) = session.stopped() {
+            return self.claims().iter().for_each(|claim| findings.unknown(claim.name, &stop.message));
+        }
+        if let Some(doubt) = self.doubt(world, session, findings) {
+            findings.unknown(SUCCEEDS.name, doubt);
+        }
+        if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
+            let why = match check.life.after.first() {
+                Some(awaited) => format!("`finally` never began, because {} was not ready", world.info(*awaited).name),
+                None => "`finally` had not ended when the run did".into(),
+            };
+            findings.unknown(FINAL.name, format!("{why}; run longer, or choose an earlier `until` in [config.test]"));
+        }
+        if let Some(model) = &self.test.model {
+            self.judge_history(&session.tape, model, findings);
+        }
+        let early = self.finished.filter(|at| at.since(Time::ZERO).times(2) < session.plan.until);
+        if let Some(at) = early.map(|at| at.since(Time::ZERO)) {
+            let [at, until] = [at, session.plan.until].map(|time: Span| words::short(time));
+            findings.remark(Remark::warning(&[format!(
+                "the test ended after {at}, and random faults come until {until}; let it go on for longer, or set `until` in [config.test]"
+            )]));
+        }
+    }
+}

@@ -1,0 +1,193 @@
+//! What a scenario of programs adds to the report of a run, and how it tells a failure.
+
+use super::super::node::LOST;
+use super::super::properties::{RUNNING, STATED};
+use super::super::services;
+use super::super::settings::FileSystem;
+use super::super::story::{Kind, Story};
+use super::Scenario;
+use faultlab_check::{PropertyStatus, Remark, Verdict};
+use faultlab_core::engine::Time;
+use faultlab_core::engine::trace::{RecordKind, Trace};
+use faultlab_core::sim::End;
+use faultlab_report::failure::Failure;
+use faultlab_report::words::{self, WIDTH};
+use faultlab_scenario::{RunOptions, RunReport, Status};
+use std::collections::BTreeMap;
+
+/// The label of the remark that names the file system under which a failure shows.
+const DISK: &str = "Disk";
+
+impl Scenario {
+    /// Completes the report of a run.
+    pub(super) fn complete(&self, mut report: RunReport, options: &RunOptions) -> RunReport {
+        report.seed = self.point.unwrap_or(report.seed);
+        let mut remarks = report.stats.remarks().to_vec();
+        remarks.extend(self.replaced_arguments(&remarks));
+        remarks.extend(excuse_rare_events(&mut report));
+        if let Some(trace) = &report.trace {
+            self.tape.set_faults(faults(trace));
+        }
+        if report.violations().next().is_some() && self.has_lost_changes() {
+            let disk = self.disk.get_or_init(|| self.mildest_disk(&report, options.trace));
+            remarks.push(Remark::new(DISK, disk));
+        }
+        report.stats = report.stats.with_remarks(remarks);
+        // Numbers that were measured after the programs had been stopped say nothing about them.
+        if self.tape.stop().is_some() {
+            report.expectations.iter_mut().for_each(|expectation| expectation.status = Status::Unknown);
+            if !report.expectations.is_empty() && report.properties.iter().all(|it| it.status != Status::Unmet) {
+                report.verdict = Verdict::Unknown;
+            }
+        }
+        report
+    }
+
+    fn has_lost_changes(&self) -> bool {
+        self.tape.timed().iter().any(|(_, entry)| entry.step.notes.iter().any(|note| note.starts_with(LOST)))
+    }
+
+    /// Says under which file system a failure shows. It takes another run to find out whether ext4 has it too.
+    fn mildest_disk(&self, report: &RunReport, may_run_again: bool) -> String {
+        let seed = self.inner.seed();
+        if self.file.file_system(seed) == FileSystem::Ext4 {
+            return "a power failure took changes back, as ext4 does by default; nodes.log names them".into();
+        }
+        let posix = "a power failure took changes back, as POSIX allows";
+        if !may_run_again || self.tape.is_read() {
+            return format!("{posix}; nodes.log names them");
+        }
+        let mut milder = self.file.clone();
+        milder.set("file_system", "ext4".into());
+        let again = Self::new(milder, Some(seed)).expect("the file was read before").inner.run(&RunOptions::default());
+        match again.violations().any(|(name, _)| report.violations().any(|(other, _)| name == other)) {
+            true => "a power failure took changes back; it also fails under the milder rules of ext4".into(),
+            false => format!("{posix}; under the rules of ext4 this seed passes, so the program may rely on them"),
+        }
+    }
+
+    /// A program that is refused a change of a file beside the scenario may have meant its own folder.
+    fn replaced_arguments(&self, remarks: &[Remark]) -> Option<Remark> {
+        let is_refused = |path: &str| {
+            remarks
+                .iter()
+                .flat_map(Remark::warnings)
+                .any(|warning| warning.contains(&format!("could not change {path}")))
+        };
+        let sentences = self.file.replaced.iter().filter(|(_, path)| is_refused(path)).map(|(word, _)| {
+            format!("the argument `{word}` names something beside the scenario, so it became that path; for the node's own folder write /var/lib/faultlab/{word}")
+        });
+        Some(sentences.collect::<Vec<_>>()).filter(|all| !all.is_empty()).map(|all| Remark::warning(&all))
+    }
+
+    /// The card of a failure. For programs with sockets it tells their requests, and not the segments of their connections.
+    pub(super) fn tell(&self, failure: &Failure, replay: &str) -> String {
+        let mut failure = failure.clone();
+        let mut facts = Vec::new();
+        if self.file.config.has_sockets() {
+            let excerpt = Story::of(&self.tape).excerpt(&failure.seen, failure.when);
+            failure.diagram = excerpt.iter().map(|line| folded(line)).collect();
+            failure.event = failure.event.map(|_| format!("at {}", failure.when));
+            failure.scene.nodes.retain(|node| !services::NAMES.contains(&node.name.as_str()));
+            // The story has what the event changed.
+            failure.scene.nodes.iter_mut().for_each(|node| node.changes.clear());
+        }
+        if let Some(stop) = self.tape.stop().filter(|_| failure.property == RUNNING.name) {
+            facts.push(("Help", stop.help.to_owned()));
+        }
+        facts.extend(self.disk.get().map(|disk| (DISK, disk.clone())));
+        failure.card_with(&facts, replay)
+    }
+
+    /// The story of a run that is over, line by line, if its programs have sockets.
+    #[doc(hidden)]
+    pub fn story(&self) -> Option<Vec<String>> {
+        let story = self.file.config.has_sockets().then(|| Story::of(&self.tape))?;
+        Some(story.lines.iter().map(|line| story.tell(line)).collect())
+    }
+
+    /// The same for the run explorer, or else the logs: the time, the node and the text of each line.
+    #[doc(hidden)]
+    pub fn logs(&self) -> Vec<(Time, String, String)> {
+        let story = Story::of(&self.tape);
+        // The explorer shows faults itself.
+        let lines = story.lines.iter().filter(|line| line.node.is_some());
+        let lines =
+            lines.filter(|line| self.file.config.has_sockets() || matches!(line.kind, Kind::Log | Kind::Incident));
+        let row = |line: &super::super::story::Line| {
+            let text = line.text();
+            (line.time, story.name(line.node).to_owned(), text.strip_prefix("logs: ").unwrap_or(&text).to_owned())
+        };
+        lines.map(row).collect()
+    }
+}
+
+/// A line of the story on at most two lines of a card. The second is indented, so that the times stand out.
+fn folded(line: &str) -> String {
+    const INDENT: &str = "             ";
+    let Some((limit, _)) = line.char_indices().nth(WIDTH - 4) else { return format!("    {line}") };
+    let (first, rest) = line.split_at(line[..limit].rfind(' ').filter(|space| *space > limit / 2).unwrap_or(limit));
+    format!("    {first}\n{INDENT}{}", words::clip(rest.trim_start(), WIDTH - INDENT.len()))
+}
+
+/// A program's `sometimes` must happen in some run of a sweep, and need not in this one.
+fn excuse_rare_events(report: &mut RunReport) -> Option<Remark> {
+    let mut names = Vec::new();
+    for property in
+        report.properties.iter_mut().filter(|it| it.judged.claim.why == STATED && it.status == Status::Unmet)
+    {
+        if property.judged.standing == PropertyStatus::NeverHappened {
+            property.status = Status::Met;
+            names.push(property.judged.claim.name);
+        }
+    }
+    names.first()?;
+    let statuses =
+        || report.properties.iter().map(|it| it.status).chain(report.expectations.iter().map(|it| it.status));
+    if statuses().all(|status| status != Status::Unmet) && report.end == End::Finished {
+        report.verdict =
+            if statuses().any(|status| status == Status::Unknown) { Verdict::Unknown } else { Verdict::Pass };
+    }
+    Some(Remark::new("Not seen", format!("{}; a sweep demands each in some run", names.join(", "))))
+}
+
+/// The beginnings of the faults that had an effect, and the ends of those that lasted.
+fn faults(trace: &Trace) -> Vec<(Time, String)> {
+    let mut begun = BTreeMap::new();
+    let mut told = Vec::new();
+    for record in &trace.records {
+        match &record.what {
+            RecordKind::FaultBegin { fault, text, .. } if !text.contains(" no node") => {
+                begun.insert(*fault, (record.time, text));
+                told.push((record.time, format!("begins: {text}")));
+            }
+            RecordKind::FaultEnd { fault } => {
+                let lasted = begun.get(fault).filter(|(time, _)| *time < record.time);
+                told.extend(lasted.map(|(_, text)| (record.time, format!("ends: {text}"))));
+            }
+            _ => {}
+        }
+    }
+    told
+}
+
+/// What two findings of one kind have in common. Ids, times and the names of instances differ from run to run.
+pub(super) fn kind_of_finding(text: &str) -> Vec<&str> {
+    // A program has ended. Its last line begins with the name of an exception, or says what it has found.
+    if let Some((head, lines)) =
+        text.split_once("): ").filter(|(head, _)| head.contains("(exit status") || head.contains("(signal"))
+    {
+        let service = head.split([' ', '-']).next().unwrap_or_default().trim_end_matches(char::is_numeric);
+        let last = lines.rsplit(" | ").next().unwrap_or_default();
+        return [service]
+            .into_iter()
+            .chain(last.split(' ').filter(|word| !word.contains(char::is_numeric)).take(3))
+            .collect();
+    }
+    match text.split_once(": ") {
+        _ if text.starts_with("the last reads of ") => vec!["no last reads"],
+        // The judges begin with the name of the anomaly.
+        Some((anomaly, _)) if !anomaly.contains(' ') => vec![anomaly],
+        _ => Vec::new(),
+    }
+}

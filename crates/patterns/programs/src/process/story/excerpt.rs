@@ -1,0 +1,121 @@
+//! Chooses the few lines of a story that explain a finding.
+//!
+//! A finding usually names what it is about, as in "order 17 was charged twice". The requests that mention that word are its story,
+//! together with their answers, the requests that their servers made meanwhile, and the faults.
+
+use super::{Kind, Line, Story};
+use faultlab_core::engine::{Span, Time};
+use std::collections::BTreeSet;
+
+/// The most lines of an excerpt.
+const MOST_LINES: usize = 36;
+
+/// An incident may be a cause if it is at most so long before a line.
+const CAUSE: Span = Span::from_secs(2);
+
+/// One that comes so soon after a line may have cut short what was to follow.
+const AFTERMATH: Span = Span::from_millis(200);
+
+/// The parts of a text that may name something. A hyphen or a dot within one belongs to it.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split(|character: char| !character.is_alphanumeric() && !"-_.".contains(character));
+    parts.map(|part| part.trim_matches(['.', '_'])).filter(|part| !part.is_empty())
+}
+
+fn request_of(line: &Line) -> Option<usize> {
+    match line.kind {
+        Kind::Request(number) | Kind::Answer(number) | Kind::NoAnswer(number) => Some(number),
+        Kind::Log | Kind::Incident => None,
+    }
+}
+
+impl Story {
+    /// The lines for a finding that was made at this time. The first says how they were chosen.
+    pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
+        let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
+        let (mut chosen, rule) = match self.subject(finding, past) {
+            Some(word) => {
+                (self.about(word, past), format!("the requests and logs that mention `{word}`, and the faults"))
+            }
+            None => {
+                (around_end(past, self.is_from_check(finding)), "the finding names nothing that a request has".into())
+            }
+        };
+        thin_out(&mut chosen, past);
+        let mut told = vec![format!("({rule}; story.txt of the run has all)")];
+        told.extend(chosen.into_iter().map(|index| self.tell(&past[index])));
+        told
+    }
+
+    fn is_from_check(&self, finding: &str) -> bool {
+        words(finding).next() == Some(super::super::application::FINALLY)
+    }
+
+    /// The first word of the finding that looks like an id, and that a request mentions. A bare number comes last: it may be a count.
+    fn subject<'a>(&self, finding: &'a str, past: &[Line]) -> Option<&'a str> {
+        let finding = finding
+            .split_once("(exit status: ")
+            .map_or(finding, |(_, rest)| rest.split_once(')').map_or(rest, |it| it.1));
+        let is_id = |word: &&str| word.contains(char::is_numeric) && self.names.values().all(|name| name != word);
+        let mentions = |word: &str| {
+            past.iter()
+                .filter(|line| matches!(line.kind, Kind::Request(_)) && words(&line.content).any(|it| it == word))
+                .count()
+        };
+        let requests = self.requests.len();
+        // A word that many requests have tells none from the others.
+        let is_telling = |word: &&str| (1..=MOST_LINES.max(requests / 4)).contains(&mentions(word));
+        let candidates: Vec<&str> = words(finding).filter(is_id).take(8).filter(is_telling).collect();
+        candidates.iter().find(|word| word.parse::<f64>().is_err()).or(candidates.first()).copied()
+    }
+
+    fn about(&self, word: &str, past: &[Line]) -> BTreeSet<usize> {
+        let mentions = |line: &Line| words(&line.content).any(|it| it == word);
+        let asks = past.iter().filter(|line| matches!(line.kind, Kind::Request(_)) && mentions(line));
+        let mut requests: BTreeSet<usize> = asks.filter_map(request_of).collect();
+        let lines_of = |requests: &BTreeSet<usize>| -> BTreeSet<usize> {
+            let is_meant = |line: &Line| request_of(line).map_or(mentions(line), |number| requests.contains(&number));
+            (0..past.len()).filter(|index| is_meant(&past[*index])).collect()
+        };
+        // What a server asked others while it worked on one of these, as far as there is room.
+        for outer in requests.clone().into_iter().map(|number| &self.requests[number]) {
+            let end = outer.answered.unwrap_or(outer.begun + CAUSE);
+            let is_within = |number: &usize| {
+                let inner = &self.requests[*number];
+                inner.client == outer.server && (outer.begun..=end).contains(&inner.begun)
+            };
+            let more = requests.iter().copied().chain((0..self.requests.len()).filter(is_within)).collect();
+            if lines_of(&more).len() + 6 <= MOST_LINES {
+                requests = more;
+            }
+        }
+        let mut chosen = lines_of(&requests);
+        let times: Vec<Time> = chosen.iter().map(|index| past[*index].time).collect();
+        let is_near =
+            |line: &Line| times.iter().any(|time| line.time <= *time + AFTERMATH && *time <= line.time + CAUSE);
+        let is_loss =
+            |line: &Line| line.content.starts_with(super::super::node::LOST) && times.first() <= Some(&line.time);
+        let incidents = (0..past.len()).filter(|index| past[*index].kind == Kind::Incident);
+        chosen.extend(incidents.filter(|index| is_near(&past[*index]) || is_loss(&past[*index])));
+        chosen
+    }
+}
+
+/// The last lines before the finding. A final check finds old damage, so for it these are the lines around the last fault too.
+fn around_end(past: &[Line], is_final: bool) -> BTreeSet<usize> {
+    let fault =
+        past.iter().rposition(|line| line.node.is_none() && !line.content.starts_with("ends")).filter(|_| is_final);
+    let Some(fault) = fault else { return (past.len().saturating_sub(MOST_LINES * 2 / 3)..past.len()).collect() };
+    let around = fault.saturating_sub(MOST_LINES / 4)..past.len().min(fault + MOST_LINES / 2);
+    around.chain(past.len().saturating_sub(MOST_LINES / 6)..past.len()).collect()
+}
+
+/// Of too many lines those stay that are nearest to something unusual, or to the end.
+fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+    let all: Vec<usize> = chosen.iter().copied().collect();
+    let is_unusual = |line: &Line| matches!(line.kind, Kind::Incident | Kind::NoAnswer(_)) || !line.remark.is_empty();
+    let anchors: Vec<usize> = (0..all.len()).filter(|at| is_unusual(&past[all[*at]]) || at + 1 == all.len()).collect();
+    let mut order: Vec<usize> = (0..all.len()).collect();
+    order.sort_by_key(|at| (anchors.iter().map(|anchor| anchor.abs_diff(*at)).min(), std::cmp::Reverse(*at)));
+    *chosen = order.into_iter().take(MOST_LINES).map(|at| all[at]).collect();
+}

@@ -1,0 +1,288 @@
+//! A run in the terms of its application: requests and their answers, timeouts and retries, faults, and the lines of the logs.
+//!
+//! It is read from the tape. `wire` decodes the bytes of connections, and `excerpt` chooses the lines that explain a finding.
+
+mod excerpt;
+mod wire;
+
+pub(super) use wire::{find, summarise};
+
+use super::message::{Directory, excerpt as shortened};
+use super::node::{Entry, Tape};
+use super::properties::is_statement;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_report::words;
+use std::collections::{BTreeMap, VecDeque};
+use std::net::SocketAddrV4;
+use tether::{Content, DiskRequest, Event, Packet, Trouble};
+use wire::Decoder;
+
+/// A message that takes longer than this to reach its reader has a note.
+const LATE: Span = Span::from_millis(100);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// A request, an answer, or the end of a connection before the answer. All three have the number of the request.
+    Request(usize),
+    Answer(usize),
+    NoAnswer(usize),
+    Log,
+    /// A fault, or what it did to a machine.
+    Incident,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Line {
+    pub(super) time: Time,
+    /// Who did it. A fault has no node.
+    pub(super) node: Option<NodeId>,
+    pub(super) kind: Kind,
+    /// What stands between the node and the content, such as `→ db`, and what follows the content.
+    lead: String,
+    content: String,
+    remark: String,
+}
+
+impl Line {
+    /// What its node did.
+    pub(super) fn text(&self) -> String {
+        format!("{}{}{}", self.lead, shortened(&self.content), self.remark)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Open,
+    Answered,
+    Error,
+    Unanswered,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub(super) client: NodeId,
+    server: NodeId,
+    begun: Time,
+    /// When its server sent the answer, even if that came too late.
+    answered: Option<Time>,
+    pub(super) outcome: Outcome,
+}
+
+/// The bytes of one direction of a connection.
+#[derive(Default)]
+struct Flow {
+    sent: usize,
+    received: usize,
+    /// The messages that have not arrived: where each ends, its line, and whether it is an error.
+    in_flight: VecDeque<(usize, usize, bool)>,
+}
+
+#[derive(Default)]
+struct Connection {
+    decoder: Decoder,
+    /// From the server, and from the client.
+    flows: [Flow; 2],
+    /// Requests to which the server has sent no answer, and those for which the client still waits.
+    unanswered: VecDeque<usize>,
+    awaited: Vec<usize>,
+    is_open: bool,
+    has_ended: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Story {
+    pub(super) lines: Vec<Line>,
+    pub(super) requests: Vec<Request>,
+    names: BTreeMap<NodeId, String>,
+    /// By the addresses of client and server.
+    connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
+    /// The last request of each client with each text.
+    asked: BTreeMap<(NodeId, String), usize>,
+}
+
+fn node_of(address: SocketAddrV4) -> NodeId {
+    Directory::node_at(*address.ip())
+}
+
+impl Story {
+    pub(super) fn of(tape: &Tape) -> Self {
+        let names = tape.plan().into_iter().flat_map(|plan| plan.machines.iter());
+        let mut story = Self { names: names.map(|(node, it)| (node, it.name.clone())).collect(), ..Self::default() };
+        let entries = tape.timed();
+        entries.iter().for_each(|(time, entry)| story.read(*time, entry));
+        let end = entries.last().map_or(Time::ZERO, |(time, _)| *time);
+        let flows = story.connections.values().flat_map(|connection| &connection.flows);
+        for (_, line, _) in flows.flat_map(|flow| &flow.in_flight) {
+            if story.lines[*line].time + LATE < end {
+                story.lines[*line].remark += " (never read)";
+            }
+        }
+        for (time, text) in tape.faults() {
+            story.add(time, None, Kind::Incident, String::new(), text);
+        }
+        // A fault comes before what it causes at the same moment.
+        story.lines.sort_by_key(|line| (line.time, line.node.is_some()));
+        story
+    }
+
+    /// The name of a node; `fault` for none.
+    pub(super) fn name(&self, node: Option<NodeId>) -> &str {
+        node.and_then(|node| self.names.get(&node)).map_or("fault", String::as_str)
+    }
+
+    /// A line with its time and its node.
+    pub(super) fn tell(&self, line: &Line) -> String {
+        let millis = line.time.as_nanos() / 1_000_000;
+        format!("{:>3}.{:03}  {} {}", millis / 1_000, millis % 1_000, self.name(line.node), line.text())
+    }
+
+    fn add(&mut self, time: Time, node: Option<NodeId>, kind: Kind, lead: String, content: String) {
+        self.lines.push(Line { time, node, kind, lead, content, remark: String::new() });
+    }
+
+    fn read(&mut self, time: Time, entry: &Entry) {
+        let node = Some(NodeId(entry.node));
+        for event in &entry.events {
+            let incident = match event {
+                Event::Packet(packet) => {
+                    self.arrive(time, packet);
+                    continue;
+                }
+                Event::Terminate => "gets SIGTERM",
+                Event::SyncFailed(_) => "gets EIO from a sync, and the data is gone",
+                _ => continue,
+            };
+            self.add(time, node, Kind::Incident, String::new(), incident.into());
+        }
+        let step = &entry.step;
+        let refusals =
+            step.disk.iter().filter_map(|it| if let DiskRequest::Refused(text) = it { Some(text) } else { None });
+        for note in step.notes.iter().chain(refusals) {
+            self.add(time, node, Kind::Incident, String::new(), note.clone());
+        }
+        for line in step.log.iter().filter(|line| !line.is_empty() && !is_statement(line)) {
+            self.add(time, node, Kind::Log, "logs: ".into(), line.clone());
+        }
+        step.packets.iter().for_each(|packet| self.leave(time, packet));
+        if let Some(Trouble::Ended(how)) = &step.trouble {
+            self.add(time, node, Kind::Incident, String::new(), format!("ends ({how})"));
+        }
+    }
+
+    /// The key of a packet's connection, and whether the packet comes from its client.
+    fn connection_of(&self, Packet { from, to, .. }: &Packet) -> ((SocketAddrV4, SocketAddrV4), bool) {
+        let is_from_client = !self.connections.contains_key(&(*to, *from));
+        (if is_from_client { (*from, *to) } else { (*to, *from) }, is_from_client)
+    }
+
+    /// A program has sent a packet.
+    fn leave(&mut self, time: Time, packet: &Packet) {
+        let (key, is_from_client) = self.connection_of(packet);
+        match &packet.content {
+            Content::Open => drop(self.connections.insert(key, Connection::default())),
+            Content::Data(bytes) | Content::Datagram(bytes) => {
+                let mut connection = self.connections.remove(&key).unwrap_or_default();
+                connection.flows[usize::from(is_from_client)].sent += bytes.len();
+                for message in connection.decoder.read(is_from_client, bytes) {
+                    let kind = match is_from_client {
+                        true => self.begin_request(time, packet, &mut connection),
+                        false => self.answer(time, &mut connection),
+                    };
+                    let flow = &mut connection.flows[usize::from(is_from_client)];
+                    flow.in_flight.push_back((flow.sent, self.lines.len(), message.is_error));
+                    let lead = format!("→ {}: ", self.name(Some(node_of(packet.to))));
+                    self.add(time, Some(node_of(packet.from)), kind, lead, message.text);
+                    self.mark_retry();
+                }
+                self.connections.insert(key, connection);
+            }
+            Content::Close | Content::Reset if is_from_client => self.end(time, key, None),
+            _ => {}
+        }
+    }
+
+    fn begin_request(&mut self, time: Time, packet: &Packet, connection: &mut Connection) -> Kind {
+        let number = self.requests.len();
+        let [client, server] = [packet.from, packet.to].map(node_of);
+        self.requests.push(Request { client, server, begun: time, answered: None, outcome: Outcome::Open });
+        connection.unanswered.push_back(number);
+        connection.awaited.push(number);
+        Kind::Request(number)
+    }
+
+    fn answer(&mut self, time: Time, connection: &mut Connection) -> Kind {
+        let count = if connection.decoder.answers_each() { 1 } else { usize::MAX };
+        let answered = connection.unanswered.drain(..count.min(connection.unanswered.len()));
+        let last = answered.inspect(|number| self.requests[*number].answered = Some(time)).last();
+        // A server may also send what nobody has asked for, such as the messages of a subscription.
+        last.map_or(Kind::Log, Kind::Answer)
+    }
+
+    /// Marks the last line if it repeats a request that has failed.
+    fn mark_retry(&mut self) {
+        let Some(line @ &mut Line { kind: Kind::Request(number), .. }) = self.lines.last_mut() else { return };
+        let earlier = self.asked.insert((self.requests[number].client, line.content.clone()), number);
+        if earlier.is_some_and(|earlier| matches!(self.requests[earlier].outcome, Outcome::Error | Outcome::Unanswered))
+        {
+            line.remark += " (a retry)";
+        }
+    }
+
+    /// A program has got a packet.
+    fn arrive(&mut self, time: Time, packet: &Packet) {
+        let (key, is_from_client) = self.connection_of(packet);
+        let Some(connection) = self.connections.get_mut(&key) else { return };
+        let bytes = match &packet.content {
+            Content::Data(bytes) | Content::Datagram(bytes) => bytes,
+            _ if is_from_client => return,
+            Content::Accept => return connection.is_open = true,
+            Content::Close => return self.end(time, key, Some("is closed")),
+            Content::Reset if connection.is_open => return self.end(time, key, Some("is reset")),
+            Content::Reset => return self.end(time, key, Some("is refused")),
+            Content::Timeout => return self.end(time, key, Some("times out")),
+            _ => return,
+        };
+        let flow = &mut connection.flows[usize::from(is_from_client)];
+        flow.received += bytes.len();
+        while let Some(&(_, line, is_error)) = flow.in_flight.front().filter(|(end, ..)| *end <= flow.received) {
+            flow.in_flight.pop_front();
+            let line = &mut self.lines[line];
+            if time.since(line.time) > LATE {
+                line.remark += &format!(" (read {} later)", words::short(time.since(line.time)));
+            }
+            let Kind::Answer(last) = line.kind else { continue };
+            if connection.has_ended {
+                line.remark += " (too late)";
+            }
+            for number in connection.awaited.extract_if(.., |number| *number <= last) {
+                self.requests[number].outcome = if is_error { Outcome::Error } else { Outcome::Answered };
+            }
+        }
+    }
+
+    /// The client's end of a connection is over: in this way, or because the client has closed it.
+    fn end(&mut self, time: Time, key: (SocketAddrV4, SocketAddrV4), how: Option<&str>) {
+        let server = self.name(Some(node_of(key.1))).to_owned();
+        let Some(connection) = self.connections.get_mut(&key).filter(|it| !it.has_ended) else { return };
+        let first = connection.awaited.first().copied();
+        let waited = first.map(|number| time.since(self.requests[number].begun));
+        // A client may shut its own direction down right after its request, and still wait.
+        if how.is_none() && waited.is_some_and(Span::is_zero) {
+            return;
+        }
+        connection.has_ended = true;
+        connection.awaited.drain(..).for_each(|number| self.requests[number].outcome = Outcome::Unanswered);
+        let (kind, text) = match (first.zip(waited), how) {
+            (Some((number, waited)), None) => {
+                (Kind::NoAnswer(number), format!("gives up: no answer from {server} after {}", words::short(waited)))
+            }
+            (Some((number, _)), Some(how)) => {
+                (Kind::NoAnswer(number), format!("gets no answer: its connection to {server} {how}"))
+            }
+            _ if connection.is_open || connection.flows[1].sent > 0 => return,
+            (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
+            (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
+        };
+        self.add(time, Some(node_of(key.0)), kind, String::new(), text);
+    }
+}

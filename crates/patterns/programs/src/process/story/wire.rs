@@ -1,0 +1,337 @@
+//! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
+
+use std::collections::BTreeMap;
+
+/// Of a long list so many elements are shown.
+const SHOWN: usize = 12;
+
+/// A message that is still not whole with so many bytes is not read, and neither is the rest of its connection.
+const LONGEST: usize = 4 << 20;
+
+const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD ", "OPTIONS ", "HTTP/1."];
+
+/// What follows the length in a first message to PostgreSQL: version 3, or the request for TLS or GSS.
+const POSTGRES_OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Protocol {
+    Http,
+    Resp,
+    Postgres,
+    Other,
+}
+
+/// A request or an answer, in a line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Message {
+    pub(super) text: String,
+    pub(super) is_error: bool,
+}
+
+impl From<String> for Message {
+    fn from(text: String) -> Self {
+        Self { text, is_error: false }
+    }
+}
+
+/// The two directions of one connection.
+#[derive(Default)]
+pub(super) struct Decoder {
+    protocol: Option<Protocol>,
+    /// The beginnings of a request and of an answer.
+    partial: [Vec<u8>; 2],
+    /// PostgreSQL's prepared statements, by name.
+    statements: BTreeMap<String, String>,
+}
+
+/// The bytes of one packet, as far as they can be read without those before them.
+pub(in super::super) fn summarise(bytes: &[u8]) -> String {
+    // A client's messages to PostgreSQL begin with other letters than the server's, but for `D` and `C`.
+    let is_request = !bytes.starts_with(b"HTTP/") && bytes.first().is_some_and(|first| !b"+-:$RTZ12CE".contains(first));
+    let mut decoder = Decoder::default();
+    let is_typed = bytes.len() >= 5 && bytes[0].is_ascii_alphanumeric() && bytes[1] == 0;
+    let is_resp = bytes.ends_with(b"\r\n") && b"+-:$".contains(&bytes[0]);
+    decoder.protocol = is_typed.then_some(Protocol::Postgres).or(is_resp.then_some(Protocol::Resp));
+    let texts: Vec<String> = decoder.read(is_request, bytes).into_iter().map(|message| message.text).collect();
+    if texts.is_empty() { plain(bytes) } else { texts.join("; ") }
+}
+
+impl Decoder {
+    /// Whether an answer belongs to one request, and not to all that have none yet.
+    pub(super) fn answers_each(&self) -> bool {
+        matches!(self.protocol, Some(Protocol::Http | Protocol::Resp))
+    }
+
+    /// Takes the next bytes of the client or of the server. Returns the messages that they complete.
+    pub(super) fn read(&mut self, is_request: bool, bytes: &[u8]) -> Vec<Message> {
+        let protocol = *self.protocol.get_or_insert_with(|| sniff(bytes));
+        let mut partial = std::mem::take(&mut self.partial[usize::from(is_request)]);
+        partial.extend_from_slice(bytes);
+        let mut rest = &partial[..];
+        let mut messages = Vec::new();
+        match protocol {
+            Protocol::Http => messages.extend(std::iter::from_fn(|| whole(&mut rest, http))),
+            Protocol::Resp => messages.extend(std::iter::from_fn(|| whole(&mut rest, |rest| resp(rest, 0)))),
+            Protocol::Postgres => messages.extend(self.postgres(is_request, &mut rest)),
+            Protocol::Other => messages.push(plain(std::mem::take(&mut rest)).into()),
+        }
+        if rest.len() > LONGEST {
+            self.protocol = Some(Protocol::Other);
+            messages.push(plain(std::mem::take(&mut rest)).into());
+        }
+        self.partial[usize::from(is_request)] = rest.to_vec();
+        messages
+    }
+
+    /// All that has arrived whole, as one message: a statement and its parameters, or its rows and its outcome.
+    fn postgres(&mut self, is_request: bool, rest: &mut &[u8]) -> Option<Message> {
+        if is_request && rest.first() == Some(&0) {
+            let body = whole(rest, |rest| take_counted(rest))?;
+            return Some(String::from(if body.starts_with(&[0, 3]) { "logs in" } else { "asks for TLS" }).into());
+        }
+        if !is_request && matches!(*rest, b"N" | b"S") {
+            let has_tls = std::mem::take(rest) == b"S";
+            self.protocol = Some(if has_tls { Protocol::Other } else { Protocol::Postgres });
+            return Some(String::from(if has_tls { "uses TLS" } else { "has no TLS" }).into());
+        }
+        let mut parts = Vec::new();
+        let mut prepared = None;
+        let mut rows = Vec::new();
+        let mut is_error = false;
+        let mut is_complete = false;
+        while let Some((kind, mut body)) = whole(rest, |rest| Some((take(rest, 1)?[0], take_counted(rest)?))) {
+            let body = &mut body;
+            match (is_request, kind) {
+                (true, b'Q') | (false, b'C') => parts.push(plain(take_until(body, &[0])?)),
+                (true, b'P') => {
+                    let name = plain(take_until(body, &[0])?);
+                    let statement = plain(take_until(body, &[0])?);
+                    prepared = Some(format!("prepares {statement}"));
+                    self.statements.insert(name, statement);
+                }
+                (true, b'B') => parts.extend(self.bound(body)),
+                (true, b'p') => parts.push("sends its password".into()),
+                (false, b'D') => rows.extend(values(body).map(|values| format!("({})", values.join(", ")))),
+                (false, b'E') => {
+                    let message = body.split(|byte| *byte == 0).find_map(|field| field.strip_prefix(b"M"));
+                    parts.push(format!("ERROR: {}", plain(message.unwrap_or_default())));
+                    is_error = true;
+                }
+                (false, b'Z' | b'R') => is_complete = true,
+                _ => {}
+            }
+        }
+        let text = match (parts.is_empty(), rows.is_empty()) {
+            (_, false) => format!("{} {}", parts.join("; "), listed(rows)).trim_start().into(),
+            (false, true) => parts.join("; "),
+            (true, true) => prepared.or(is_complete.then(|| "ok".into()))?,
+        };
+        Some(Message { text, is_error })
+    }
+
+    /// The statement of a `Bind` message, with its parameters.
+    fn bound(&self, body: &mut &[u8]) -> Option<String> {
+        take_until(body, &[0])?;
+        let name = plain(take_until(body, &[0])?);
+        let formats = take_number(body, 2)?;
+        take(body, 2 * usize::try_from(formats).ok()?)?;
+        let statement = self.statements.get(&name).map_or("executes a prepared statement", String::as_str);
+        let values = values(body)?;
+        Some(if values.is_empty() { statement.into() } else { format!("{statement} with ({})", values.join(", ")) })
+    }
+}
+
+fn sniff(bytes: &[u8]) -> Protocol {
+    match bytes {
+        _ if METHODS.iter().any(|method| bytes.starts_with(method.as_bytes())) && find(bytes, b"HTTP/1.").is_some() => {
+            Protocol::Http
+        }
+        [b'*', b'0'..=b'9', ..] => Protocol::Resp,
+        [0, 0, _, _, rest @ ..] if POSTGRES_OPENINGS.iter().any(|opening| rest.starts_with(opening)) => {
+            Protocol::Postgres
+        }
+        _ => Protocol::Other,
+    }
+}
+
+/// Text on one line, or else the number of bytes.
+fn plain(bytes: &[u8]) -> String {
+    printable(bytes).unwrap_or_else(|| format!("{} bytes", bytes.len()))
+}
+
+fn printable(bytes: &[u8]) -> Option<String> {
+    let text =
+        str::from_utf8(bytes).ok().filter(|text| text.chars().all(|it| !it.is_control() || it.is_whitespace()))?;
+    Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+fn listed(mut elements: Vec<String>) -> String {
+    if let more @ 1.. = elements.len().saturating_sub(SHOWN) {
+        elements.truncate(SHOWN);
+        elements.push(format!("and {more} more"));
+    }
+    elements.join(" ")
+}
+
+/// Reads something, and leaves the bytes as they were if it is not whole yet.
+fn whole<'a, T>(bytes: &mut &'a [u8], read: impl FnOnce(&mut &'a [u8]) -> Option<T>) -> Option<T> {
+    let mut rest = *bytes;
+    let result = read(&mut rest)?;
+    *bytes = rest;
+    Some(result)
+}
+
+pub(in super::super) fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
+    bytes.windows(part.len()).position(|window| window == part)
+}
+
+fn take<'a>(bytes: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
+    bytes.split_off(..length)
+}
+
+fn take_until<'a>(bytes: &mut &'a [u8], end: &[u8]) -> Option<&'a [u8]> {
+    let taken = take(bytes, find(bytes, end)?);
+    take(bytes, end.len()).and(taken)
+}
+
+/// A signed number of so many bytes, the highest first.
+fn take_number(bytes: &mut &[u8], length: usize) -> Option<i64> {
+    let (first, rest) = take(bytes, length)?.split_first()?;
+    Some(rest.iter().fold(i64::from(*first as i8), |number, byte| number << 8 | i64::from(*byte)))
+}
+
+/// Bytes behind their length, which counts its own four bytes.
+fn take_counted<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let length = take_number(bytes, 4)?;
+    take(bytes, usize::try_from(length - 4).ok()?)
+}
+
+/// The columns of a row, or the parameters of a statement. The type of a binary one is guessed from its length.
+fn values(body: &mut &[u8]) -> Option<Vec<String>> {
+    let mut values = Vec::new();
+    for _ in 0..take_number(body, 2)? {
+        let Ok(length) = usize::try_from(take_number(body, 4)?) else {
+            values.push("NULL".into());
+            continue;
+        };
+        let mut value = take(body, length)?;
+        values.push(match (printable(value), length) {
+            (Some(text), _) => text,
+            (None, 1 | 2 | 4 | 8) => take_number(&mut value, length)?.to_string(),
+            (None, 16) => {
+                let hex = format!("{:032x}", u128::from_be_bytes(value.try_into().ok()?));
+                [&hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..]].join("-")
+            }
+            (None, _) => plain(value),
+        });
+    }
+    Some(values)
+}
+
+fn http(bytes: &mut &[u8]) -> Option<Message> {
+    let head = String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?);
+    let (first, headers) = head.split_once("\r\n").unwrap_or((&head, ""));
+    let headers = || headers.lines().filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()));
+    let header = |wanted: &str| headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
+    let status = first.strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default());
+    let mut body = Vec::new();
+    if header("transfer-encoding").is_some() {
+        loop {
+            let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
+            let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
+            body.extend(take(bytes, size)?);
+            take_until(bytes, b"\r\n")?;
+            if size == 0 {
+                break;
+            }
+        }
+    } else if let Some(length) = header("content-length").and_then(|length| length.parse().ok()) {
+        body.extend(take(bytes, length)?);
+    } else if status.is_some() && !bytes.starts_with(b"HTTP/") {
+        // Such an answer ends with its connection. What has come with its head is shown.
+        body.extend(std::mem::take(bytes));
+    }
+    let mut parts =
+        vec![status.unwrap_or_else(|| first.rsplit_once(' ').map_or(first, |(request, _)| request)).to_owned()];
+    // These tell a retry from another request.
+    let is_key = |name: &str| ["idempoten", "request-id"].iter().any(|part| name.to_lowercase().contains(part));
+    parts.extend(headers().filter(|(name, _)| is_key(name)).map(|(name, value)| format!("[{name}: {value}]")));
+    parts.extend((!body.is_empty()).then(|| plain(&body)));
+    Some(Message {
+        text: plain(parts.join(" ").as_bytes()),
+        is_error: status.is_some_and(|code| code.starts_with(['4', '5'])),
+    })
+}
+
+/// A value of RESP2 or RESP3, at this depth within others.
+fn resp(bytes: &mut &[u8], depth: usize) -> Option<Message> {
+    const DEEPEST: usize = 16;
+    let (kind, line) = take_until(bytes, b"\r\n")?.split_first()?;
+    let count = str::from_utf8(line).ok().and_then(|line| line.parse::<usize>().ok());
+    let text = match (kind, count) {
+        (b'$' | b'=' | b'!', Some(length)) => {
+            let text = plain(take(bytes, length)?);
+            take(bytes, 2)?;
+            if text.is_empty() { "\"\"".into() } else { text }
+        }
+        (b'*' | b'~' | b'>' | b'%', Some(count)) if depth < DEEPEST => {
+            let count = if *kind == b'%' { count.checked_mul(2)? } else { count };
+            let elements = (0..count).map(|_| Some(resp(bytes, depth + 1)?.text)).collect::<Option<Vec<_>>>()?;
+            if depth == 0 && count > 0 { listed(elements) } else { format!("[{}]", listed(elements)) }
+        }
+        (b'$' | b'*' | b'_', _) => "(nil)".into(),
+        _ => plain(line),
+    };
+    Some(Message { text, is_error: b"-!".contains(kind) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The examples follow RFC 9112 and the documentation of Redis and PostgreSQL. Each is read whole, and in two pieces.
+    #[test]
+    fn messages_are_read_wherever_a_packet_ends() {
+        let conversations: [&[(bool, &[u8], &str)]; 4] = [
+            &[
+                (true, b"GET / HTTP/1.1\r\nHost: a\r\n\r\n", "GET /"),
+                (
+                    false,
+                    b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n1\r\n!\r\n0\r\n\r\n",
+                    "200 OK hi!",
+                ),
+                (
+                    true,
+                    b"POST /a HTTP/1.1\r\nIdempotency-Key: k\r\ncontent-length: 2\r\n\r\n{}",
+                    "POST /a [Idempotency-Key: k] {}",
+                ),
+                (false, b"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n", "error 503 Busy"),
+            ],
+            &[
+                (true, b"*2\r\n$4\r\nLLEN\r\n$6\r\nmylist\r\n", "LLEN mylist"),
+                (false, b"*3\r\n:1\r\n$-1\r\n*1\r\n+OK\r\n", "1 (nil) [OK]"),
+                (false, b"-ERR unknown\r\n", "error ERR unknown"),
+            ],
+            &[
+                (true, b"\0\0\0\x09\0\x03\0\0\0", "logs in"),
+                (true, b"P\0\0\0\x12s\0SELECT $1\0\0\0", "prepares SELECT $1"),
+                (true, b"B\0\0\0\x17\0s\0\0\x01\0\x01\0\x01\0\0\0\x04\0\0\x01\0\0\0", "SELECT $1 with (256)"),
+                (false, b"D\0\0\0\x0f\0\x02\0\0\0\x01a\xff\xff\xff\xff", "(a, NULL)"),
+                (false, b"E\0\0\0\x10SERROR\0Mno\0\0", "error ERROR: no"),
+            ],
+            &[(true, b"PUB a\r\n", "PUB a"), (false, b"\x00\x01", "2 bytes")],
+        ];
+        for (conversation, cut) in conversations.into_iter().flat_map(|it| (0..70).map(move |cut| (it, cut))) {
+            let mut decoder = Decoder::default();
+            for &(is_request, bytes, expected) in conversation {
+                let can_cut = !matches!(decoder.protocol, None | Some(Protocol::Other));
+                let (first, second) = bytes.split_at(if can_cut { cut.min(bytes.len()) } else { bytes.len() });
+                let pieces = [first, second].into_iter().filter(|piece| !piece.is_empty());
+                let messages = pieces.flat_map(|piece| decoder.read(is_request, piece));
+                let told: Vec<_> =
+                    messages.map(|it| format!("{}{}", if it.is_error { "error " } else { "" }, it.text)).collect();
+                assert_eq!(told, [expected], "cut at {cut}");
+            }
+        }
+    }
+}
