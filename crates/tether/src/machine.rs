@@ -102,6 +102,13 @@ pub enum Content {
     Reset,
     /// The host has given the connection up. This packet does not cross the network.
     Timeout,
+    /// When the host is to give the connection up, from now on. This packet does not cross the network.
+    Options {
+        /// Keep-alive: the nanoseconds of silence before the first probe, those between two probes, and the number of probes.
+        keep_alive: Option<[u64; 3]>,
+        /// `TCP_USER_TIMEOUT`: for how many nanoseconds bytes may stay unacknowledged.
+        user_timeout: Option<u64>,
+    },
     /// A UDP datagram, which belongs to no connection.
     Datagram(#[serde(serialize_with = "encode", deserialize_with = "decode")] Arc<[u8]>),
 }

@@ -1,4 +1,4 @@
-//! Options of simulated sockets. Only the timeouts have an effect.
+//! Options of simulated sockets. Most are only remembered.
 
 use super::{Answer, Failure, PASS, addresses, returns, sockets};
 use crate::traced::Tracer;
@@ -22,9 +22,6 @@ const KNOWN: [(i32, &[i32]); 3] = [
     (IPPROTO_IP, &[IP_TOS, IP_TTL, IP_RECVERR, IP_MTU_DISCOVER, IP_MULTICAST_ALL, IP_BIND_ADDRESS_NO_PORT]),
 ];
 
-/// The size of a socket's buffers in Linux.
-const BUFFER: i32 = 212_992;
-
 /// No value of a known option is longer.
 const LONGEST: u32 = 16;
 
@@ -44,12 +41,36 @@ fn check(tracer: &mut Tracer, (level, name): (i32, i32)) -> Result<(), Failure> 
     Err(Errno::ENOPROTOOPT.into())
 }
 
+/// Checks a value as Linux does, and returns what `getsockopt` will answer.
+fn normalize(option: (i32, i32), value: Vec<u8>) -> nix::Result<Vec<u8>> {
+    let number = match (option, value.first_chunk()) {
+        (_, Some(bytes)) => i32::from_le_bytes(*bytes),
+        ((IPPROTO_IP, _), None) => value.first().copied().unwrap_or(0).into(),
+        _ => return Err(Errno::EINVAL),
+    };
+    let number = match option {
+        (SOL_SOCKET, SO_LINGER) => return value.get(..size_of::<linger>()).map(Vec::from).ok_or(Errno::EINVAL),
+        (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if value.len() < size_of::<timeval>() => return Err(Errno::EINVAL),
+        (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) => return Ok(value),
+        (SOL_SOCKET, SO_RCVBUF | SO_SNDBUF) => number.saturating_mul(2),
+        (SOL_SOCKET, SO_REUSEADDR | SO_REUSEPORT | SO_KEEPALIVE | SO_BROADCAST | SO_OOBINLINE)
+        | (IPPROTO_TCP, TCP_NODELAY | TCP_CORK) => (number != 0).into(),
+        (IPPROTO_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL) if !(1..=32_767).contains(&number) => return Err(Errno::EINVAL),
+        (IPPROTO_TCP, TCP_KEEPCNT) if !(1..=127).contains(&number) => return Err(Errno::EINVAL),
+        (IPPROTO_TCP, TCP_USER_TIMEOUT) if number < 0 => return Err(Errno::EINVAL),
+        _ => number,
+    };
+    Ok(number.to_le_bytes().into())
+}
+
 pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(socket) = sockets::simulated(tracer, thread) else { return PASS };
     check(tracer, option(thread))?;
     let [_, _, _, address, length, _] = thread.arguments();
     let value = thread.read(address, (length as u32).min(LONGEST) as usize)?;
+    let value = normalize(option(thread), value)?;
     tracer.network.sockets[socket].options.insert(option(thread), value);
+    tracer.network.report_options(socket);
     returns(0)
 }
 
@@ -64,10 +85,13 @@ pub(super) fn get(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         (SOL_SOCKET, SO_TYPE) => number(if socket.is_udp { SOCK_DGRAM } else { SOCK_STREAM }),
         (SOL_SOCKET, SO_PROTOCOL) => number(if socket.is_udp { IPPROTO_UDP } else { IPPROTO_TCP }),
         (SOL_SOCKET, SO_ACCEPTCONN) => number((socket.phase == Phase::Listening).into()),
-        (SOL_SOCKET, SO_RCVBUF | SO_SNDBUF) => number(BUFFER),
         (SOL_SOCKET, SO_LINGER) => vec![0; size_of::<linger>()],
         (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) => vec![0; size_of::<timeval>()],
-        option => check(tracer, option).map(|()| number(0))?,
+        (level, name) => {
+            let value = number(socket.option(level, name));
+            check(tracer, (level, name))?;
+            value
+        }
     };
     let [_, _, _, address, length, _] = thread.arguments();
     addresses::write_sized(thread, [address, length], &value)?;

@@ -5,6 +5,7 @@
 //!
 //! Each UDP socket is a Unix datagram socket. It holds one byte while the tracer has datagrams for it, so that it is readable.
 
+mod options;
 mod tcp;
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,6 @@
 //! The tracer's end of each connection. Order and retransmission are the host's job.
 
+use super::options::NO_OPTIONS;
 use super::{Network, Socket, name};
 use crate::traced::private::Private;
 use crate::{Content, Packet};
@@ -45,6 +46,7 @@ pub(in crate::traced) struct Stream {
     /// Whether this side has stopped writing, and whether the peer has.
     pub(in crate::traced) has_closed: bool,
     has_peer_closed: bool,
+    pub(super) reported_options: Content,
 }
 
 impl Stream {
@@ -58,6 +60,7 @@ impl Stream {
             is_plugged: false,
             has_closed: false,
             has_peer_closed: false,
+            reported_options: NO_OPTIONS,
         })
     }
 
@@ -97,6 +100,7 @@ impl Network {
         self.attach(socket, stream, local, peer);
         self.sockets[socket].phase = Phase::Connecting;
         self.say(socket, Content::Open);
+        self.report_options(socket);
         Ok(())
     }
 
@@ -178,7 +182,9 @@ impl Network {
         self.attach(socket, Stream::new(end)?, to, from);
         self.sockets[socket].phase = Phase::Open;
         self.sockets[listener].backlog.push_back(socket);
+        self.sockets[socket].options = self.sockets[listener].options.clone();
         self.say(socket, Content::Accept);
+        self.report_options(socket);
         Ok(())
     }
 
@@ -196,6 +202,7 @@ impl Network {
             Content::Accept => socket.phase = Phase::Accepted,
             Content::Data(bytes) => stream.inbox.extend(&*bytes),
             Content::Window(bytes) => stream.in_flight = stream.in_flight.saturating_sub(bytes),
+            Content::Options { .. } => {}
             Content::Close => stream.has_peer_closed = true,
             // The program may still read all that the peer wrote.
             Content::Reset if stream.has_peer_closed => stream.has_closed = true,

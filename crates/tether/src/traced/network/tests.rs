@@ -67,3 +67,22 @@ fn free_ports_wrap_around_within_the_range_of_linux_and_skip_those_in_use() {
     network.bound.push(socket);
     assert_eq!([(); 4].map(|()| network.free_port()), [60_998, 60_999, 32_769, 32_770]);
 }
+
+#[test]
+fn the_host_learns_each_change_of_keep_alive_and_the_user_timeout_once() {
+    use nix::libc::{IPPROTO_TCP, SO_KEEPALIVE, SOL_SOCKET, TCP_KEEPIDLE, TCP_USER_TIMEOUT};
+    let (mut network, _program) = connected(&[Content::Accept]);
+    for (option, value) in [
+        ((IPPROTO_TCP, TCP_KEEPIDLE), 5),
+        ((SOL_SOCKET, SO_KEEPALIVE), 1),
+        ((SOL_SOCKET, SO_KEEPALIVE), 1),
+        ((IPPROTO_TCP, TCP_USER_TIMEOUT), 3),
+    ] {
+        network.sockets[0].options.insert(option, i32::to_le_bytes(value).into());
+        network.report_options(0);
+    }
+    let options =
+        |user_timeout| Content::Options { keep_alive: Some([5_000_000_000, 75_000_000_000, 9]), user_timeout };
+    let sent: Vec<Content> = network.sent.into_iter().map(|packet| packet.content).collect();
+    assert_eq!(sent, [Content::Open, options(None), options(Some(3_000_000))]);
+}
