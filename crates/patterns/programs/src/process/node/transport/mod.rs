@@ -1,7 +1,7 @@
 //! A small TCP: it delivers the packets of each connection once and in order, over a network that does neither.
 //!
 //! So a lost message becomes a delay, and a partition a stall. A segment for a node that has restarted gets a reset. The times are
-//! those of Linux. There is no congestion control and no keep-alive.
+//! those of Linux. There is no congestion control.
 
 #[cfg(test)]
 mod tests;
@@ -41,6 +41,20 @@ struct Connection {
     ack_at: Option<u64>,
     has_closed: bool,
     has_peer_closed: bool,
+    keep_alive: Option<KeepAlive>,
+    /// `TCP_USER_TIMEOUT`: how long the peer may leave something unacknowledged.
+    user_timeout: Option<u64>,
+    /// When the last segment of the peer came, and how many probes were sent since.
+    heard_at: u64,
+    probes: u64,
+}
+
+/// After `idle` without a segment a probe is sent each `interval`. When `count` of them have got no answer, the peer is gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct KeepAlive {
+    idle: u64,
+    interval: u64,
+    count: u64,
 }
 
 /// Times are nanoseconds of the steady clock.
@@ -54,7 +68,7 @@ struct Retry {
 
 impl Connection {
     fn new(ctx: &mut Context<Msg>) -> Self {
-        Self { tag: 1 + ctx.choose(1 << 32), ..Self::default() }
+        Self { tag: 1 + ctx.choose(1 << 32), heard_at: ctx.steady().as_nanos(), ..Self::default() }
     }
 
     /// Sends the unacknowledged segment at this place, or else an acknowledgement.
@@ -75,8 +89,35 @@ impl Connection {
     fn begin_waiting(&mut self, now: u64) {
         let (wait, patience) = if self.acknowledged == 0 { OPENING } else { DATA };
         let wait = wait.as_nanos();
-        let retry = Retry { at: now + wait, wait, give_up_at: now + patience.as_nanos(), has_repeated: false };
+        let give_up_at = now.saturating_add(self.user_timeout.unwrap_or(patience.as_nanos()));
+        let retry = Retry { at: now + wait, wait, give_up_at, has_repeated: false };
         self.retry = (!self.unacknowledged.is_empty()).then_some(retry);
+    }
+
+    /// When it repeats a segment or gives up. Only a user timeout cuts the wait for a repetition short.
+    fn retry_at(&self) -> Option<u64> {
+        self.retry.map(|retry| if self.user_timeout.is_some() { retry.at.min(retry.give_up_at) } else { retry.at })
+    }
+
+    /// When it sends the next probe. A connection that repeats segments needs none.
+    fn probe_at(&self) -> Option<u64> {
+        let KeepAlive { idle, interval, .. } = self.keep_alive.filter(|_| self.retry.is_none() && self.acknowledged > 0)?;
+        Some(self.heard_at.saturating_add(idle).saturating_add(interval.saturating_mul(self.probes)))
+    }
+
+    /// Sends a probe, unless the peer counts as gone. As in Linux, a user timeout takes the place of the count.
+    fn probe(&mut self, (from, to): Ends, now: u64, directory: Directory, ctx: &mut Context<Msg>) -> bool {
+        let is_gone = match self.user_timeout {
+            Some(timeout) => self.probes > 0 && now - self.heard_at >= timeout,
+            None => self.keep_alive.is_some_and(|keep_alive| self.probes >= keep_alive.count),
+        };
+        if !is_gone {
+            self.probes += 1;
+            // It has the number of a segment that the peer has got, so the peer only acknowledges it.
+            let empty = single((from, to), self.peer_tag, Content::Window(0));
+            emit(Segment { from_tag: self.tag, number: self.acknowledged - 1, ack: self.received, ..empty }, directory, ctx);
+        }
+        !is_gone
     }
 
     fn on_ack(&mut self, ends: Ends, ack: u64, directory: Directory, ctx: &mut Context<Msg>) {
@@ -138,6 +179,15 @@ impl Transport {
                 let Some(connection) = self.connections.remove(&ends) else { return };
                 return emit(single(ends, connection.peer_tag, Content::Reset), self.directory, ctx);
             }
+            Content::Options { keep_alive, user_timeout } => {
+                let Some(connection) = self.connections.get_mut(&ends) else { return };
+                connection.keep_alive = keep_alive.map(|[idle, interval, count]| KeepAlive { idle, interval, count });
+                connection.user_timeout = user_timeout;
+                if let Some((retry, timeout)) = connection.retry.as_mut().zip(user_timeout) {
+                    retry.give_up_at = ctx.steady().as_nanos().saturating_add(timeout);
+                }
+                return;
+            }
             Content::Open => drop(self.connections.insert(ends, Connection::new(ctx))),
             _ => {}
         }
@@ -197,6 +247,8 @@ impl Transport {
         }
         let connection = self.connections.get_mut(&ends).expect("it was found or made above");
         connection.peer_tag = segment.from_tag;
+        connection.heard_at = ctx.steady().as_nanos();
+        connection.probes = 0;
         if let Some(content) = &segment.content {
             if segment.number >= connection.received {
                 connection.early.insert(segment.number, content.clone());
@@ -225,7 +277,12 @@ impl Transport {
         let directory = self.directory;
         let mut packets = Vec::new();
         self.connections.retain(|ends, connection| {
-            if let Some(retry) = connection.retry.as_mut().filter(|retry| retry.at <= now) {
+            if connection.probe_at().is_some_and(|at| at <= now) && !connection.probe(*ends, now, directory, ctx) {
+                packets.push(Packet::new(ends.1, ends.0, Content::Timeout));
+                return false;
+            }
+            let is_due = connection.retry_at().is_some_and(|at| at <= now);
+            if let Some(retry) = connection.retry.as_mut().filter(|_| is_due) {
                 if retry.give_up_at <= now {
                     packets.push(Packet::new(ends.1, ends.0, Content::Timeout));
                     return false;
@@ -245,7 +302,7 @@ impl Transport {
 
     /// Sets the timer for what is due next. Each input ends with this.
     pub(super) fn arm(&mut self, ctx: &mut Context<Msg>) {
-        let times = self.connections.values().flat_map(|open| [open.ack_at, open.retry.map(|retry| retry.at)]);
+        let times = self.connections.values().flat_map(|open| [open.ack_at, open.retry_at(), open.probe_at()]);
         let next = times.flatten().min();
         if std::mem::replace(&mut self.timer, next) != next {
             match next {
