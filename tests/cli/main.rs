@@ -1,6 +1,7 @@
 //! The command line, as a user meets it: what it says, what it writes and how it exits.
 #![cfg(feature = "cli")]
 
+mod applications;
 mod cap;
 mod capacity;
 mod carried;

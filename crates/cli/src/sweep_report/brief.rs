@@ -124,7 +124,9 @@ fn median(tally: &Tally) -> String {
         ("availability_ppm", "uptime ", ""),
     ];
     let median = |(name, before, after): (&str, &str, &str)| {
-        let value = tally.distribution(name)?.all.quantile(500)?.as_nanos();
+        // The test of an application makes requests of its own, and no operations.
+        let all = Some(&tally.distribution(name)?.all).filter(|all| all.max().is_some_and(|max| !max.is_zero()))?;
+        let value = all.quantile(500)?.as_nanos();
         Some(format!("{before}{}{after}", measure(name).1(value)))
     };
     measures.into_iter().filter_map(median).collect::<Vec<_>>().join(", ")

@@ -102,7 +102,9 @@ fn counted(counts: &[(u64, &str)]) -> String {
 fn operations(report: &RunReport) -> String {
     let stats = &report.stats;
     if stats.invoked == 0 {
-        return "none".into();
+        // The test of an application makes requests of its own, which a remark counts.
+        let has_requests = stats.remarks().iter().any(|remark| remark.about == "Requests");
+        return if has_requests { String::new() } else { "none".into() };
     }
     let ends = counted(&[
         (stats.ok, "ok"),

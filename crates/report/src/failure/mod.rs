@@ -120,6 +120,7 @@ fn faults(trace: &Trace, last: RecordId) -> Vec<String> {
     }
     let met = faults.into_iter().filter(|(.., text)| !text.contains(" no node"));
     met.map(|(_, begin, end, text)| match end {
+        Some(end) if end == begin => format!("at {}: {text}", seconds(begin)),
         Some(end) => format!("{} to {}: {text}", seconds(begin), seconds(end)),
         None => format!("from {} on: {text}", seconds(begin)),
     })

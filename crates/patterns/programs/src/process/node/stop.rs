@@ -2,6 +2,7 @@
 
 use super::super::machines::Job;
 use super::super::message::excerpt;
+use super::super::properties::is_statement;
 use faultlab_core::engine::Span;
 use std::net::SocketAddrV4;
 use tether::Trouble;
@@ -42,7 +43,7 @@ pub(in super::super) fn finding(log: &[String]) -> Option<String> {
     let lines: Vec<&str> = log
         .iter()
         .map(String::as_str)
-        .filter(|line| !line.trim().is_empty() && !line.starts_with("{\"antithesis_"))
+        .filter(|line| !line.trim().is_empty() && !is_statement(line))
         .collect();
     let has_trace = lines.iter().any(|line| TRACES.iter().any(|trace| line.starts_with(trace)));
     let is_message = |line: &&str| {

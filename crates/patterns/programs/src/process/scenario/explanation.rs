@@ -89,8 +89,11 @@ impl Scenario {
             failure.diagram = excerpt.iter().map(|line| folded(line)).collect();
             failure.event = failure.event.map(|_| format!("at {}", failure.when));
             failure.scene.nodes.retain(|node| !services::NAMES.contains(&node.name.as_str()));
-            // The story has what the event changed.
-            failure.scene.nodes.iter_mut().for_each(|node| node.changes.clear());
+            // The story has the logs, and what the event changed.
+            for node in &mut failure.scene.nodes {
+                node.state.retain(|line| !line.label.starts_with("log"));
+                node.changes.clear();
+            }
         }
         if let Some(stop) = self.tape.stop().filter(|_| failure.property == RUNNING.name) {
             facts.push(("Help", stop.help.to_owned()));

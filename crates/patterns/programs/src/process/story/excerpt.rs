@@ -3,9 +3,11 @@
 //! A finding usually names what it is about, as in "order 17 was charged twice". The requests that mention that word are its story,
 //! together with their answers, the requests that their servers made meanwhile, and the faults.
 
+use super::super::application::FINALLY;
+use super::super::node::LOST;
 use super::{Kind, Line, Story};
-use faultlab_core::engine::{Span, Time};
-use std::collections::BTreeSet;
+use faultlab_core::engine::{NodeId, Span, Time};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most lines of an excerpt.
 const MOST_LINES: usize = 36;
@@ -35,20 +37,20 @@ impl Story {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let (mut chosen, rule) = match self.subject(finding, past) {
             Some(word) => {
-                (self.about(word, past), format!("the requests and logs that mention `{word}`, and the faults"))
+                (self.about(word, past), format!("lines about `{word}`, and the faults"))
             }
             None => {
-                (around_end(past, self.is_from_check(finding)), "the finding names nothing that a request has".into())
+                (around_end(past, self.is_from_check(finding)), "no request has an id from the finding, so these are the last lines".into())
             }
         };
         thin_out(&mut chosen, past);
-        let mut told = vec![format!("({rule}; story.txt of the run has all)")];
+        let mut told = vec![format!("({rule}; the run's story.txt has all)")];
         told.extend(chosen.into_iter().map(|index| self.tell(&past[index])));
         told
     }
 
     fn is_from_check(&self, finding: &str) -> bool {
-        words(finding).next() == Some(super::super::application::FINALLY)
+        words(finding).next() == Some(FINALLY)
     }
 
     /// The first word of the finding that looks like an id, and that a request mentions. A bare number comes last: it may be a count.
@@ -94,7 +96,7 @@ impl Story {
         let is_near =
             |line: &Line| times.iter().any(|time| line.time <= *time + AFTERMATH && *time <= line.time + CAUSE);
         let is_loss =
-            |line: &Line| line.content.starts_with(super::super::node::LOST) && times.first() <= Some(&line.time);
+            |line: &Line| line.content.starts_with(LOST) && times.first() <= Some(&line.time);
         let incidents = (0..past.len()).filter(|index| past[*index].kind == Kind::Incident);
         chosen.extend(incidents.filter(|index| is_near(&past[*index]) || is_loss(&past[*index])));
         chosen
@@ -104,18 +106,38 @@ impl Story {
 /// The last lines before the finding. A final check finds old damage, so for it these are the lines around the last fault too.
 fn around_end(past: &[Line], is_final: bool) -> BTreeSet<usize> {
     let fault =
-        past.iter().rposition(|line| line.node.is_none() && !line.content.starts_with("ends")).filter(|_| is_final);
+        past.iter().rposition(Line::is_fault).filter(|_| is_final);
     let Some(fault) = fault else { return (past.len().saturating_sub(MOST_LINES * 2 / 3)..past.len()).collect() };
     let around = fault.saturating_sub(MOST_LINES / 4)..past.len().min(fault + MOST_LINES / 2);
     around.chain(past.len().saturating_sub(MOST_LINES / 6)..past.len()).collect()
 }
 
-/// Of too many lines those stay that are nearest to something unusual, or to the end.
+/// Drops the requests with which a client polls, but for the last of each row.
+fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+    let mut previous: BTreeMap<Option<NodeId>, &Line> = BTreeMap::new();
+    let mut polls = BTreeSet::new();
+    for line in chosen.iter().map(|index| &past[*index]).filter(|line| matches!(line.kind, Kind::Request(_))) {
+        let repeated = previous.insert(line.node, line).filter(|it| it.content == line.content && line.remark.is_empty());
+        polls.extend(repeated.filter(|it| it.remark.is_empty()).and_then(request_of));
+    }
+    chosen.retain(|index| request_of(&past[*index]).is_none_or(|number| !polls.contains(&number)));
+}
+
+/// Of too many lines the most telling kinds stay, and of one kind those nearest to a request without an answer or to a fault.
 fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+    if chosen.len() > MOST_LINES {
+        drop_polls(chosen, past);
+    }
+    let is_trouble = |line: &Line| matches!(line.kind, Kind::NoAnswer(_)) || line.is_fault();
+    let rank = |line: &Line| match line.kind {
+        _ if is_trouble(line) || line.content.starts_with(LOST) => 0,
+        Kind::Request(_) | Kind::Log => 1,
+        Kind::Answer(_) => 2,
+        _ => 3,
+    };
     let all: Vec<usize> = chosen.iter().copied().collect();
-    let is_unusual = |line: &Line| matches!(line.kind, Kind::Incident | Kind::NoAnswer(_)) || !line.remark.is_empty();
-    let anchors: Vec<usize> = (0..all.len()).filter(|at| is_unusual(&past[all[*at]]) || at + 1 == all.len()).collect();
+    let anchors: Vec<usize> = (0..all.len()).filter(|at| is_trouble(&past[all[*at]]) || at + 1 == all.len()).collect();
     let mut order: Vec<usize> = (0..all.len()).collect();
-    order.sort_by_key(|at| (anchors.iter().map(|anchor| anchor.abs_diff(*at)).min(), std::cmp::Reverse(*at)));
+    order.sort_by_cached_key(|at| (rank(&past[all[*at]]), anchors.iter().map(|anchor| anchor.abs_diff(*at)).min()));
     *chosen = order.into_iter().take(MOST_LINES).map(|at| all[at]).collect();
 }

@@ -44,6 +44,11 @@ pub(super) struct Line {
 }
 
 impl Line {
+    /// Whether it is the beginning of a fault.
+    fn is_fault(&self) -> bool {
+        self.node.is_none() && self.content.starts_with("begins")
+    }
+
     /// What its node did.
     pub(super) fn text(&self) -> String {
         format!("{}{}{}", self.lead, shortened(&self.content), self.remark)

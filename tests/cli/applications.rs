@@ -1,0 +1,215 @@
+//! Applications: named services, their test, the faults of processes, and the explanation of a failure.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use super::programs::{FIXTURES, PYTHON, says};
+use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
+use super::support::{Place, Ran};
+
+/// A place with the scenario `s.toml`. In it `APP` runs one of the programs of `application.py`.
+fn place(test: &str, more: &str) -> Place {
+    let ledger = if more.contains("ledger.command") { "" } else { "config.services.ledger.command = 'APP serve'" };
+    let duration = if more.contains("duration") { "" } else { "duration = '6s'" };
+    let text = format!(
+        "title = 'T'\npattern = 'process'\n{duration}\n{ledger}\nconfig.services.ledger.port = 80\n\
+         config.test.command = '''{test}'''\n{more}"
+    );
+    let program = std::fs::read_to_string(format!("{FIXTURES}/application.py")).unwrap();
+    Place::with(&[("s.toml", &text.replace("APP", &format!("{} -S app.py", *PYTHON))), ("app.py", &program)])
+}
+
+fn run(place: &Place) -> Ran {
+    place.run(&["run", "s.toml", "--no-page"])
+}
+
+/// Asserts that the story of the last run has these parts in this order.
+fn tells(place: &Place, file: &str, parts: &[&str]) {
+    let story = place.read(&format!("out/process/{file}"));
+    let mut rest = story.as_str();
+    for part in parts {
+        rest = rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` at its place in:\n{story}")).1;
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_double_booking_is_found_shrunk_explained_and_replayed() {
+    let place = place("APP pay", "config.test.finally = 'APP audit'");
+    run(&place).exits(PASSED);
+    let swept = place.run(&["sweep", "s.toml", "--seeds", "30", "--fail-fast", "--junit"]).exits(VIOLATED);
+    says(&swept, "finally failed (exit status: 1): AssertionError: pay-");
+    assert!(place.read("junit.xml").contains("<failure message=\"final-check: finally failed"));
+    let shrink = swept.out.lines().find_map(|line| line.strip_prefix("Shrink      faultlab ")).unwrap();
+    place.run(&shrink.split(' ').chain(["--out", "small.toml", "--runs", "25"]).collect::<Vec<_>>()).exits(PASSED);
+    assert_eq!(place.read("small.toml").matches("[[fault]]").count(), 1);
+    says(&place.run(&["run", "small.toml", "--verify", "--no-page"]).exits(PASSED), "Verified");
+    tells(&place, "small/failure.txt", &["test → ledger: POST /pay-", "no answer", "(a retry)", "ledger logs: booked pay-"]);
+
+    place.run(&["run", "small.toml", "--tape", "out/process/small/tape.jsonl", "--out", "again", "--no-page"]).exits(PASSED);
+    assert_eq!(place.read("out/process/small/story.txt"), place.read("again/process/small/story.txt"));
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
+    let stubborn = "config.services.ledger.command = 'APP serve stubborn'\n";
+    for (more, fault, story) in [
+        ("", "kill = 'ledger'", &["1.000  ledger gets SIGKILL", "ConnectionResetError after 1s", "1.100  ledger starts"][..]),
+        ("", "kill = 'ledger', for = '2s'", &["the connection is refused", "3.000  ledger starts again"]),
+        ("", "terminate = 'ledger'", &["ledger ends (signal: SIGTERM)", "ends with b'' after 1s"]),
+        (stubborn, "terminate = 'ledger', grace = '1s'", &["ignores SIGTERM", "2.000  ledger gets SIGKILL"]),
+        ("", "reset = 'ledger', peer = 'test', port = 80", &["ConnectionResetError after 1s"]),
+        // The probe at 1 s gets no answer, nor does that at 2 s.
+        ("", "crash = 'ledger', for = '3s'", &["TimeoutError after 3s", "4.000  ledger starts again"]),
+        ("", "crash = 'ledger', for = '500ms'", &["ConnectionResetError after 2s"]),
+    ] {
+        let place = place("APP hold", &format!("{more}fault = [{{ at = '1s', {fault} }}]"));
+        run(&place).exits(PASSED);
+        tells(&place, "s/story.txt", story);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_fault_comes_right_after_what_it_waits_for() {
+    let paid_once = "config.test.finally = 'APP audit'\n";
+    for (upon, code, story) in [
+        ("log = 'booked pay-3'", VIOLATED, &["booked pay-3", "gets SIGKILL", "gets no answer"][..]),
+        ("call = 'write', file = 'led*', nth = 2", VIOLATED, &["POST /pay-1", "gets SIGKILL", "booked pay-1"]),
+        ("call = 'create'", PASSED, &["POST /pay-0", "gets SIGKILL", "booked pay-0"]),
+        ("bytes = 'pay-2', on = 'ledger'", VIOLATED, &["POST /pay-2", "gets SIGKILL", "POST /pay-2 (a retry)"]),
+        ("file = 'absent'", UNKNOWN, &[]),
+    ] {
+        let place = place("APP pay", &format!("{paid_once}fault = [{{ at = '0s', kill = 'there', upon = {{ {upon} }} }}]"));
+        run(&place).exits(code);
+        tells(&place, "s/story.txt", story);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn files_are_damaged_and_disk_errors_reach_the_program() {
+    let damaged = "fault = [{ at = '1s', corrupt_file = { who = 'ledger', file = 'ledger', damage = 'truncate' } }]";
+    let cut = place("APP pay", &format!("config.test.finally = 'APP audit'\n{damaged}"));
+    run(&cut).exits(PASSED);
+    tells(&cut, "s/story.txt", &["ledger has ledger cut from"]);
+    let full = place("APP pay", "config.test.finally = 'APP audit'\nfault = [{ at = '1s', for = '1s', disk_full = 'ledger' }]");
+    run(&full).exits(PASSED);
+    tells(&full, "s/story.txt", &["gets ENOSPC for ledger", "No space left on device", "(a retry)"]);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn services_begin_with_their_setup_and_in_their_order() {
+    let more = "config.services.ledger.setup = 'mkdir data && cp app.py copy'
+config.services.ledger.after = ['migrate']
+config.services.migrate = { command = 'sh -c \"sleep 1; echo migrated\"', once = true }
+config.services.worker = { command = 'sh -c \"echo I am {name}, $(hostname); sleep 99\"', instances = 2, after = ['ledger'] }";
+    let place = place("APP say done", more);
+    run(&place).exits(PASSED);
+    let first = ["migrate logs: migrated", "ledger logs: sees copy data as", "in /var/lib/faultlab"];
+    for worker in ["I am worker-1, worker-1", "I am worker-2, worker-2"] {
+        tells(&place, "s/story.txt", &[&first[..], &[worker, "test → ledger: GET /", "test ends"]].concat());
+    }
+    assert!(place.read("out/process/s/summary.json").contains("app.py\": \""));
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_test_states_what_must_hold_in_four_ways() {
+    let unreachable = r#"'{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","message":"No debt","condition":false}}'"#;
+    let register = "config.test.model = 'register'";
+    for (test, more, code, message) in [
+        ("APP say 'faultlab: always paid true'", "", PASSED, "test-succeeds, paid"),
+        ("APP say 'faultlab: always paid false order 7'", "", VIOLATED, "test: order 7"),
+        ("APP say 'faultlab: always paid false'", "expect.violates = ['paid']", PASSED, "expected violation: paid"),
+        ("APP say done", "expect.violates = ['paid']", UNKNOWN, "no program has stated `paid`"),
+        ("APP say 'faultlab: always paid maybe'", "", UNKNOWN, "write `faultlab: always NAME true|false DETAIL`"),
+        ("APP say 'faultlab: sometimes refund false'", "", PASSED, "Not seen refund"),
+        (&format!("APP say {unreachable}"), "", VIOLATED, "no-debt: No debt"),
+        ("APP say", "config.test.finally = 'sh -c \"echo 3 are lost; exit 1\"'", VIOLATED, "(exit status: 1): 3 are lost"),
+        ("APP register 1", register, PASSED, "History"),
+        ("APP register 2", register, VIOLATED, "history-fits-model"),
+        ("APP say done", register, UNKNOWN, "the test printed no operation"),
+    ] {
+        says(&run(&place(test, more)).exits(code), message);
+    }
+    let rare = place("APP say 'faultlab: sometimes refund false'", "");
+    let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
+    says(&swept, "refund: it never happened");
+    says(&swept, "in 2 seeds: the test ended after");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
+    let ledger = |command: &str| format!("duration = '14s'\nconfig.services.ledger.command = '{command}'");
+    let cycle = "config.services.ledger.after = ['a']\nconfig.services.a = { command = 'true', after = ['ledger'] }";
+    for (test, more, code, message) in [
+        ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 10s"),
+        ("APP say done", ledger("sh -c \"echo no key; exit 3\""), VIOLATED, "times (exit status: 3): no key"),
+        ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
+        ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
+        ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
+        ("APP say done", cycle.into(), BAD_INPUT, "wait for each other: a → ledger → a"),
+        ("APP say done", "config.services.ledger.after = ['leger']".into(), BAD_INPUT, "did you mean `ledger`"),
+        ("APP say 'open", String::new(), BAD_INPUT, "a quote is not closed"),
+        ("APP say", String::new(), UNKNOWN, "the test printed nothing"),
+        ("echo done", String::new(), UNKNOWN, "no request of the test succeeded"),
+        ("APP absent", String::new(), VIOLATED, "test failed (exit status: 1): KeyError: 'absent'"),
+        ("yes", "config.max_log = '1MB'".into(), UNKNOWN, "log less, or raise `max_log`"),
+        ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
+    ] {
+        says(&run(&place(test, &more)).exits(code), message);
+    }
+}
+
+/// Sweeps one of the ways of `stores.py`.
+fn sweep_store(way: &str, options: &[&str]) -> Ran {
+    let command = format!("config.command=['{}', '-S', '{FIXTURES}/stores.py', '{way}']", *PYTHON);
+    Place::new().run(&[&["sweep", &format!("{FIXTURES}/stores.toml"), "--set", &command], options].concat())
+}
+
+#[test]
+#[ignore = "long, and needs Python 3"]
+fn a_default_sweep_tells_wrong_ways_to_store_a_record_from_right_ones() {
+    let listed = std::process::Command::new(&*PYTHON).arg(format!("{FIXTURES}/stores.py")).output().unwrap().stdout;
+    let ways = String::from_utf8(listed).unwrap();
+    assert!(ways.lines().count() > 20);
+    for (verdict, way) in ways.lines().map(|line| line.split_once(' ').unwrap()) {
+        // `benches/applications.sh` gives the right ones 200 seeds.
+        let (seeds, code) = if verdict == "wrong" { ("50", VIOLATED) } else { ("8", PASSED) };
+        sweep_store(way, &["--seeds", seeds, "--fail-fast"]).exits(code);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn crash_points_find_the_one_moment_and_name_the_mildest_file_system() {
+    let short = ["--crash-points", "--set", "workload.until=200ms", "--set", "duration=2s"];
+    says(&sweep_store("fsync", &short).exits(PASSED), "Each is tried in 5 ways");
+    for (way, message) in [("unlink-before-rename", "lost"), ("rename-without-file-sync", "under the rules of ext4")] {
+        says(&sweep_store(way, &short).exits(VIOLATED), message);
+    }
+}
+
+#[test]
+#[ignore = "long, and needs Go, PostgreSQL and Redis"]
+fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/shop");
+    let read = |name| std::fs::read_to_string(format!("{source}/{name}")).unwrap();
+    let place = Place::with(&[("shop.toml", &read("shop.toml")), ("schema.sql", &read("schema.sql"))]);
+    let mut build = std::process::Command::new("go");
+    assert!(build.args(["build", "-o"]).arg(place.path("shop")).current_dir(source).status().unwrap().success());
+    let ran = place.run(&["run", "shop.toml#", "--verify", "--no-page"]).exits(PASSED);
+    assert!(!ran.out.contains("Warning"), "{}", ran.out);
+    place.run(&["sweep", "shop.toml#no-idempotency-key", "--seeds", "30", "--fail-fast"]).exits(VIOLATED);
+    let card = "shop/variants/no-idempotency-key/sweep/failure.txt";
+    tells(&place, card, &["was charged", "POST /orders/order-", "(a retry)", "INSERT INTO charges"]);
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn redis_survives_the_faults_of_its_process_but_not_a_damaged_log() {
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/servers/redis_restarts.toml");
+    says(&Place::new().run(&["run", scenario, "--no-files"]).exits(PASSED), "2 passed (1 with an expected");
+}

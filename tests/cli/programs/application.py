@@ -1,0 +1,95 @@
+"""The programs of small applications. The first argument names one."""
+import json
+import os
+import signal
+import socket
+import sys
+import time
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from urllib.request import urlopen
+
+
+class Ledger(BaseHTTPRequestHandler):
+    """POST /ID appends a line to a file, and GET answers with the file."""
+
+    def answer(self):
+        body = Path("ledger").read_bytes() if os.path.exists("ledger") else b""
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body) if self.command == "GET" else 0))
+        self.end_headers()
+        self.wfile.write(body if self.command == "GET" else b"")
+
+    def do_POST(self):
+        with open("ledger", "a") as file:
+            file.write(self.path[1:] + "\n")
+        print("booked", self.path[1:])
+        self.answer()
+
+    do_GET = answer
+
+    def log_message(self, *_):
+        pass
+
+
+def serve(*options):
+    print("sees", *sorted(os.listdir()), "as", os.getuid(), "in", os.getcwd())
+    if "stubborn" in options:
+        signal.signal(signal.SIGTERM, lambda *_: print("ignores SIGTERM"))
+    HTTPServer(("", 80), Ledger).serve_forever()
+
+
+def pay():
+    for number in range(1000):
+        while True:
+            try:
+                urlopen(f"http://ledger/pay-{number}", b"", timeout=0.3)
+                break
+            except OSError:
+                print("faultlab: sometimes retried")
+                time.sleep(0.1)
+        time.sleep(0.1)
+
+
+def audit():
+    lines = urlopen("http://ledger/").read().decode().split()
+    for line in lines:
+        assert lines.count(line) == 1, f"{line} is booked {lines.count(line)} times"
+
+
+def hold():
+    """Keeps a connection open, and says how it ends."""
+    connection = socket.create_connection(("ledger", 80))
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for option, value in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 2):
+        connection.setsockopt(socket.IPPROTO_TCP, option, value)
+    begun = time.monotonic()
+    try:
+        end = connection.recv(1)
+    except OSError as error:
+        end = type(error).__name__
+    print("ends with", end, f"after {time.monotonic() - begun:.0f}s")
+    while True:
+        try:
+            return urlopen("http://ledger/", timeout=1)
+        except OSError:
+            time.sleep(0.5)
+
+
+def say(*lines):
+    urlopen("http://ledger/")
+    for line in lines:
+        is_for_sdk = line.startswith('{"antithesis')
+        with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"] if is_for_sdk else "/dev/stdout", "w") as file:
+            print(line, file=file)
+
+
+def register(read):
+    urlopen("http://ledger/")
+    for function, value, answer in ("write", 1, None), ("read", None, int(read)):
+        print(json.dumps({"type": "invoke", "f": function, "value": value}))
+        time.sleep(0.1)
+        print(json.dumps({"type": "ok", "value": answer}))
+
+
+globals()[sys.argv[1]](*sys.argv[2:])
