@@ -20,10 +20,20 @@ pub(super) enum Target {
     Socket(usize),
     /// The simulated `timerfd` with this number.
     Timer(usize),
-    /// A pipe, Unix socket or event counter, on which a thread may wait for another.
-    Channel,
+    Channel(Channel),
     /// Anything that never blocks.
     File,
+}
+
+/// A file of the kernel on which a thread may wait for another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Channel {
+    Pipe,
+    Unix,
+    /// A `signalfd`.
+    Signals,
+    /// An event counter or the like.
+    Other,
 }
 
 #[derive(Default)]
@@ -31,7 +41,7 @@ pub(super) struct Descriptors {
     /// The files that the tracer knows, by device and inode.
     special: BTreeMap<(u64, u64), Target>,
     targets: BTreeMap<(Pid, u32), Target>,
-    is_blocking: BTreeMap<(Pid, u32), bool>,
+    flags: BTreeMap<(Pid, u32), i32>,
 }
 
 /// The file behind a descriptor of a thread.
@@ -56,31 +66,37 @@ impl Descriptors {
             (_, FileType::CharacterDevice) if matches!((major(file.st_rdev), minor(file.st_rdev)), (1, 8 | 9)) => {
                 Target::Random
             }
-            (_, FileType::Fifo | FileType::Socket | FileType::Unknown) => Target::Channel,
+            (_, FileType::Fifo) => Target::Channel(Channel::Pipe),
+            (_, FileType::Socket) => Target::Channel(Channel::Unix),
+            (_, FileType::Unknown) => {
+                let name = std::fs::read_link(format!("/proc/{}/fd/{}", thread.id, thread.descriptor()));
+                let is_signals = name.is_ok_and(|name| name.ends_with("anon_inode:[signalfd]"));
+                Target::Channel(if is_signals { Channel::Signals } else { Channel::Other })
+            }
             _ => Target::File,
         };
         self.targets.insert(key, target);
         target
     }
 
-    /// Whether that descriptor lacks `O_NONBLOCK`.
-    pub(super) fn is_blocking(&mut self, thread: &Thread) -> bool {
-        *self.is_blocking.entry((thread.process, thread.descriptor())).or_insert_with(|| {
-            let flags = thread.fact(&format!("fdinfo/{}", thread.descriptor()), "flags:", 8);
-            flags.is_some_and(|flags| flags & nix::libc::O_NONBLOCK as u64 == 0)
-        })
+    /// The flags of that descriptor, as `open` takes them.
+    pub(super) fn flags(&mut self, thread: &Thread) -> i32 {
+        *self
+            .flags
+            .entry((thread.process, thread.descriptor()))
+            .or_insert_with(|| thread.position_and_flags().map_or(nix::libc::O_NONBLOCK, |[_, flags]| flags as i32))
     }
 
     /// The flags of a file change, and other descriptors may share them.
     pub(super) fn forget_flags(&mut self) {
-        self.is_blocking.clear();
+        self.flags.clear();
     }
 
     /// One descriptor of a process, or all of them, may have another meaning from now on.
     pub(super) fn forget(&mut self, process: Pid, descriptor: Option<u32>) {
         if let Some(descriptor) = descriptor {
             self.targets.remove(&(process, descriptor));
-            self.is_blocking.remove(&(process, descriptor));
+            self.flags.remove(&(process, descriptor));
         } else {
             self.targets.retain(|(owner, _), _| *owner != process);
             self.forget_flags();

@@ -9,25 +9,31 @@
 //! | this one | the scheduler |
 //! | `start` | from the launcher to the program's first instruction |
 //! | `turn` | one thread's turn: its stops, children, signals and end |
+//! | `group`, `process`, `signals` | the real processes, what the program sees of them, and how signals reach them |
 //! | `calls/` | the answers to system calls |
 //! | `thread` | a thread's state, registers and memory |
 //! | `descriptors`, `input` | what its descriptors point to, and its standard input |
 //! | `network/` | its sockets |
 //! | `places`, `journal/` | the folders of its machine, and which changes in them are durable |
-//! | `private` | the tracer's own files and sockets |
+//! | `private`, `facts` | the tracer's own files and sockets, and what `/proc` and `/sys` say |
 //! | `clock`, `vdso` | the clock, which the program reads without a system call |
 //! | `watchdog` | interrupts a thread that does not stop by itself |
 //! | `affinity` | keeps tracer and program on one core |
+#![allow(non_upper_case_globals, reason = "the C library names the system calls")]
 
 mod affinity;
 mod calls;
 mod clock;
 mod descriptors;
+mod facts;
+mod group;
 mod input;
 mod journal;
 mod network;
 mod places;
 mod private;
+mod process;
+mod signals;
 mod start;
 mod thread;
 mod turn;
@@ -43,12 +49,13 @@ use crate::folder::lock;
 use crate::output::Output;
 use crate::{Clocks, Event, Machine, Program, Step, Trouble};
 use clock::Clock;
+use group::Group;
 use nix::errno::Errno;
-use nix::sys::signal::{Signal, killpg};
-use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::Child;
 use std::sync::{Arc, Mutex};
@@ -72,6 +79,10 @@ struct Tracer {
     newborn: Vec<Pid>,
     /// All threads that the program ever had, in the order of their creation.
     ids: Vec<Pid>,
+    processes: BTreeMap<Pid, process::Process>,
+    /// The processes that may have got a signal since the scheduler last looked, and those that `SIGSTOP` holds.
+    signalled: Vec<Pid>,
+    stopped: Vec<Pid>,
     /// Whether the launcher has become the program.
     is_launched: bool,
     /// Whether a file may have become ready since the threads that wait for files last looked.
@@ -87,8 +98,8 @@ struct Tracer {
     network: network::Network,
     /// The names of the Unix sockets that the program has made.
     unix_names: Vec<PathBuf>,
-    /// The ids of the shared memory that it has made.
-    segments: Vec<i32>,
+    /// The shared memory that it has made.
+    segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,
     places: places::Places,
     journal: Arc<Mutex<Journal>>,
@@ -98,6 +109,8 @@ struct Tracer {
     /// Whether the step must end although a thread can run, and the real time of the steps in a row that ended so.
     must_yield: bool,
     busy_for: Duration,
+    /// Whether the turn of the running thread must end.
+    must_switch: bool,
     private: private::Private,
     output: Output,
     warned: Vec<String>,
@@ -133,7 +146,7 @@ impl Tracer {
         lock(&self.journal).advance_to(now)?;
         for event in std::mem::take(&mut self.events) {
             match event {
-                Event::Packet(packet) => self.network.arrived.push_back(packet),
+                Event::Packet(packet) => self.network.incoming.push_back(packet),
                 Event::Synced(number) => {
                     let is_durable = lock(&self.journal).end_sync(number);
                     self.end_sync(number, is_durable);
@@ -172,6 +185,7 @@ impl Tracer {
                 return Ok(Some(now + 1));
             }
             self.fire_timers(now);
+            self.wake_signalled();
             self.files_changed |= self.network.work(&self.private)?;
             if self.input.feed() && self.wake(usize::MAX, Resume::Answer, |_, wait| wait == Wait::Input) == 0 {
                 self.files_changed = true;
@@ -185,8 +199,12 @@ impl Tracer {
                 self.turn(thread)?;
                 continue;
             }
+            if self.network.release() {
+                continue;
+            }
             let timers = self.timers.iter().filter_map(calls::Timer::due);
-            match self.threads.iter().filter_map(|thread| thread.deadline).chain(timers).min() {
+            let parked = self.threads.iter().filter(|thread| matches!(thread.state, State::Parked(_)));
+            match parked.filter_map(|thread| thread.deadline).chain(timers).min() {
                 Some(deadline) if deadline <= horizon => self.clock.advance_to(deadline),
                 later => return Ok(later),
             }
@@ -195,7 +213,12 @@ impl Tracer {
 
     /// Takes one of the threads that can run.
     fn choose(&mut self) -> Option<Thread> {
-        let mut ready = (0..self.threads.len()).filter(|place| matches!(self.threads[*place].state, State::Ready(_)));
+        let can_run =
+            |thread: &Thread| matches!(thread.state, State::Ready(_)) && !self.stopped.contains(&thread.process);
+        if let Some(index) = self.threads.iter().position(|thread| thread.first_turns > 0 && can_run(thread)) {
+            return Some(self.threads.remove(index));
+        }
+        let mut ready = (0..self.threads.len()).filter(|place| can_run(&self.threads[*place]));
         let count = ready.clone().count();
         let place = ready.nth(if count > 1 { self.schedule.next_u32() as usize % count } else { 0 })?;
         Some(self.threads.remove(place))
@@ -226,28 +249,6 @@ impl Tracer {
             self.warned.push(warning.clone());
             self.output.step.warnings.push(warning);
         }
-    }
-}
-
-/// The process group of the program, named by its first process. No traced process can leave it.
-struct Group(Pid);
-
-impl Group {
-    /// Waits until one of its threads stops or ends.
-    fn wait(&self) -> nix::Result<WaitStatus> {
-        loop {
-            match waitpid(Pid::from_raw(-self.0.as_raw()), Some(WaitPidFlag::__WALL)) {
-                Err(Errno::EINTR) => {}
-                status => return status,
-            }
-        }
-    }
-}
-
-impl Drop for Group {
-    fn drop(&mut self) {
-        let _ = killpg(self.0, Signal::SIGKILL);
-        while self.wait() != Err(Errno::ECHILD) {}
     }
 }
 

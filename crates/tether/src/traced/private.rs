@@ -1,6 +1,5 @@
 //! The tracer's own folder for one program: the Unix sockets that stand in for others, and files that describe the machine.
 
-use crate::Machine;
 use std::fs::{self, File, Permissions};
 use std::io;
 use std::os::fd::AsRawFd;
@@ -9,12 +8,6 @@ use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
-/// The files that a program gets in place of the system's.
-const HOSTS: &str = "/etc/hosts";
-const RESOLVER: &str = "/etc/resolv.conf";
-const NAME_SERVICES: &str = "/etc/nsswitch.conf";
-const STATISTICS: &str = "/proc/self/stat";
-
 /// The path of a socket may have 107 bytes, and its name within the folder needs some of them.
 const LONGEST_PATH: usize = 88;
 
@@ -22,34 +15,20 @@ pub(super) struct Private {
     path: String,
     _handle: File,
     bell: UnixDatagram,
-    replaced: Vec<&'static str>,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl Private {
-    pub(super) fn new(machine: &Machine) -> io::Result<Self> {
-        let folder = TempDir::with_prefix_in("tracer-", crate::folder::parent())?;
-        let hosts: String = machine.hosts.iter().map(|(name, address)| format!("{address} {name}\n")).collect();
-        let mut files = vec![
-            (HOSTS, format!("127.0.0.1 localhost\n{hosts}")),
-            (RESOLVER, String::new()),
-            (NAME_SERVICES, "passwd: files\ngroup: files\nhosts: files\n".into()),
-        ];
-        // Servers report their memory and processor time to their peers.
-        files.push((STATISTICS, format!("1 (program) R{}\n", " 0".repeat(49))));
-        for (number, (_, text)) in files.iter().enumerate() {
-            fs::write(folder.path().join(format!("file-{number}")), text)?;
-        }
+    pub(super) fn new() -> io::Result<Self> {
+        let folder = tempfile::Builder::new().prefix("tracer-").rand_bytes(10).tempdir_in(crate::folder::parent())?;
         let bell = UnixDatagram::unbound()?;
         bell.set_nonblocking(true)?;
-        let replaced = files.into_iter().map(|(path, _)| path).collect();
         let handle = File::open(folder.path())?;
         // A path through a descriptor is short wherever the folder lies. Only the tracer's own user can follow it.
         let path = folder.path().to_str().filter(|path| path.len() <= LONGEST_PATH).map(String::from);
         let path = path.unwrap_or_else(|| format!("/proc/{}/fd/{}", std::process::id(), handle.as_raw_fd()));
-        let private = Self { path, _handle: handle, bell, replaced, _folder: folder };
+        let private = Self { path, _handle: handle, bell, folder };
         private.share("")?;
-        (0..private.replaced.len()).try_for_each(|number| private.share(&format!("file-{number}")))?;
         Ok(private)
     }
 
@@ -63,14 +42,52 @@ impl Private {
         format!("{}/{name}", self.path)
     }
 
-    /// The file that takes the place of one of the system's.
-    pub(super) fn replacement(&self, path: &Path) -> Option<PathBuf> {
-        let number = self.replaced.iter().position(|known| Path::new(known) == path)?;
-        Some(self.path(&format!("file-{number}")).into())
+    /// The file that takes the place of one of the system's. Without a text it does not exist.
+    pub(super) fn file(&self, path: &Path, text: Option<String>) -> PathBuf {
+        let Some(text) = text else { return self.path("absent/file").into() };
+        let name = path.to_string_lossy().replace('/', "-");
+        // Whoever has the old file open goes on reading that.
+        let _ = fs::remove_file(self.path(&name));
+        let _ = fs::write(self.path(&name), text);
+        let _ = fs::set_permissions(self.path(&name), Permissions::from_mode(0o444));
+        self.path(&name).into()
+    }
+
+    /// The folder that takes the place of one which lists processes or threads.
+    pub(super) fn folder_of_links(
+        &self,
+        path: &Path,
+        links: impl Iterator<Item = (String, PathBuf)>,
+    ) -> io::Result<PathBuf> {
+        let name = path.to_string_lossy().replace('/', "-");
+        let folder = PathBuf::from(self.path(&name));
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir(&folder)?;
+        for (id, target) in links {
+            std::os::unix::fs::symlink(target, folder.join(id))?;
+        }
+        self.share(&name).map(|()| folder)
+    }
+
+    /// Whether a real path lies in this folder.
+    pub(super) fn contains(&self, path: &Path) -> bool {
+        path.iter().any(|part| part == self.unique_name())
+    }
+
+    /// A name that no other program on the real machine uses.
+    pub(super) fn unique_name(&self) -> &std::ffi::OsStr {
+        self.folder.path().file_name().unwrap_or_default()
     }
 
     /// Makes a datagram socket of the program readable. Returns whether it still exists.
     pub(super) fn ring(&self, name: &str) -> bool {
-        self.bell.send_to(&[0], self.path(name)).is_ok()
+        match self.bell.send_to(&[0], self.path(name)) {
+            // The bytes that nobody has read count against their sender.
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
+                let bell = UnixDatagram::unbound().and_then(|bell| bell.set_nonblocking(true).map(|()| bell));
+                bell.and_then(|bell| bell.send_to(&[0], self.path(name))).is_ok()
+            }
+            sent => sent.is_ok(),
+        }
     }
 }

@@ -2,12 +2,14 @@
 
 use super::clock::{self, Clock};
 use super::descriptors::{Descriptors, Target};
+use super::group::Stop;
 use super::input::Input;
 use super::network::Network;
 use super::places::Places;
 use super::private::Private;
+use super::process::Process;
 use super::thread::{Resume, SYSCALL, State, Thread, Wait};
-use super::{Group, Tracer, affinity, calls, vdso, watchdog};
+use super::{Group, Tracer, affinity, calls, signals, vdso, watchdog};
 use crate::folder::RUN;
 use crate::launch::TRACED;
 use crate::output::Output;
@@ -18,7 +20,6 @@ use nix::sys::personality::{self, Persona};
 use nix::sys::ptrace::{self, Options};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, raise};
-use nix::sys::wait::WaitStatus;
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
@@ -54,8 +55,8 @@ pub(crate) fn submit() -> io::Result<()> {
     let filter = calls::rules()
         .and_then(|rules| SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64));
     let program = filter.and_then(BpfProgram::try_from).map_err(io::Error::other)?;
-    seccompiler::apply_filter(&program).map_err(io::Error::other)?;
-    Ok(set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?)
+    set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?;
+    seccompiler::apply_filter(&program).map_err(io::Error::other)
 }
 
 /// A program sizes its tables by its limits, and the size of the stack moves all its addresses. Neither may depend on the shell.
@@ -86,16 +87,19 @@ pub fn simulated_on(
     }
     let mut child = command.stdin(reader.try_clone()?).stderr(Stdio::piped()).process_group(0).spawn()?;
     let group = Group(Pid::from_raw(child.id() as i32));
-    if !matches!(group.wait()?, WaitStatus::Stopped(..)) {
+    if !matches!(group.wait()?, (_, Stop::Signal(_))) {
         let reason = io::read_to_string(child.stderr.take().expect("it is piped"))?;
         return Err(Trouble::NotTraced(reason.trim().into()));
     }
     ptrace::setoptions(group.0, OPTIONS)?;
     let mut entropy = ChaCha8Rng::seed_from_u64(seed);
-    let private = Private::new(machine)?;
+    let private = Private::new()?;
     let mut tracer = Tracer {
         threads: vec![Thread::new(group.0, group.0)?],
         ids: vec![group.0],
+        processes: [(group.0, Process::FIRST)].into(),
+        signalled: Vec::new(),
+        stopped: Vec::new(),
         group,
         newborn: Vec::new(),
         is_launched: false,
@@ -115,6 +119,7 @@ pub fn simulated_on(
         is_disk_full: false,
         events: Vec::new(),
         must_yield: false,
+        must_switch: false,
         busy_for: Duration::ZERO,
         private,
         output: Output::new(launch.limits),
@@ -193,13 +198,16 @@ impl Tracer {
         thread.write(vdso::CODE, &vdso::image())?;
         let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
         inject(thread, libc::SYS_mprotect, [vdso::CODE, vdso::PAGE, executable, 0, 0, 0])?;
+        inject(thread, libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
         if !self.is_launched {
-            // A shell lets its background jobs ignore these, and a program would inherit that. Zeros are the default action.
-            for signal in [libc::SIGHUP, libc::SIGINT, libc::SIGQUIT] {
+            // A program would inherit the signals that the shell ignores, and the files that it has open.
+            let _ = inject(thread, libc::SYS_close_range, [3, u32::MAX.into(), 0, 0, 0, 0]);
+            let [ignored] = thread.signal_sets(["SigIgn:"]);
+            for signal in (1..=64).filter(|signal| ignored & signals::bit(*signal) != 0) {
+                // Zeros are the default action.
                 inject(thread, libc::SYS_rt_sigaction, [signal as u64, vdso::ZEROS, 0, 8, 0, 0])?;
             }
         }
-        inject(thread, libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
         ptrace::write(thread.id, entry, instruction)?;
         ptrace::setregs(thread.id, Registers { rax: 0, ..thread.registers })
     }

@@ -1,13 +1,15 @@
 //! A traced thread: what it waits for, its registers and its memory.
 
+use super::group::{self, Stop};
+use super::signals::Delivery;
+use super::vdso;
 use nix::errno::Errno;
 use nix::libc::{
-    SYS_epoll_pwait, SYS_epoll_pwait2, SYS_epoll_wait, SYS_poll, SYS_ppoll, user_regs_struct as Registers,
+    SYS_epoll_pwait, SYS_epoll_pwait2, SYS_epoll_wait, SYS_poll, SYS_ppoll, SYS_tkill, user_regs_struct as Registers,
 };
 use nix::sys::ptrace;
 use nix::sys::signal::Signal;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
-use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
 use std::io::{IoSlice, IoSliceMut};
 
@@ -33,8 +35,8 @@ pub(super) enum State {
 pub(super) enum Resume {
     /// From where it is. If that is a system call, the kernel carries it out.
     Continue,
-    /// With this signal.
-    Signal(Signal),
+    /// It stands before a signal, and gets this one.
+    Signal(Option<Signal>),
     /// Its system call has this result.
     Return(i64),
     /// It makes its system call again.
@@ -68,6 +70,14 @@ pub(super) enum Wait {
     Kernel,
 }
 
+/// A byte of a mapped file.
+#[derive(PartialEq, Eq)]
+pub(super) struct SharedPlace {
+    device: String,
+    pub(super) inode: u64,
+    pub(super) offset: u64,
+}
+
 pub(super) struct Thread {
     pub(super) id: Pid,
     pub(super) process: Pid,
@@ -82,14 +92,20 @@ pub(super) struct Thread {
     pub(super) streak: u32,
     /// Whether the call that it repeats is known not to block.
     pub(super) may_pass: bool,
-    /// How many bytes the write that it repeats has written so far.
+    /// How many bytes the call that it repeats has written so far, to a file or to its buffers.
     pub(super) written: u64,
+    /// Whether it is on its way to repeat its call.
+    pub(super) is_repeating: bool,
+    /// In how many turns it is to run before all others, unless it waits for more than a lock before.
+    pub(super) first_turns: u32,
+    /// The signal whose handler it is about to enter.
+    pub(super) delivery: Option<Delivery>,
     /// The id of its new child, which its call must return in place of the real one.
     pub(super) child: Option<i64>,
     /// Whether a probe has used up the system call before which it stood.
     has_probed: bool,
     /// Signals that arrived between two probes.
-    postponed: Vec<Signal>,
+    pub(super) postponed: Vec<i32>,
 }
 
 impl Thread {
@@ -105,6 +121,9 @@ impl Thread {
             streak: 0,
             may_pass: false,
             written: 0,
+            is_repeating: false,
+            first_turns: 0,
+            delivery: None,
             child: None,
             has_probed: false,
             postponed: Vec::new(),
@@ -148,7 +167,16 @@ impl Thread {
     pub(super) fn resume(&mut self, resume: Resume) -> nix::Result<()> {
         let Registers { rip, orig_rax: call, .. } = self.registers;
         let skipped = Registers { orig_rax: SKIP, ..self.registers };
+        // A probe has used the call up.
+        let resume = if resume == Resume::Continue && self.has_probed { Resume::Repeat } else { resume };
+        if self.has_probed
+            && let Some(signal) = self.postponed.pop()
+        {
+            self.probe(SYS_tkill, [self.id.as_raw() as u64, signal as u64, 0, 0, 0, 0])?;
+        }
         match resume {
+            // A single step stops at the first instruction of the handler.
+            Resume::Signal(signal) if self.delivery.is_some() => return ptrace::step(self.id, signal),
             Resume::Signal(signal) => return ptrace::cont(self.id, signal),
             Resume::Repeat => {
                 ptrace::setregs(self.id, Registers { rax: call, rip: rip - SYSCALL.len() as u64, ..skipped })?
@@ -160,46 +188,56 @@ impl Thread {
             ptrace::syscall(self.id, None)?;
             ptrace::setregs(self.id, Registers { rax: child as u64, ..self.stopped()? })?;
         }
-        self.deadline = self.deadline.filter(|_| resume == Resume::Repeat);
-        let signal = std::mem::take(&mut self.has_probed).then(|| self.postponed.pop()).flatten();
-        ptrace::cont(self.id, signal)
+        self.is_repeating = resume == Resume::Repeat;
+        self.deadline = self.deadline.filter(|_| self.is_repeating);
+        self.has_probed = false;
+        ptrace::cont(self.id, None)
     }
 
     /// Makes a call that cannot block in place of its own, and returns the result. `Return` or `Repeat` must follow.
     pub(super) fn probe(&mut self, call: i64, arguments: [u64; 6]) -> nix::Result<i64> {
         let registers = self.with(arguments);
-        // Tracing system calls stops a thread before and after each.
-        let mut stops = if std::mem::replace(&mut self.has_probed, true) {
-            let rip = registers.rip - SYSCALL.len() as u64;
-            ptrace::setregs(self.id, Registers { rax: call as u64, orig_rax: SKIP, rip, ..registers })?;
-            2
-        } else {
-            ptrace::setregs(self.id, Registers { orig_rax: call as u64, ..registers })?;
-            1
-        };
+        if std::mem::replace(&mut self.has_probed, true) {
+            return self.call_at(registers.rip - SYSCALL.len() as u64, call, registers);
+        }
+        ptrace::setregs(self.id, Registers { orig_rax: call as u64, ..registers })?;
+        self.finish_call(1)
+    }
+
+    /// The same for a thread that stands before no call. Its registers must be set afterwards.
+    pub(super) fn call_aside(&mut self, call: i64, arguments: [u64; 6]) -> nix::Result<i64> {
+        self.call_at(vdso::SYSTEM_CALL, call, self.with(arguments))
+    }
+
+    fn call_at(&mut self, rip: u64, call: i64, registers: Registers) -> nix::Result<i64> {
+        ptrace::setregs(self.id, Registers { rax: call as u64, orig_rax: SKIP, rip, ..registers })?;
+        self.finish_call(2)
+    }
+
+    /// Tracing system calls stops a thread before and after each.
+    fn finish_call(&mut self, mut stops: u32) -> nix::Result<i64> {
         while stops > 0 {
             ptrace::syscall(self.id, None)?;
             match self.next_stop()? {
-                WaitStatus::PtraceSyscall(_) => stops -= 1,
-                WaitStatus::Stopped(_, signal) => self.postponed.push(signal),
+                Stop::Call => stops -= 1,
+                Stop::Signal(signal) => self.postponed.push(signal),
                 _ => {}
             }
         }
         Ok(ptrace::getregs(self.id)?.rax as i64)
     }
 
-    /// The same, with a failure of the call as the error.
+    /// A probe, with a failure of the call as the error.
     pub(super) fn attempt(&mut self, call: i64, arguments: [u64; 6]) -> nix::Result<u64> {
         let result = self.probe(call, arguments)?;
         u64::try_from(result).map_err(|_| Errno::from_raw(-result as i32))
     }
 
     /// Waits for a stop that is certain to come at once.
-    fn next_stop(&self) -> nix::Result<WaitStatus> {
-        match waitpid(self.id, Some(WaitPidFlag::__WALL)) {
-            Err(Errno::EINTR) => self.next_stop(),
-            Ok(WaitStatus::Exited(..) | WaitStatus::Signaled(..)) => Err(Errno::ESRCH),
-            status => status,
+    pub(super) fn next_stop(&self) -> nix::Result<Stop> {
+        match group::wait_for(self.id)? {
+            Stop::Exited(_) | Stop::Killed(_) => Err(Errno::ESRCH),
+            stop => Ok(stop),
         }
     }
 
@@ -231,7 +269,12 @@ impl Thread {
 
     pub(super) fn write(&self, address: u64, bytes: &[u8]) -> nix::Result<()> {
         let remote = [RemoteIoVec { base: address as usize, len: bytes.len() }];
-        process_vm_writev(self.id, &[IoSlice::new(bytes)], &remote).map(drop)
+        let written = process_vm_writev(self.id, &[IoSlice::new(bytes)], &remote)?;
+        if written == bytes.len() { Ok(()) } else { Err(Errno::EFAULT) }
+    }
+
+    pub(super) fn read_int(&self, address: u64) -> nix::Result<i32> {
+        Ok(i32::from_le_bytes(self.read(address, 4)?.as_chunks().0[0]))
     }
 
     pub(super) fn read_words<const N: usize>(&self, address: u64) -> nix::Result<[u64; N]> {
@@ -252,6 +295,26 @@ impl Thread {
     /// The number behind a label in one of its files in `/proc`.
     pub(super) fn fact(&self, file: &str, label: &str, radix: u32) -> Option<u64> {
         number(&std::fs::read_to_string(format!("/proc/{}/{file}", self.id)).ok()?, label, radix)
+    }
+
+    /// The sets of signals behind these labels in its status.
+    pub(super) fn signal_sets<const N: usize>(&self, labels: [&str; N]) -> [u64; N] {
+        let text = std::fs::read_to_string(format!("/proc/{0}/task/{0}/status", self.id)).unwrap_or_default();
+        labels.map(|label| number(&text, label, 16).unwrap_or(0))
+    }
+
+    /// What an address stands for, if it lies in shared memory.
+    pub(super) fn shared_at(&self, address: u64) -> Option<SharedPlace> {
+        let hex = |text| u64::from_str_radix(text, 16).ok();
+        let maps = std::fs::read_to_string(format!("/proc/{}/maps", self.id)).ok()?;
+        maps.lines().find_map(|line| {
+            let [range, access, offset, device, inode] = line.split(' ').take(5).collect::<Vec<_>>()[..] else {
+                return None;
+            };
+            let (start, end) = range.split_once('-').filter(|_| access.ends_with('s'))?;
+            let within = address.checked_sub(hex(start)?).filter(|_| Some(address) < hex(end))?;
+            Some(SharedPlace { device: device.into(), inode: inode.parse().ok()?, offset: hex(offset)? + within })
+        })
     }
 
     /// The offset and the flags of the file that its call is about.

@@ -1,17 +1,16 @@
 //! The turn of one thread: it runs from stop to stop until it waits or ends.
 
+use super::group::Stop;
 use super::thread::{Resume, State, Thread, Wait};
 use super::{Tracer, watchdog};
 use crate::Trouble;
-use nix::errno::Errno;
 use nix::libc;
 use nix::sys::ptrace;
 use nix::sys::signal::Signal;
-use nix::sys::wait::WaitStatus;
 use nix::unistd::Pid;
 
 /// After so many stops other threads get a turn.
-const LONGEST_TURN: u32 = 10_000;
+const LONGEST_TURN: u32 = 5_000;
 
 const MOST_THREADS: usize = 4_096;
 const MOST_PROCESSES: usize = 64;
@@ -22,56 +21,63 @@ impl Tracer {
             if self.busy_for + self.step_begun.elapsed() > self.output.limits.time {
                 return Err(Trouble::Slow);
             }
-            let State::Ready(resume) = thread.state else { break };
-            if self.must_yield {
-                break;
-            }
-            if resume == Resume::Answer {
+            if thread.state == State::Ready(Resume::Answer) {
+                // On loopback a packet has arrived when the call that sent it returns.
+                self.files_changed |= self.network.work(&self.private)?;
                 thread.state = self.answer(&mut thread)?;
-                continue;
+            }
+            let State::Ready(resume) = thread.state else { break };
+            if std::mem::take(&mut self.must_switch) || self.must_yield || self.signalled.contains(&thread.process) {
+                break;
             }
             // This fails if the thread was killed, which the next event reports.
             let _ = thread.resume(resume);
             thread.state = match self.next_event(&thread)? {
-                WaitStatus::PtraceEvent(_, _, event) => self.on_event(&mut thread, event)?,
-                WaitStatus::Stopped(_, signal) => self.on_signal(&mut thread, signal)?,
-                status => return self.on_end(&thread, status),
+                Stop::Event(event) => self.on_event(&mut thread, event)?,
+                Stop::Signal(signal) => self.on_signal(&mut thread, signal)?,
+                stop => return self.on_end(&thread, stop),
             };
         }
+        let is_busy = matches!(thread.state, State::Ready(_) | State::Parked(Wait::Futex { .. }));
+        thread.first_turns = if is_busy { thread.first_turns.saturating_sub(1) } else { 0 };
         self.threads.push(thread);
         Ok(())
     }
 
     /// Waits until the running thread stops or ends.
-    fn next_event(&mut self, thread: &Thread) -> Result<WaitStatus, Trouble> {
+    fn next_event(&mut self, thread: &Thread) -> Result<Stop, Trouble> {
         loop {
-            let status = self.watch.during(thread.id, || self.group.wait()).map_err(|error| match error {
-                Errno::EINVAL => Trouble::NotTraced("it uses real-time signals".into()),
-                other => other.into(),
-            })?;
+            let (id, stop) = self.watch.during(thread.id, || self.group.wait())?;
             // A thread that executes a program takes the id of its process.
-            if status.pid() == Some(thread.id)
-                || matches!(status, WaitStatus::PtraceEvent(_, _, libc::PTRACE_EVENT_EXEC))
-            {
-                return Ok(status);
+            if id == thread.id || stop == Stop::Event(libc::PTRACE_EVENT_EXEC) {
+                return Ok(stop);
             }
-            self.note(status)?;
+            self.note((id, stop))?;
         }
     }
 
     /// Notes that a thread has begun or ended.
-    fn note(&mut self, status: WaitStatus) -> Result<(), Trouble> {
-        let (id, how) = match status {
-            WaitStatus::Exited(id, code) => (id, format!("exit status: {code}")),
-            WaitStatus::Signaled(id, signal, _) => (id, format!("signal: {signal}")),
-            other => {
-                self.newborn.extend(other.pid());
+    fn note(&mut self, (id, stop): (Pid, Stop)) -> Result<(), Trouble> {
+        let how = match stop {
+            Stop::Exited(code) => format!("exit status: {code}"),
+            Stop::Killed(signal) => format!("signal: {}", Signal::try_from(signal).map_or("real-time", Signal::as_str)),
+            _ => {
+                self.newborn.push(id);
                 return Ok(());
             }
         };
         self.threads.retain(|thread| thread.id != id);
+        self.end_process(id);
         self.release(id);
         if id == self.group.0 { Err(Trouble::Ended(how)) } else { Ok(()) }
+    }
+
+    /// Waits until all threads of a dying process have ended. Otherwise real time would decide when others notice it.
+    pub(super) fn await_end(&mut self, process: Pid) -> Result<(), Trouble> {
+        while self.threads.iter().any(|other| other.process == process) {
+            self.note(self.group.wait()?)?;
+        }
+        Ok(())
     }
 
     /// A process has given up its memory and closed files.
@@ -82,11 +88,10 @@ impl Tracer {
         self.files_changed = true;
     }
 
-    fn on_end(&mut self, thread: &Thread, status: WaitStatus) -> Result<(), Trouble> {
-        self.note(status)?;
-        let ends_process = thread.call() != libc::SYS_exit;
-        while ends_process && self.threads.iter().any(|other| other.process == thread.process) {
-            self.note(self.group.wait()?)?;
+    fn on_end(&mut self, thread: &Thread, stop: Stop) -> Result<(), Trouble> {
+        self.note((thread.id, stop))?;
+        if thread.call() != libc::SYS_exit {
+            self.await_end(thread.process)?;
         }
         // The kernel has cleared the word on which other threads wait to join this one.
         self.wake(usize::MAX, Resume::Return(0), |other, wait| {
@@ -99,6 +104,7 @@ impl Tracer {
         match event {
             libc::PTRACE_EVENT_SECCOMP => {
                 let previous = thread.call();
+                thread.is_repeating = false;
                 thread.registers = ptrace::getregs(thread.id)?;
                 thread.streak = if thread.call() == previous { thread.streak.saturating_add(1) } else { 0 };
                 Ok(State::Ready(Resume::Answer))
@@ -122,6 +128,7 @@ impl Tracer {
         self.ids.push(id);
         if event != libc::PTRACE_EVENT_CLONE {
             parent.child = Some(self.shown_id(id));
+            self.add_process(parent.process, id);
         }
         self.threads.push(Thread::new(id, if event == libc::PTRACE_EVENT_CLONE { parent.process } else { id })?);
         let processes = self.threads.iter().filter(|thread| thread.id == thread.process).count();
@@ -132,17 +139,19 @@ impl Tracer {
         }
     }
 
-    fn on_signal(&mut self, thread: &mut Thread, signal: Signal) -> Result<State, Trouble> {
-        Ok(match signal {
-            Signal::SIGSEGV if self.read_counter(thread) == Ok(true) => State::Ready(Resume::Continue),
-            Signal::SIGSTOP => self.on_interrupt(thread)?,
-            other => State::Ready(Resume::Signal(other)),
+    fn on_signal(&mut self, thread: &mut Thread, signal: i32) -> Result<State, Trouble> {
+        Ok(match (signal, thread.delivery.take()) {
+            (libc::SIGTRAP, Some(delivery)) => self.enter_handler(thread, delivery)?,
+            (libc::SIGSEGV, _) if self.read_counter(thread) == Ok(true) => State::Ready(Resume::Continue),
+            (libc::SIGSTOP, _) => self.on_interrupt(thread)?,
+            _ => self.deliver(thread, signal)?,
         })
     }
 
     /// The watchdog has stopped the thread.
     fn on_interrupt(&mut self, thread: &mut Thread) -> nix::Result<State> {
         thread.registers = ptrace::getregs(thread.id)?;
+        thread.is_repeating = false;
         if self.watch.was_asleep() {
             self.escaped(&format!("waited in system call {}, which is not simulated", thread.call()));
             return Ok(State::Parked(Wait::Kernel));

@@ -18,6 +18,9 @@ pub(super) const SCRATCH: u64 = DATA + 0x200;
 pub(super) const PATHS: [u64; 2] = [DATA + 0x400, DATA + 0x400 + LONGEST_PATH as u64];
 pub(super) const LONGEST_PATH: usize = 0x600;
 
+/// Where the library has a `syscall` instruction for the tracer.
+pub(super) const SYSTEM_CALL: u64 = CODE + 0x500;
+
 /// How many of Linux's clocks are told apart.
 pub(super) const CLOCKS: usize = 8;
 
@@ -104,6 +107,7 @@ pub(super) fn image() -> Vec<u8> {
         (VERSIONS, record([2, 2, 2, 2, 4, 4, 4, 4], [1, 0, 2, 1, VERSION_HASH, 20, 0, VERSION_NAME])),
         (STRINGS, NAMES.to_vec()),
         (FUNCTION, function),
+        (SYSTEM_CALL - CODE, super::thread::SYSCALL.to_vec()),
     ];
     let mut image = Vec::new();
     for (place, bytes) in parts {

@@ -69,12 +69,11 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
     let [position, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
     let offset = match thread.call() {
-        libc::SYS_sendfile => return Err(Errno::EINVAL.into()),
         _ if flags as i32 & libc::O_APPEND != 0 => metadata.size(),
         libc::SYS_pwrite64 | libc::SYS_pwritev => thread.arguments()[3],
         _ => position,
     };
-    let length = files::buffers(thread)?.iter().fold(0, |sum: u64, [_, length]| sum.saturating_add(*length));
+    let length = files::length(thread)?;
     if length == 0 {
         return PASS;
     }
@@ -83,6 +82,9 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     let mut edit = lock(&tracer.journal).before_write(&path, offset, length)?;
     let written = thread.attempt(thread.call(), thread.arguments())?;
+    if written == 0 {
+        return returns(0);
+    }
     if let Edit::Write { length, .. } = &mut edit {
         *length = written;
     }
@@ -171,22 +173,10 @@ pub(super) fn map(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 /// `msync`.
 pub(super) fn sync_mapping(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [address, length, flags, ..] = thread.arguments();
-    let mapped = mapped_at(thread, address).filter(|_| flags as i32 & libc::MS_SYNC != 0 && address % PAGE == 0);
-    let watched = mapped.and_then(|(inode, offset)| Some((lock(&tracer.journal).watched(inode)?, offset)));
+    let mapped = thread.shared_at(address).filter(|_| flags as i32 & libc::MS_SYNC != 0 && address % PAGE == 0);
+    let watched = mapped.and_then(|place| Some((lock(&tracer.journal).watched(place.inode)?, place.offset)));
     let Some(((file, name), offset)) = watched else { return PASS };
     // The kernel writes whole pages.
     let end = offset.saturating_add(length).checked_next_multiple_of(PAGE).unwrap_or(u64::MAX);
     begin_sync(tracer, Scope::Bytes(file, offset..end), &name, 0)
-}
-
-/// The inode of the file that is mapped at an address, and the offset of that address in the file.
-fn mapped_at(thread: &Thread, address: u64) -> Option<(u64, u64)> {
-    let hex = |text| u64::from_str_radix(text, 16).ok();
-    let maps = std::fs::read_to_string(format!("/proc/{}/maps", thread.id)).ok()?;
-    maps.lines().find_map(|line| {
-        let [range, _, offset, _, inode] = line.split(' ').take(5).collect::<Vec<_>>()[..] else { return None };
-        let (start, end) = range.split_once('-')?;
-        let within = address.checked_sub(hex(start)?).filter(|_| Some(address) < hex(end))?;
-        Some((inode.parse().ok()?, hex(offset)? + within))
-    })
 }

@@ -1,20 +1,21 @@
 //! Reading, writing and closing. What happens depends on what the descriptor points to.
 
-use super::{Answer, Failure, PASS, disk, returns, system, timers, transfer};
+use super::{Answer, Failure, PASS, channels, disk, interfaces, poll, returns, system, timers, transfer};
 use crate::output::Output;
-use crate::traced::descriptors::{self, Target};
-use crate::traced::thread::{Resume, State, Thread, Wait};
+use crate::traced::descriptors::{self, Channel, Target};
+use crate::traced::thread::{State, Thread, Wait};
 use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
 use nix::libc;
 use nix::unistd::Pid;
-use rustix::fs::FileType;
 
 /// How many bytes are copied from a program at once.
 const CHUNK: u64 = 1 << 16;
 
 /// The most buffers of one call, as in Linux.
 const MOST_BUFFERS: u64 = 1_024;
+
+const F_GETOWN_EX: i32 = 16;
 
 /// The flags of a call that sends or receives.
 pub(super) fn message_flags(thread: &Thread) -> i32 {
@@ -28,7 +29,18 @@ pub(super) fn message_flags(thread: &Thread) -> i32 {
 /// Whether a thread's call would wait if its file were not ready.
 pub(super) fn is_blocking(tracer: &mut Tracer, thread: &Thread) -> bool {
     let is_empty = thread.call() == libc::SYS_read && thread.arguments()[2] == 0;
-    !is_empty && message_flags(thread) & libc::MSG_DONTWAIT == 0 && tracer.descriptors.is_blocking(thread)
+    !is_empty
+        && message_flags(thread) & libc::MSG_DONTWAIT == 0
+        && tracer.descriptors.flags(thread) & libc::O_NONBLOCK == 0
+}
+
+/// Parks a thread whose file is not ready, unless it does not block or its timeout has passed. It has `written` so many bytes.
+pub(super) fn wait(tracer: &mut Tracer, thread: &mut Thread, timeout: Option<u64>, written: u64) -> Answer {
+    if is_blocking(tracer, thread) && !poll::has_timed_out(tracer, thread, timeout) {
+        thread.written = written;
+        return Ok(State::Parked(Wait::Files));
+    }
+    if written > 0 { returns(written as i64) } else { Err(Errno::EAGAIN.into()) }
 }
 
 /// Whether the file of a thread's call is ready for `POLLIN` or `POLLOUT`.
@@ -51,6 +63,35 @@ pub(super) fn buffers(thread: &Thread) -> nix::Result<Vec<[u64; 2]>> {
     (0..count).map(|place| thread.read_words(list + 16 * place)).collect()
 }
 
+/// The same without their first bytes.
+pub(super) fn buffers_behind(thread: &Thread, mut skipped: u64) -> nix::Result<Vec<[u64; 2]>> {
+    let rest = buffers(thread)?.into_iter().map(|[address, length]| {
+        let here = skipped.min(length);
+        skipped -= here;
+        [address + here, length - here]
+    });
+    Ok(rest.filter(|[_, length]| *length > 0).collect())
+}
+
+/// How many bytes a call asks for.
+pub(super) fn length(thread: &Thread) -> nix::Result<u64> {
+    if thread.call() == libc::SYS_sendfile {
+        return Ok(thread.arguments()[3]);
+    }
+    Ok(buffers(thread)?.iter().fold(0, |sum: u64, [_, length]| sum.saturating_add(*length)))
+}
+
+/// The arguments of a call that sends or receives, with `MSG_DONTWAIT`.
+pub(super) fn without_waiting(thread: &Thread) -> [u64; 6] {
+    let mut arguments = thread.arguments();
+    match thread.call() {
+        libc::SYS_recvfrom | libc::SYS_sendto => arguments[3] |= libc::MSG_DONTWAIT as u64,
+        libc::SYS_recvmsg | libc::SYS_sendmsg => arguments[2] |= libc::MSG_DONTWAIT as u64,
+        _ => {}
+    }
+    arguments
+}
+
 pub(super) fn read(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let may_pass = std::mem::take(&mut thread.may_pass);
     match tracer.descriptors.target(thread) {
@@ -61,23 +102,17 @@ pub(super) fn read(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         }
         Target::Socket(socket) => transfer::receive(tracer, thread, socket),
         Target::Timer(timer) => timers::read(tracer, thread, timer),
-        Target::Channel if !may_pass && is_blocking(tracer, thread) => {
-            thread.may_pass = is_ready(thread, libc::POLLIN)?;
-            Ok(if thread.may_pass { State::Ready(Resume::Repeat) } else { State::Parked(Wait::Files) })
-        }
-        Target::Channel => change(tracer, thread),
+        Target::Channel(channel) => channels::read(tracer, thread, channel, may_pass),
         _ => PASS,
     }
 }
 
 pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let is_plain = matches!(thread.call(), libc::SYS_write | libc::SYS_writev);
+    let written = std::mem::take(&mut thread.written);
     let take = match tracer.descriptors.target(thread) {
-        Target::Socket(socket) => return transfer::send(tracer, thread, socket),
-        Target::Channel if thread.call() == libc::SYS_write && is_blocking(tracer, thread) => {
-            return write_pipe(tracer, thread);
-        }
-        Target::Channel => return transfer::send_locally(tracer, thread),
+        Target::Socket(socket) => return transfer::send(tracer, thread, socket, written),
+        Target::Channel(channel) => return channels::write(tracer, thread, channel, written),
         Target::Output if is_plain => Output::print,
         Target::Log if is_plain => Output::log,
         // The bytes of `sendfile` would bypass the tracer. Programs then copy them themselves.
@@ -96,33 +131,15 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     returns(written)
 }
 
-/// A blocking write to a pipe. It goes in pieces for which there is room, and the thread is parked while there is none.
-fn write_pipe(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let [file, address, length, ..] = thread.arguments();
-    if descriptors::file(thread, file as u32).is_none_or(|file| FileType::from_raw_mode(file.st_mode) != FileType::Fifo)
-    {
-        return change(tracer, thread);
-    }
-    let mut written = std::mem::take(&mut thread.written);
-    while written < length {
-        if !is_ready(thread, libc::POLLOUT)? {
-            thread.written = written;
-            return Ok(State::Parked(Wait::Files));
-        }
-        let piece = (length - written).min(libc::PIPE_BUF as u64);
-        written += thread.attempt(libc::SYS_write, [file, address + written, piece, 0, 0, 0])?;
-        change(tracer, thread)?;
-    }
-    returns(written as i64)
-}
-
 pub(super) fn close(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let closed = match (thread.call(), thread.arguments()) {
         (libc::SYS_close_range, _) => None,
         (libc::SYS_close, [descriptor, ..]) | (_, [_, descriptor, ..]) => Some(descriptor as u32),
     };
+    // A Unix socket may have descriptors in its queue.
+    tracer.network.may_have_closed |= thread.call() != libc::SYS_close
+        || matches!(tracer.descriptors.target(thread), Target::Socket(_) | Target::Channel(Channel::Unix));
     tracer.descriptors.forget(thread.process, closed);
-    tracer.network.may_have_closed = true;
     change(tracer, thread)
 }
 
@@ -132,11 +149,17 @@ pub(super) fn fcntl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match command as i32 {
         libc::F_SETFL => tracer.descriptors.forget_flags(),
         libc::F_SETOWN => {
-            return returns(thread.probe(thread.call(), [file, command, tracer.own_id(owner)?, 0, 0, 0])?);
+            return returns(thread.probe(thread.call(), [file, command, tracer.own_id(thread, owner)?, 0, 0, 0])?);
         }
         libc::F_GETOWN => {
             let owner = thread.attempt(thread.call(), thread.arguments())?;
             return returns(tracer.shown_id(Pid::from_raw(owner as i32)));
+        }
+        // The C library makes `F_GETOWN` from it. The id lies behind the kind of the owner.
+        F_GETOWN_EX => {
+            thread.attempt(thread.call(), thread.arguments())?;
+            tracer.show_id_at(thread, owner + 4)?;
+            return returns(0);
         }
         _ => return Err(Errno::EINVAL.into()),
     }
@@ -145,9 +168,20 @@ pub(super) fn fcntl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 /// The same for `ioctl`. Other requests could steer a real device, and fail as they do on a file that does not have them.
 pub(super) fn ioctl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    match thread.arguments()[1] as u32 as libc::Ioctl {
-        libc::FIONBIO => tracer.descriptors.forget_flags(),
-        libc::FIONREAD | libc::FIOASYNC | libc::TIOCOUTQ => {}
+    let [_, request, place, ..] = thread.arguments();
+    let count = |count: usize| {
+        thread.write(place, &(count as u32).to_le_bytes())?;
+        returns(0)
+    };
+    match (request as u32 as libc::Ioctl, tracer.descriptors.target(thread)) {
+        (libc::FIONBIO, _) => tracer.descriptors.forget_flags(),
+        (libc::FIONREAD, Target::Socket(socket)) if tracer.network.sockets[socket].is_udp => {
+            return count(tracer.network.sockets[socket].datagrams.front().map_or(0, |(_, bytes)| bytes.len()));
+        }
+        (libc::TIOCOUTQ, Target::Socket(_)) => return count(0),
+        (libc::FIONREAD | libc::FIOASYNC | libc::TIOCOUTQ, _) => {}
+        (_, Target::Socket(_) | Target::Channel(Channel::Unix)) => return interfaces::ioctl(tracer, thread),
+        _ if descriptors::file(thread, thread.descriptor()).is_none() => return Err(Errno::EBADF.into()),
         _ => return Err(Errno::ENOTTY.into()),
     }
     PASS

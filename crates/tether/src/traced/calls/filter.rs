@@ -15,7 +15,7 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect,
     // Threads and children, which are traced in their turn.
     SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_exit_group, SYS_set_tid_address, SYS_set_robust_list,
-    SYS_arch_prctl, SYS_prctl, SYS_restart_syscall, SYS_getrlimit, SYS_setrlimit, SYS_umask, SYS_fchdir,
+    SYS_arch_prctl, SYS_restart_syscall, SYS_getrlimit, SYS_setrlimit, SYS_umask, SYS_fchdir,
     SYS_sched_get_priority_max, SYS_sched_get_priority_min, SYS_clock_getres,
     // The caller's user.
     SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_getgroups, SYS_setuid,
@@ -40,6 +40,15 @@ const COMMANDS: &[i32] = &[
     F_OFD_SETLKW, F_GETPIPE_SZ, F_SETPIPE_SZ, F_GET_SEALS, F_ADD_SEALS,
 ];
 
+/// The harmless options of `prctl`.
+#[rustfmt::skip]
+const OPTIONS: &[i32] = &[
+    PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_KEEPCAPS, PR_GET_KEEPCAPS,
+    PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_SET_SECUREBITS, PR_GET_SECUREBITS, PR_SET_TIMERSLACK,
+    PR_GET_TIMERSLACK, PR_SET_CHILD_SUBREAPER, PR_GET_CHILD_SUBREAPER, PR_SET_NO_NEW_PRIVS, PR_GET_NO_NEW_PRIVS,
+    PR_SET_THP_DISABLE, PR_GET_THP_DISABLE, PR_SET_VMA,
+];
+
 /// The harmless requests of `ioctl`.
 const REQUESTS: &[Ioctl] = &[TCGETS, TCGETS2, TIOCGWINSZ, TIOCGPGRP, FIOCLEX, FIONCLEX];
 
@@ -52,6 +61,7 @@ pub(in crate::traced) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, Back
 
     let mut rules: BTreeMap<_, _> = HARMLESS.iter().map(|call| (*call, Vec::new())).collect();
     rules.insert(SYS_fcntl, COMMANDS.iter().map(|command| is(1, *command)).collect::<Result<_, _>>()?);
+    rules.insert(SYS_prctl, OPTIONS.iter().map(|option| is(0, *option)).collect::<Result<_, _>>()?);
     rules.insert(SYS_ioctl, REQUESTS.iter().map(|request| is(1, *request as i32)).collect::<Result<_, _>>()?);
     rules.insert(SYS_mmap, vec![bits(3, MAP_SHARED, 0)?, bits(3, MAP_ANONYMOUS, MAP_ANONYMOUS)?]);
     // The C library's `fstat`.

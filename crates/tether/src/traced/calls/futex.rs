@@ -4,8 +4,10 @@ use super::time::timespec;
 use super::{Answer, returns};
 use crate::traced::Tracer;
 use crate::traced::thread::{Resume, State, Thread, Wait};
+use crate::traced::vdso::PAGE;
 use nix::errno::Errno;
 use nix::libc;
+use std::cell::LazyCell;
 
 pub(super) fn futex(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [address, flags, value, timeout, _, last] = thread.arguments();
@@ -18,7 +20,7 @@ pub(super) fn futex(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         }
         libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET => {
             thread.deadline = timespec(thread, timeout)?.map(|time| match operation {
-                libc::FUTEX_WAIT => tracer.clock.after(time),
+                libc::FUTEX_WAIT => thread.deadline.unwrap_or_else(|| tracer.clock.after(time)),
                 _ if flags & libc::FUTEX_CLOCK_REALTIME != 0 => tracer.clock.when(libc::CLOCK_REALTIME, time),
                 _ => tracer.clock.when(libc::CLOCK_MONOTONIC, time),
             });
@@ -32,9 +34,17 @@ pub(super) fn futex(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
             return Err(Errno::ENOSYS.into());
         }
     };
-    let woken = tracer.wake(most, Resume::Return(0), |other, wait| {
-        let is_here = matches!(wait, Wait::Futex { address: at, mask: bits, .. } if at == address && bits & mask != 0);
-        is_here && (is_shared || other.process == thread.process)
+    // Processes may have the same memory at different addresses. Finding that out is slow, and most waiters need not be asked.
+    let place = LazyCell::new(|| thread.shared_at(address));
+    let woken = tracer.wake(most, Resume::Return(0), |other, wait| match wait {
+        Wait::Futex { mask: bits, .. } if bits & mask == 0 => false,
+        Wait::Futex { address: at, .. } if at == address && other.process == thread.process => true,
+        Wait::Futex { address: at, is_shared: true, .. } if is_shared && at % PAGE == address % PAGE => {
+            place.is_some() && other.shared_at(at) == *place
+        }
+        _ => false,
     });
+    tracer.must_switch =
+        woken > 0 && tracer.threads.iter().any(|other| other.first_turns > 0 && matches!(other.state, State::Ready(_)));
     returns(woken as i64)
 }

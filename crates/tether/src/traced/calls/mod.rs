@@ -1,27 +1,32 @@
 //! The system calls that the tracer answers. `filter` has those that run at full speed, and all others are `refused`.
 
 mod addresses;
+mod channels;
 mod disk;
 mod files;
 mod filter;
 mod futex;
+mod interfaces;
 mod options;
 mod paths;
 mod poll;
 mod processes;
 mod refused;
+mod segments;
 mod sockets;
 mod system;
 mod time;
 mod timers;
 mod transfer;
 mod translate;
+mod unix;
 
 pub(super) use filter::rules;
+pub(super) use segments::Segment;
 pub(super) use timers::Timer;
 
 use super::Tracer;
-use super::thread::{Resume, State, Thread};
+use super::thread::{Resume, State, Thread, Wait};
 use crate::Trouble;
 use nix::errno::Errno;
 use nix::libc::*;
@@ -60,7 +65,7 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_read, SYS_readv, SYS_recvfrom, SYS_recvmsg], files::read),
     (&[SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendfile], files::write),
     (&[SYS_close, SYS_close_range, SYS_dup2, SYS_dup3], files::close),
-    (&[SYS_epoll_ctl], files::change),
+    (&[SYS_epoll_ctl], poll::control),
     (&[SYS_fcntl], files::fcntl),
     (&[SYS_ioctl], files::ioctl),
     (&[SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6, SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2], poll::poll),
@@ -105,12 +110,17 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr], paths::set_attributes),
     (&[SYS_getpid, SYS_gettid, SYS_getppid], processes::id),
     (&[SYS_getpgid, SYS_getpgrp, SYS_getsid], processes::group),
-    (&[SYS_kill, SYS_tkill, SYS_tgkill], processes::signal),
-    (&[SYS_shmget, SYS_shmat, SYS_shmctl], processes::shared_memory),
-    (&[SYS_getrusage], processes::usage),
+    (&[SYS_setsid], processes::new_session),
+    (&[SYS_setpgid], processes::join_group),
+    (&[SYS_getpriority, SYS_setpriority], processes::priority),
+    (&[SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo], processes::signal),
+    (&[SYS_prctl], processes::control),
+    (&[SYS_shmget], segments::get),
+    (&[SYS_shmat, SYS_shmctl], segments::access),
+    (&[SYS_getrusage], system::usage),
     (&[SYS_exit], system::exit),
-    // A process stays in its group and on its core, and keeps its priority.
-    (&[SYS_setsid, SYS_setpgid, SYS_sched_setaffinity, SYS_setpriority, SYS_ioprio_set], |_, _| returns(0)),
+    // A process stays on its core, and keeps its real priority.
+    (&[SYS_sched_setaffinity, SYS_ioprio_set], |_, _| returns(0)),
     (&[SYS_sched_setscheduler, SYS_sched_setparam, SYS_sched_setattr], |_, _| returns(0)),
     // These would bypass the tracer or the journal. Runtimes do without them, as they do on older kernels.
     (&[SYS_io_uring_setup, SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_splice, SYS_tee, SYS_vmsplice], missing),
@@ -135,6 +145,10 @@ impl Tracer {
     pub(super) fn answer(&mut self, thread: &mut Thread) -> Result<State, Trouble> {
         let answer = self.dispatch(thread);
         thread.translated = None;
+        // A signal that came during a probe interrupts the wait.
+        if matches!(answer, Ok(State::Parked(Wait::Files))) && !thread.postponed.is_empty() {
+            return Ok(State::Ready(Resume::Repeat));
+        }
         answer.or_else(|failure| match failure {
             Failure::Call(error) => Ok(State::Ready(Resume::error(error))),
             Failure::Program(trouble) => Err(trouble),

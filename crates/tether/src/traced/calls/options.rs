@@ -1,6 +1,6 @@
 //! Options of simulated sockets. Most are only remembered.
 
-use super::{Answer, Failure, PASS, addresses, returns, sockets};
+use super::{Answer, PASS, addresses, returns, sockets, transfer};
 use crate::traced::Tracer;
 use crate::traced::clock::SECOND;
 use crate::traced::network::{Phase, Socket};
@@ -13,11 +13,11 @@ use nix::libc::*;
 const KNOWN: [(i32, &[i32]); 3] = [
     (SOL_SOCKET, &[
         SO_REUSEADDR, SO_REUSEPORT, SO_KEEPALIVE, SO_BROADCAST, SO_LINGER, SO_OOBINLINE, SO_PRIORITY, SO_RCVBUF, SO_SNDBUF,
-        SO_RCVTIMEO, SO_SNDTIMEO,
+        SO_RCVTIMEO, SO_SNDTIMEO, SO_DONTROUTE,
     ]),
     (IPPROTO_TCP, &[
         TCP_NODELAY, TCP_CORK, TCP_QUICKACK, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_USER_TIMEOUT, TCP_DEFER_ACCEPT,
-        TCP_FASTOPEN, TCP_NOTSENT_LOWAT,
+        TCP_FASTOPEN, TCP_FASTOPEN_CONNECT, TCP_NOTSENT_LOWAT, TCP_MAXSEG, TCP_LINGER2,
     ]),
     (IPPROTO_IP, &[IP_TOS, IP_TTL, IP_RECVERR, IP_MTU_DISCOVER, IP_MULTICAST_ALL, IP_BIND_ADDRESS_NO_PORT]),
 ];
@@ -31,14 +31,8 @@ fn option(thread: &Thread) -> (i32, i32) {
     (level as i32, name as i32)
 }
 
-fn check(tracer: &mut Tracer, (level, name): (i32, i32)) -> Result<(), Failure> {
-    if KNOWN.iter().any(|(known, names)| *known == level && names.contains(&name)) {
-        return Ok(());
-    }
-    tracer.warn(format!(
-        "was refused socket option {name} of level {level}, which is not simulated; switch it off if the program needs it"
-    ));
-    Err(Errno::ENOPROTOOPT.into())
+fn is_known((level, name): (i32, i32)) -> bool {
+    KNOWN.iter().any(|(known, names)| *known == level && names.contains(&name))
 }
 
 /// Checks a value as Linux does, and returns what `getsockopt` will answer.
@@ -64,8 +58,18 @@ fn normalize(option: (i32, i32), value: Vec<u8>) -> nix::Result<Vec<u8>> {
 }
 
 pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(socket) = sockets::simulated(tracer, thread) else { return PASS };
-    check(tracer, option(thread))?;
+    let Some(socket) = sockets::simulated(tracer, thread) else {
+        return PASS;
+    };
+    if !is_known(option(thread)) {
+        if !tracer.network.sockets[socket].is_netlink {
+            let (level, name) = option(thread);
+            tracer.warn(format!(
+                "was refused socket option {name} of level {level}, which is not simulated; switch it off if the program needs it"
+            ));
+        }
+        return Err(Errno::ENOPROTOOPT.into());
+    }
     let [_, _, _, address, length, _] = thread.arguments();
     let value = thread.read(address, (length as u32).min(LONGEST) as usize)?;
     let value = normalize(option(thread), value)?;
@@ -75,26 +79,32 @@ pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 }
 
 pub(super) fn get(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(socket) = sockets::simulated(tracer, thread) else { return PASS };
-    let socket = &mut tracer.network.sockets[socket];
+    let [_, _, _, address, length, _] = thread.arguments();
+    let Some(index) = sockets::simulated(tracer, thread) else {
+        if option(thread) != (SOL_SOCKET, SO_PEERCRED) {
+            return PASS;
+        }
+        thread.attempt(thread.call(), thread.arguments())?;
+        tracer.show_id_at(thread, address)?;
+        return returns(0);
+    };
+    let socket = &tracer.network.sockets[index];
     let number = |value: i32| value.to_le_bytes().to_vec();
     let value = match option(thread) {
         option if socket.options.contains_key(&option) => socket.options[&option].clone(),
-        (SOL_SOCKET, SO_ERROR) => number(socket.error.take().map_or(0, |error| error as i32)),
-        (SOL_SOCKET, SO_DOMAIN) => number(AF_INET),
+        (SOL_SOCKET, SO_ERROR) => number(transfer::take_error(tracer, thread, index)?.map_or(0, |error| error as i32)),
+        (SOL_SOCKET, SO_DOMAIN) => number(if socket.is_netlink { AF_NETLINK } else { AF_INET }),
         (SOL_SOCKET, SO_TYPE) => number(if socket.is_udp { SOCK_DGRAM } else { SOCK_STREAM }),
         (SOL_SOCKET, SO_PROTOCOL) => number(if socket.is_udp { IPPROTO_UDP } else { IPPROTO_TCP }),
         (SOL_SOCKET, SO_ACCEPTCONN) => number((socket.phase == Phase::Listening).into()),
         (SOL_SOCKET, SO_LINGER) => vec![0; size_of::<linger>()],
         (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) => vec![0; size_of::<timeval>()],
-        (level, name) => {
-            let value = number(socket.option(level, name));
-            check(tracer, (level, name))?;
-            value
-        }
+        (level, name) if is_known((level, name)) => number(socket.option(level, name)),
+        // Runtimes ask to find out what the kernel has, so this needs no warning.
+        _ => return Err(Errno::ENOPROTOOPT.into()),
     };
-    let [_, _, _, address, length, _] = thread.arguments();
-    addresses::write_sized(thread, [address, length], &value)?;
+    let room = thread.read_int(length)? as usize;
+    addresses::write_sized(thread, [address, length], &value[..value.len().min(room)])?;
     returns(0)
 }
 

@@ -8,6 +8,7 @@ use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
 use nix::errno::Errno;
 use nix::libc::{self, AT_FDCWD};
+use nix::unistd::{Pid, getpgid};
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
@@ -44,8 +45,17 @@ pub(super) fn current_folder(tracer: &mut Tracer, thread: &mut Thread) -> Answer
 /// `readlink` and `readlinkat`, whose answer may be a real name too.
 pub(super) fn read_link(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let index = usize::from(thread.call() == libc::SYS_readlinkat);
-    let link = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
-    let Some(target) = link.read_link().ok().and_then(|target| tracer.places.shown(&target)) else { return PASS };
+    let path = text(thread, index)?;
+    let process = || tracer.shown_id(thread.process);
+    let target = match path.to_str() {
+        Some("/proc/self") => Some(process().to_string().into()),
+        Some("/proc/thread-self") => Some(format!("{}/task/{}", process(), tracer.shown_id(thread.id)).into()),
+        _ => {
+            let target = in_proc(thread, base(thread, index, index == 1), &path).read_link();
+            target.ok().and_then(|target| tracer.places.shown(&target))
+        }
+    };
+    let Some(target) = target else { return PASS };
     let arguments = thread.arguments();
     let bytes = target.as_os_str().as_bytes();
     let length = bytes.len().min(arguments[index + 2] as usize);
@@ -112,6 +122,10 @@ fn exists(path: &Path) -> bool {
 }
 
 fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
+    // These stand for files of the system. Their real names differ from run to run, and must not get into a warning.
+    if tracer.private.contains(path) || path.starts_with("/proc") && !is_own_in_proc(tracer, path) {
+        return Err(Errno::EACCES.into());
+    }
     let is_free = !tracer.machine.has_disk && !SYSTEM.iter().any(|folder| path.starts_with(folder));
     if is_free || tracer.places.shown(path).is_some() || is_own_in_proc(tracer, path) {
         return Ok(());
@@ -127,7 +141,7 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
 fn is_own_in_proc(tracer: &Tracer, path: &Path) -> bool {
     let text = path.to_string_lossy();
     let parts: Vec<&str> = text.split('/').collect();
-    let is_own = |id: &str| tracer.ids.iter().any(|known| id.parse() == Ok(known.as_raw()));
+    let is_own = |id: &str| id.parse().is_ok_and(|id| getpgid(Some(Pid::from_raw(id))) == Ok(tracer.group.0));
     match parts[..] {
         ["", "proc", id, "fd", _] => is_own(id),
         ["", "proc", id, .., name] => is_own(id) && OWN_SETTINGS.contains(&name),

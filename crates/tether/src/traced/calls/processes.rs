@@ -1,120 +1,138 @@
-//! Process ids and signals.
-//!
-//! Servers put their process ids into random seeds, file names and messages. So threads are
-//! numbered in the order of their creation. The numbers lie above all real ids, which the C library still uses for its threads.
+//! Calls about the ids, groups and priorities of processes, and those that send signals.
 
-use super::{Answer, PASS, files, returns};
+use super::{Answer, Failure, PASS, returns};
 use crate::traced::Tracer;
-use crate::traced::thread::{Resume, Thread, Wait};
+use crate::traced::thread::Thread;
 use nix::errno::Errno;
-use nix::libc;
+use nix::libc::*;
 use nix::sys::ptrace;
-use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-const FIRST_ID: i64 = 5_000_000;
-
-impl Tracer {
-    /// The id that the program knows for one of its threads.
-    pub(in crate::traced) fn shown_id(&self, id: Pid) -> i64 {
-        let place = self.ids.iter().rposition(|known| *known == id);
-        place.map_or(id.as_raw().into(), |place| FIRST_ID + place as i64)
-    }
-
-    /// The other way round.
-    pub(super) fn real_id(&self, id: u64) -> Pid {
-        let place = usize::try_from(i64::from(id as i32) - FIRST_ID).ok();
-        place.and_then(|place| self.ids.get(place).copied()).unwrap_or(Pid::from_raw(id as i32))
-    }
-
-    /// Sends a signal from outside to a process.
-    pub(in crate::traced) fn send_signal(&mut self, process: Pid, signal: Signal) {
-        let _ = kill(process, signal);
-        self.interrupt(process);
-        self.files_changed = true;
-    }
-
-    /// Wakes a thread that was sent a signal, so that it can handle the signal.
-    pub(super) fn interrupt(&mut self, id: Pid) {
-        self.wake(1, Resume::Repeat, |other, wait| other.id == id && wait == Wait::Input);
-        self.wake(1, Resume::error(Errno::EINTR), |other, wait| {
-            other.id == id && matches!(wait, Wait::Time | Wait::Futex { .. })
-        });
-    }
-}
+/// The parent of the first process and of orphans.
+const INIT: i32 = 1;
 
 /// `getpid`, `gettid` and `getppid`.
 pub(super) fn id(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match thread.call() {
-        libc::SYS_getpid => returns(tracer.shown_id(thread.process)),
-        libc::SYS_gettid => returns(tracer.shown_id(thread.id)),
+        SYS_getpid => returns(tracer.shown_id(thread.process)),
+        SYS_gettid => returns(tracer.shown_id(thread.id)),
         _ => {
             let parent = Pid::from_raw(thread.probe(thread.call(), thread.arguments())? as i32);
-            returns(if tracer.ids.contains(&parent) { tracer.shown_id(parent) } else { 1 })
+            returns(tracer.shown_id(parent).max(INIT.into()))
         }
     }
 }
 
-/// `getpgid`, `getpgrp` and `getsid`. All processes are in the group and the session of the first.
+/// `getpgid`, `getpgrp` and `getsid`.
 pub(super) fn group(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if thread.call() != libc::SYS_getpgrp {
-        tracer.own_id(thread.arguments()[0])?;
-    }
-    returns(FIRST_ID)
+    let id = if thread.call() == SYS_getpgrp { 0 } else { thread.arguments()[0] };
+    let process = tracer.process(thread, id)?;
+    returns(if thread.call() == SYS_getsid { process.session } else { process.group })
 }
 
-/// `kill`, `tkill` and `tgkill`. They reach only the program's own threads.
-pub(super) fn signal(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let mut arguments = thread.arguments();
-    let ids = if thread.call() == libc::SYS_tgkill { 2 } else { 1 };
-    for id in &mut arguments[..ids] {
-        *id = tracer.real_id(*id).as_raw() as u64;
+/// `setsid`. The first process may call it although it leads a group, as one that a script has started could.
+pub(super) fn new_session(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let id = tracer.shown_id(thread.process);
+    if thread.process != tracer.group.0 && !tracer.processes_where(|process| process.group == id).is_empty() {
+        return Err(Errno::EPERM.into());
     }
-    let target = Pid::from_raw(arguments[ids - 1] as i32);
-    let is_group = target.as_raw() == 0 || target.as_raw() == -tracer.group.0.as_raw();
-    if !is_group && !tracer.ids.contains(&target) {
+    let process = tracer.process(thread, 0)?;
+    process.group = id;
+    process.session = id;
+    returns(id)
+}
+
+/// `setpgid`.
+pub(super) fn join_group(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [id, group, ..] = thread.arguments();
+    let (_, real) = tracer.find(thread, id)?;
+    let own = tracer.shown_id(real);
+    let group = match group as i32 {
+        ..0 => return Err(Errno::EINVAL.into()),
+        0 => own,
+        group => group.into(),
+    };
+    let session = tracer.process(thread, 0)?.session;
+    let members = tracer.processes_where(|process| process.group == group && process.session == session);
+    let process = tracer.process(thread, id)?;
+    if real != thread.process && process.parent != Some(thread.process) {
         return Err(Errno::ESRCH.into());
     }
-    let signal = arguments[ids] as i32;
-    // Go preempts goroutines with SIGURG. A parked thread runs none.
-    let is_preemption = signal == libc::SIGURG && thread.call() == libc::SYS_tgkill;
-    if signal != 0 && !is_preemption {
-        tracer.interrupt(target);
-        files::change(tracer, thread)?;
+    if process.session != session || group != own && (members.is_empty() || session == own) {
+        return Err(Errno::EPERM.into());
     }
-    // A probe must not end its own thread.
-    if signal == libc::SIGKILL || arguments == thread.arguments() {
-        ptrace::setregs(thread.id, thread.with(arguments))?;
-        return PASS;
-    }
-    returns(thread.probe(thread.call(), arguments)?)
-}
-
-/// The processor time and the memory that the program has used read as zero.
-pub(super) fn usage(_: &mut Tracer, thread: &mut Thread) -> Answer {
-    thread.write(thread.arguments()[1], &[0; size_of::<libc::rusage>()])?;
+    process.group = group;
     returns(0)
 }
 
-/// System V shared memory would outlive its machine, and other programs could find it by its key. So a segment has no key, and goes
-/// with the last process that has attached it.
-pub(super) fn shared_memory(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let [id, size, flags, ..] = thread.arguments();
-    match thread.call() {
-        libc::SYS_shmget if id as i32 != libc::IPC_PRIVATE && flags as i32 & libc::IPC_CREAT == 0 => {
-            Err(Errno::ENOENT.into())
+/// `getpriority` and `setpriority`. The real priority stays as it is.
+pub(super) fn priority(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [kind, id, nice, ..] = thread.arguments();
+    // A group or a user stands for the caller.
+    let process = tracer.process(thread, if kind == 0 { id } else { 0 })?;
+    if thread.call() == SYS_getpriority {
+        return returns((20 - process.nice).into());
+    }
+    process.nice = (nice as i32).clamp(-20, 19);
+    returns(0)
+}
+
+/// The calls that send a signal. They reach only the program's own threads.
+pub(super) fn signal(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let mut arguments = thread.arguments();
+    let index = usize::from([SYS_tgkill, SYS_rt_tgsigqueueinfo].contains(&thread.call()));
+    let signal = arguments[index + 1] as i32;
+    let mut targets = match arguments[index] as i32 {
+        _ if !(0..=64).contains(&signal) => return Err(Errno::EINVAL.into()),
+        INIT => return returns(0),
+        2.. => vec![tracer.find(thread, arguments[index])?],
+        _ if thread.call() != SYS_kill => return Err(Errno::EINVAL.into()),
+        -1 => {
+            tracer.processes_where(|_| true).into_iter().filter(|id| *id != thread.process).map(|id| (id, id)).collect()
         }
-        libc::SYS_shmget => {
-            let id = thread.attempt(libc::SYS_shmget, [libc::IPC_PRIVATE as u64, size, flags, 0, 0, 0])?;
-            tracer.segments.push(id as i32);
-            returns(id as i64)
+        id => {
+            let group = if id == 0 { tracer.process(thread, 0)?.group } else { -i64::from(id) };
+            tracer.processes_where(|process| process.group == group).into_iter().map(|id| (id, id)).collect()
         }
-        _ if !tracer.segments.contains(&(id as i32)) => Err(Errno::EINVAL.into()),
-        libc::SYS_shmctl => PASS,
-        _ => {
-            let address = thread.attempt(libc::SYS_shmat, thread.arguments())?;
-            thread.probe(libc::SYS_shmctl, [id, libc::IPC_RMID as u64, 0, 0, 0, 0])?;
-            returns(address as i64)
+    };
+    // The signal may end the caller, so it comes last.
+    targets.sort_by_key(|(_, process)| *process == thread.process);
+    let mut result = -i64::from(ESRCH);
+    arguments[0] = tracer.real_id(arguments[0]).as_raw() as u64;
+    for (id, process) in targets {
+        arguments[index] = id.as_raw() as u64;
+        // A probe must not end its own thread.
+        if signal == SIGKILL && process == thread.process {
+            ptrace::setregs(thread.id, thread.with(arguments))?;
+            return PASS;
         }
+        result = result.max(send(tracer, thread, process, signal, arguments)?);
+    }
+    returns(result)
+}
+
+/// Makes the call of a thread for one process, and returns its result.
+fn send(tracer: &mut Tracer, thread: &mut Thread, to: Pid, signal: i32, arguments: [u64; 6]) -> Result<i64, Failure> {
+    // The watchdog needs the real `SIGSTOP`.
+    let result = if signal == SIGSTOP { 0 } else { thread.probe(thread.call(), arguments)? };
+    match signal {
+        _ if result != 0 || signal == 0 => return Ok(result),
+        // Go preempts goroutines with it. A parked thread runs none.
+        SIGURG if thread.call() == SYS_tgkill => return Ok(0),
+        SIGKILL => tracer.await_end(to).map_err(Failure::Program)?,
+        SIGSTOP => tracer.stopped.push(to),
+        SIGCONT => tracer.stopped.retain(|other| *other != to),
+        _ => {}
+    }
+    tracer.signalled.push(to);
+    Ok(0)
+}
+
+/// The options of `prctl` that the filter does not let pass.
+pub(super) fn control(_: &mut Tracer, thread: &mut Thread) -> Answer {
+    match thread.arguments()[0] as i32 {
+        // The first would lock the tracer out, and the second let strangers in.
+        PR_SET_DUMPABLE | PR_SET_PTRACER => returns(0),
+        _ => Err(Errno::EINVAL.into()),
     }
 }

@@ -1,6 +1,6 @@
 //! Making, naming and connecting sockets. [`network`](crate::traced::network) says what they really are.
 
-use super::{Answer, Failure, PASS, addresses, files, paths, returns, transfer};
+use super::{Answer, Failure, PASS, addresses, files, interfaces, returns, transfer, unix};
 use crate::traced::Tracer;
 use crate::traced::descriptors::{self, Target};
 use crate::traced::network::{self, DOOR, Phase, UNBOUND};
@@ -21,19 +21,24 @@ pub(super) fn socket(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [family, kind, protocol, ..] = thread.arguments();
     let is_udp = match (family as i32, kind as i32 & TYPE, protocol as i32) {
         (libc::AF_UNIX, ..) => return PASS,
-        // It lists the real interfaces. Libraries do without it, and without IPv6.
-        (libc::AF_NETLINK, _, libc::NETLINK_ROUTE) if !tracer.machine.has_disk => return PASS,
+        (libc::AF_NETLINK, _, libc::NETLINK_ROUTE) => true,
+        // Libraries do without these.
         (libc::AF_NETLINK | libc::AF_INET6, ..) => return Err(Errno::EAFNOSUPPORT.into()),
         (libc::AF_INET, libc::SOCK_STREAM, 0 | libc::IPPROTO_TCP) => false,
         (libc::AF_INET, libc::SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => true,
         (libc::AF_INET, libc::SOCK_STREAM, libc::IPPROTO_MPTCP) => return Err(Errno::EPROTONOSUPPORT.into()),
+        (libc::AF_INET, libc::SOCK_STREAM | libc::SOCK_DGRAM, libc::IPPROTO_TCP | libc::IPPROTO_UDP) => {
+            return Err(Errno::EPROTONOSUPPORT.into());
+        }
         _ => {
             tracer.warn("was refused a socket that is neither TCP nor UDP over IPv4; use one of these".into());
             return Err(Errno::EACCES.into());
         }
     };
-    let file = thread.attempt(libc::SYS_socket, [libc::AF_UNIX as u64, kind, 0, 0, 0, 0])?;
+    let kind = kind as i32 & !TYPE | if is_udp { libc::SOCK_DGRAM } else { libc::SOCK_STREAM };
+    let file = thread.attempt(libc::SYS_socket, [libc::AF_UNIX as u64, kind as u64, 0, 0, 0, 0])?;
     let socket = tracer.network.add(is_udp);
+    tracer.network.sockets[socket].is_netlink = family as i32 == libc::AF_NETLINK;
     if is_udp {
         addresses::call_private(tracer, thread, libc::SYS_bind, file, &network::name(socket))?;
     }
@@ -50,7 +55,10 @@ fn hand_over(tracer: &mut Tracer, thread: &Thread, descriptor: u64, socket: usiz
 
 pub(super) fn bind(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [_, address, length, ..] = thread.arguments();
-    let Some(socket) = simulated(tracer, thread) else { return bind_unix(tracer, thread, [address, length]) };
+    let Some(socket) = simulated(tracer, thread) else { return unix::bind(tracer, thread) };
+    if tracer.network.sockets[socket].is_netlink {
+        return returns(0);
+    }
     let local = addresses::read(thread, [address, length])?;
     if tracer.network.sockets[socket].local != UNBOUND {
         return Err(Errno::EINVAL.into());
@@ -64,16 +72,6 @@ pub(super) fn bind(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     returns(0)
 }
 
-fn bind_unix(tracer: &mut Tracer, thread: &mut Thread, place: [u64; 2]) -> Answer {
-    let Some(name) = addresses::unix_name(thread, place)? else { return PASS };
-    let answer = match name.is_absolute() {
-        true => paths::create(tracer, thread, &name, "create")?,
-        false => returns(thread.attempt(thread.call(), thread.arguments())? as i64)?,
-    };
-    tracer.unix_names.push(name);
-    Ok(answer)
-}
-
 /// Gives a socket its address, with a free port in place of 0.
 pub(super) fn take_address(
     tracer: &mut Tracer,
@@ -81,18 +79,18 @@ pub(super) fn take_address(
     socket: usize,
     mut local: SocketAddrV4,
 ) -> Result<(), Failure> {
-    let is_udp = tracer.network.sockets[socket].is_udp;
     if local.port() == 0 {
         local.set_port(tracer.network.free_port());
     }
-    while let Some(owner) = tracer.network.owner(is_udp, local) {
+    for owner in tracer.network.rivals(socket, local) {
         if is_open(tracer, thread, owner) {
             return Err(Errno::EADDRINUSE.into());
         }
         tracer.network.bound.retain(|other| *other != owner);
     }
     tracer.network.sockets[socket].local = local;
-    tracer.network.bound.extend(is_udp.then_some(socket));
+    tracer.network.bound.retain(|other| *other != socket);
+    tracer.network.bound.push(socket);
     Ok(())
 }
 
@@ -106,6 +104,7 @@ fn is_open(tracer: &Tracer, thread: &Thread, socket: usize) -> bool {
 
 pub(super) fn listen(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(socket) = simulated(tracer, thread) else { return PASS };
+    tracer.network.sockets[socket].set_backlog(thread.arguments()[1] as u32);
     match &tracer.network.sockets[socket] {
         known if known.is_udp => return Err(Errno::EOPNOTSUPP.into()),
         known if known.phase == Phase::Listening => return returns(0),
@@ -115,7 +114,6 @@ pub(super) fn listen(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let file = thread.descriptor().into();
     addresses::call_private(tracer, thread, libc::SYS_bind, file, &network::name(socket))?;
     thread.attempt(libc::SYS_listen, [file, libc::SOMAXCONN as u64, 0, 0, 0, 0])?;
-    tracer.network.bound.push(socket);
     let listener = &mut tracer.network.sockets[socket];
     listener.phase = Phase::Listening;
     tracer.output.step.listens.push(listener.local);
@@ -124,6 +122,9 @@ pub(super) fn listen(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 pub(super) fn accept(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(listener) = simulated(tracer, thread) else { return files::read(tracer, thread) };
+    if tracer.network.sockets[listener].is_udp {
+        return Err(Errno::EOPNOTSUPP.into());
+    }
     if tracer.network.sockets[listener].phase != Phase::Listening {
         return Err(Errno::EINVAL.into());
     }
@@ -134,6 +135,7 @@ pub(super) fn accept(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let flags = if thread.call() == libc::SYS_accept4 { flags } else { 0 };
     let accepted = thread.attempt(libc::SYS_accept4, [file, 0, 0, flags, 0, 0])?;
     tracer.network.sockets[listener].backlog.pop_front();
+    tracer.network.retry_opens();
     addresses::write(thread, [address, length], tracer.network.sockets[socket].peer.unwrap_or(UNBOUND))?;
     hand_over(tracer, thread, accepted, socket)
 }
@@ -141,18 +143,19 @@ pub(super) fn accept(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 pub(super) fn connect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [file, address, length, ..] = thread.arguments();
     let Some(number) = simulated(tracer, thread) else {
-        addresses::guard_unix(tracer, thread, [address, length])?;
+        unix::guard(tracer, thread)?;
         return files::change(tracer, thread);
     };
     let socket = &mut tracer.network.sockets[number];
-    if let Some(error) = socket.error.take() {
+    if let Some(error) = socket.error.take_if(|_| !socket.is_udp) {
         return Err(error.into());
     }
     let unfinished = match socket.phase {
+        _ if socket.is_netlink => return returns(0),
         _ if socket.is_udp => return connect_udp(tracer, thread, number),
         Phase::New => {
             let peer = addresses::peer(tracer, thread, [address, length])?;
-            if peer.ip().is_loopback() && tracer.network.owner(false, peer).is_none() {
+            if peer.ip().is_loopback() && tracer.network.owner(false, UNBOUND, peer).is_none() {
                 tracer.warn(format!(
                     "found no listener on {peer}; loopback stays within the node, so name a node such as n0"
                 ));
@@ -188,23 +191,31 @@ fn connect_udp(tracer: &mut Tracer, thread: &Thread, socket: usize) -> Answer {
 }
 
 pub(super) fn shutdown(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if let Some(socket) = simulated(tracer, thread)
-        && thread.arguments()[1] as i32 != libc::SHUT_RD
-    {
-        tracer.network.close(socket);
+    let Some(number) = simulated(tracer, thread) else { return files::change(tracer, thread) };
+    let socket = &mut tracer.network.sockets[number];
+    match thread.arguments()[1] as i32 {
+        ..libc::SHUT_RD | 3.. => return Err(Errno::EINVAL.into()),
+        libc::SHUT_WR if socket.phase == Phase::Listening => return returns(0),
+        // Servers wake a thread in `accept` this way.
+        _ if socket.phase == Phase::Listening => socket.phase = Phase::New,
+        _ if socket.peer.is_none() || socket.stream.is_none() && !socket.is_udp => return Err(Errno::ENOTCONN.into()),
+        libc::SHUT_RD => {}
+        _ => tracer.network.close(number),
     }
     files::change(tracer, thread)
 }
 
 /// `getsockname` and `getpeername`.
 pub(super) fn name(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(socket) = simulated(tracer, thread) else { return PASS };
-    let socket = &tracer.network.sockets[socket];
+    let Some(number) = simulated(tracer, thread) else { return PASS };
+    let socket = &tracer.network.sockets[number];
+    let is_connected = socket.is_udp || socket.stream.is_some() && socket.phase != Phase::Connecting;
     let name = match thread.call() {
-        libc::SYS_getsockname => socket.local,
-        _ => socket.peer.filter(|_| socket.phase != Phase::Connecting).ok_or(Errno::ENOTCONN)?,
+        _ if socket.is_netlink => interfaces::netlink_address(number + 1),
+        libc::SYS_getsockname => addresses::encode(socket.local),
+        _ => addresses::encode(socket.peer.filter(|_| is_connected).ok_or(Errno::ENOTCONN)?),
     };
     let [_, address, length, ..] = thread.arguments();
-    addresses::write(thread, [address, length], name)?;
+    addresses::write_sized(thread, [address, length], &name)?;
     returns(0)
 }

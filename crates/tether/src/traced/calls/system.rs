@@ -1,4 +1,4 @@
-//! Random bytes, cores, the host name and the end of a thread.
+//! What a program learns about its machine from system calls, its random bytes, and the end of a thread.
 
 use super::{Answer, PASS, returns};
 use crate::traced::Tracer;
@@ -8,6 +8,9 @@ use rand_chacha::rand_core::Rng;
 
 /// The most random bytes of one call, as in Linux.
 const MOST_RANDOM: u64 = (32 << 20) - 1;
+
+/// The CPU time and the memory that a program has used read as zero.
+pub(super) const NO_USAGE: [u64; 18] = [0; 18];
 
 pub(super) fn random(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [address, length, ..] = thread.arguments();
@@ -23,8 +26,9 @@ pub(super) fn fill(tracer: &mut Tracer, thread: &Thread, [address, length]: [u64
 }
 
 /// A program sees two cores. With one, Go would start a new goroutine only when its monitor thread looks, milliseconds later.
-pub(super) fn cores(_: &mut Tracer, thread: &mut Thread) -> Answer {
-    let [_, (8..), address, ..] = thread.arguments() else { return Err(Errno::EINVAL.into()) };
+pub(super) fn cores(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [id, (8..), address, ..] = thread.arguments() else { return Err(Errno::EINVAL.into()) };
+    tracer.find(thread, id)?;
     thread.write_words(address, [0b11])?;
     returns(8)
 }
@@ -44,6 +48,12 @@ pub(super) fn host_name(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let mut name = tracer.machine.name.clone().into_bytes();
     name.resize(FIELD, 0);
     thread.write(thread.arguments()[0] + FIELD as u64, &name)?;
+    returns(0)
+}
+
+/// `getrusage`.
+pub(super) fn usage(_: &mut Tracer, thread: &mut Thread) -> Answer {
+    thread.write_words(thread.arguments()[1], NO_USAGE)?;
     returns(0)
 }
 

@@ -4,6 +4,7 @@ use super::{Answer, returns};
 use crate::traced::Tracer;
 use crate::traced::clock::SECOND;
 use crate::traced::thread::{State, Thread, Wait};
+use nix::errno::Errno;
 use nix::libc;
 
 /// The monitor thread of Go sleeps for 20 µs hundreds of times after each message. A sleep may always last longer than was asked, so
@@ -23,6 +24,9 @@ pub(super) fn timeval(thread: &Thread, address: u64) -> nix::Result<Option<u64>>
 
 fn seconds_and_parts(thread: &Thread, address: u64, unit: u64) -> nix::Result<Option<u64>> {
     let words = (address != 0).then(|| thread.read_words(address)).transpose()?;
+    if words.is_some_and(|[seconds, parts]| (seconds as i64) < 0 || unit == 1 && parts >= SECOND) {
+        return Err(Errno::EINVAL);
+    }
     Ok(words.map(|[seconds, parts]| seconds.saturating_mul(SECOND).saturating_add(parts.saturating_mul(unit))))
 }
 
@@ -50,6 +54,8 @@ pub(super) fn sleep(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let time = timespec(thread, address)?.unwrap_or(0);
     thread.deadline = Some(match time {
         _ if flags as i32 & libc::TIMER_ABSTIME != 0 => tracer.clock.when(clock as i32, time),
+        // A signal without a handler has woken it.
+        _ if thread.deadline.is_some() => return Ok(State::Parked(Wait::Time)),
         NAP if thread.streak > 0 => tracer.clock.after(REPEATED_NAP),
         _ => tracer.clock.after(time),
     });

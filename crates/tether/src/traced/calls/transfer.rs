@@ -1,8 +1,9 @@
 //! Sending and receiving on simulated sockets.
 
-use super::{Answer, Failure, PASS, addresses, files, options, poll, returns, sockets};
+use super::addresses::{CONTROL_LENGTH, NAME_LENGTH};
+use super::{Answer, Failure, PASS, addresses, files, interfaces, options, returns, sockets};
 use crate::traced::network::{PLUG, Phase, UNBOUND};
-use crate::traced::thread::{State, Thread, Wait};
+use crate::traced::thread::Thread;
 use crate::traced::{Tracer, vdso};
 use crate::{Content, Packet, Trouble};
 use nix::errno::Errno;
@@ -10,22 +11,15 @@ use nix::libc;
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 
-/// The most bytes of one blocking write, and of a datagram.
-const LONGEST_WRITE: u64 = 1 << 30;
+/// The most bytes of a datagram.
 const LONGEST_DATAGRAM: u64 = 65_507;
 
-/// Where a `msghdr` has the length of its address, and that of its control data with its flags behind it.
-const NAME_LENGTH: u64 = 8;
-const CONTROL_LENGTH: u64 = 40;
-const FLAGS: u64 = 48;
+/// Where a `msghdr` has its flags.
+const FLAGS: u64 = CONTROL_LENGTH + 8;
 
 /// Parks a thread whose socket is not ready, unless it does not block or the timeout of this name has passed.
 pub(super) fn wait(tracer: &mut Tracer, thread: &mut Thread, socket: usize, timeout: i32) -> Answer {
-    let timeout = options::timeout(&tracer.network.sockets[socket], timeout);
-    if !files::is_blocking(tracer, thread) || poll::has_timed_out(tracer, thread, timeout) {
-        return Err(Errno::EAGAIN.into());
-    }
-    Ok(State::Parked(Wait::Files))
+    files::wait(tracer, thread, options::timeout(&tracer.network.sockets[socket], timeout), 0)
 }
 
 /// Makes a socket look full until the tracer reads from its own end.
@@ -39,22 +33,13 @@ pub(super) fn plug(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> n
     thread.attempt(libc::SYS_sendto, [file, vdso::CODE, PLUG as u64, libc::MSG_DONTWAIT as u64, 0, 0]).map(drop)
 }
 
-/// The address and the length of the receiver that a call names. The address may be null.
-fn receiver(thread: &Thread) -> nix::Result<[u64; 2]> {
-    match (thread.call(), thread.arguments()) {
-        (libc::SYS_sendto, [.., address, length]) => Ok([address, length]),
-        (libc::SYS_sendmsg, [_, header, ..]) => thread.read_words(header),
-        _ => Ok([0, 0]),
-    }
-}
-
-/// The first bytes that a call writes.
-fn gather(thread: &mut Thread, most: u64) -> Result<Vec<u8>, Failure> {
+/// The next bytes that a call writes.
+fn gather(thread: &mut Thread, written: u64, most: u64) -> Result<Vec<u8>, Failure> {
     if thread.call() == libc::SYS_sendfile {
-        return read_file(thread, most);
+        return read_file(thread, most.min(files::length(thread)? - written));
     }
     let mut bytes = Vec::new();
-    for [address, length] in files::buffers(thread)? {
+    for [address, length] in files::buffers_behind(thread, written)? {
         bytes.extend(thread.read(address, length.min(most - bytes.len() as u64) as usize)?);
     }
     Ok(bytes)
@@ -67,6 +52,9 @@ fn read_file(thread: &mut Thread, most: u64) -> Result<Vec<u8>, Failure> {
         0 => thread.attempt(libc::SYS_lseek, [source, 0, libc::SEEK_CUR as u64, 0, 0, 0])?,
         _ => thread.read_words::<1>(place)?[0],
     };
+    if (offset as i64) < 0 {
+        return Err(Errno::EINVAL.into());
+    }
     let path = format!("/proc/{}/fd/{}", thread.id, source as u32);
     let size = std::fs::metadata(&path).ok().filter(|file| file.is_file()).ok_or(Errno::EINVAL)?.len();
     let mut bytes = vec![0; count.min(most).min(size.saturating_sub(offset)) as usize];
@@ -79,13 +67,8 @@ fn read_file(thread: &mut Thread, most: u64) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// A write to a pipe or to a Unix socket.
-pub(super) fn send_locally(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    addresses::guard_unix(tracer, thread, receiver(thread)?)?;
-    files::change(tracer, thread)
-}
-
-pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize) -> Answer {
+/// A blocking call may have `written` some of its bytes before it was parked.
+pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize, mut written: u64) -> Answer {
     if tracer.network.sent.len() as u64 > tracer.output.limits.lines {
         return Err(Failure::Program(Trouble::Flood));
     }
@@ -93,38 +76,47 @@ pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize) -> A
     if socket.is_udp {
         return send_datagram(tracer, thread, number);
     }
-    if let Some(error) = socket.error.take() {
-        return Err(error.into());
+    if files::message_flags(thread) & libc::MSG_OOB != 0 {
+        tracer.warn("was refused urgent data of TCP, which is not simulated".into());
+        return Err(Errno::EOPNOTSUPP.into());
     }
-    let room = socket.stream.as_ref().filter(|stream| !stream.has_closed).ok_or(Errno::EPIPE)?.room();
-    if room == 0 || socket.phase == Phase::Connecting {
-        return wait(tracer, thread, number, libc::SO_SNDTIMEO);
+    let room = match socket.stream.as_ref().filter(|stream| !stream.has_closed) {
+        Some(stream) => stream.room(),
+        None if written > 0 => return returns(written as i64),
+        None => return Err(socket.error.take().unwrap_or(Errno::EPIPE).into()),
+    };
+    let timeout = options::timeout(socket, libc::SO_SNDTIMEO);
+    if room > 0 && socket.phase != Phase::Connecting {
+        let bytes = gather(thread, written, room)?;
+        let is_full = bytes.len() as u64 == room;
+        written += bytes.len() as u64;
+        tracer.network.write(number, bytes);
+        if is_full {
+            plug(tracer, thread, number)?;
+        }
+        if !is_full || written == files::length(thread)? {
+            return returns(written as i64);
+        }
     }
-    // A blocking write returns only when all is written, so it may exceed the window.
-    let most = if files::is_blocking(tracer, thread) { LONGEST_WRITE } else { room };
-    let bytes = gather(thread, most)?;
-    let length = bytes.len() as u64;
-    tracer.network.write(number, bytes);
-    if length >= room {
-        plug(tracer, thread, number)?;
-    }
-    returns(length as i64)
+    files::wait(tracer, thread, timeout, written)
 }
 
 fn send_datagram(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> Answer {
+    let bytes = gather(thread, 0, LONGEST_DATAGRAM + 1)?;
+    if tracer.network.sockets[socket].is_netlink {
+        return interfaces::request(tracer, socket, &bytes);
+    }
+    if let Some(error) = take_error(tracer, thread, socket)? {
+        return Err(error.into());
+    }
     let connected = tracer.network.sockets[socket].peer;
-    let to = match receiver(thread)? {
+    let to = match addresses::receiver(thread)? {
         [0, _] => connected.ok_or(Errno::EDESTADDRREQ)?,
         place => addresses::peer(tracer, thread, place)?,
     };
-    let bytes = gather(thread, LONGEST_DATAGRAM + 1)?;
     let length = bytes.len() as u64;
     if length > LONGEST_DATAGRAM {
         return Err(Errno::EMSGSIZE.into());
-    }
-    // So a resolver learns at once that its machine has no name server.
-    if connected.is_some() && tracer.network.is_own(*to.ip()) && tracer.network.owner(true, to).is_none() {
-        return Err(Errno::ECONNREFUSED.into());
     }
     if tracer.network.sockets[socket].local == UNBOUND {
         sockets::take_address(tracer, thread, socket, UNBOUND)?;
@@ -152,19 +144,21 @@ pub(super) fn receive(tracer: &mut Tracer, thread: &mut Thread, number: usize) -
         return Err(Errno::ENOTCONN.into());
     }
     let has_error = socket.error.is_some();
+    let is_open = socket.stream.is_some();
     let [address, length] = sender(thread)?;
     if files::is_blocking(tracer, thread) {
-        if !files::is_ready(thread, libc::POLLIN)? || lacks_bytes(tracer, thread, number)? {
+        let wants_all = files::message_flags(thread) & (libc::MSG_WAITALL | libc::MSG_PEEK) == libc::MSG_WAITALL;
+        if wants_all && (is_open || thread.written > 0) {
+            addresses::write_sized(thread, [address, length], &[])?;
+            return receive_all(tracer, thread, number);
+        }
+        if !files::is_ready(thread, libc::POLLIN)? {
             return wait(tracer, thread, number, libc::SO_RCVTIMEO);
         }
     } else if !has_error && address == 0 {
         return PASS;
     }
-    let mut arguments = thread.arguments();
-    if matches!(thread.call(), libc::SYS_recvfrom | libc::SYS_recvmsg) {
-        arguments[if thread.call() == libc::SYS_recvfrom { 3 } else { 2 }] |= libc::MSG_DONTWAIT as u64;
-    }
-    let read = thread.attempt(thread.call(), arguments)?;
+    let read = thread.attempt(thread.call(), files::without_waiting(thread))?;
     // TCP names no sender.
     addresses::write_sized(thread, [address, length], &[])?;
     match tracer.network.sockets[number].error.take_if(|_| read == 0) {
@@ -173,19 +167,27 @@ pub(super) fn receive(tracer: &mut Tracer, thread: &mut Thread, number: usize) -
     }
 }
 
-/// Whether a call with `MSG_WAITALL` must wait for more. One that asks for more than the socket can hold gets less.
-fn lacks_bytes(tracer: &Tracer, thread: &mut Thread, socket: usize) -> nix::Result<bool> {
-    let expects_more = tracer.network.sockets[socket].stream.as_ref().is_some_and(|stream| stream.expects_more());
-    if files::message_flags(thread) & libc::MSG_WAITALL == 0 || !expects_more {
-        return Ok(false);
+/// `MSG_WAITALL`. The socket may not hold all that the call asks for, so the bytes are taken as they come.
+fn receive_all(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> Answer {
+    let mut done = std::mem::take(&mut thread.written);
+    while let [[address, length], ..] = files::buffers_behind(thread, done)?[..] {
+        let arguments = [thread.descriptor().into(), address, length, libc::MSG_DONTWAIT as u64, 0, 0];
+        match thread.attempt(libc::SYS_recvfrom, arguments) {
+            Ok(0) => break,
+            Err(Errno::EAGAIN) => {
+                let timeout = options::timeout(&tracer.network.sockets[socket], libc::SO_RCVTIMEO);
+                return files::wait(tracer, thread, timeout, done);
+            }
+            read => done += read?,
+        }
     }
-    let wanted = files::buffers(thread)?.iter().fold(0, |sum: u64, [_, length]| sum.saturating_add(*length));
-    thread.write_words(vdso::SCRATCH, [0])?;
-    thread.attempt(libc::SYS_ioctl, [thread.descriptor().into(), libc::FIONREAD, vdso::SCRATCH, 0, 0, 0])?;
-    Ok(thread.read_words::<1>(vdso::SCRATCH)?[0] < wanted)
+    returns(done as i64)
 }
 
 fn receive_datagram(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> Answer {
+    if let Some(error) = take_error(tracer, thread, socket)? {
+        return Err(error.into());
+    }
     let Some((from, bytes)) = tracer.network.sockets[socket].datagrams.front().cloned() else {
         return wait(tracer, thread, socket, libc::SO_RCVTIMEO);
     };
@@ -195,23 +197,41 @@ fn receive_datagram(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> 
         thread.write(address, piece)?;
         rest = behind;
     }
-    addresses::write(thread, sender(thread)?, from)?;
+    let is_netlink = tracer.network.sockets[socket].is_netlink;
+    let from = if is_netlink { interfaces::netlink_address(0) } else { addresses::encode(from) };
+    addresses::write_sized(thread, sender(thread)?, &from)?;
     if let (libc::SYS_recvmsg, [_, header, ..]) = (thread.call(), thread.arguments()) {
         thread.write_words(header + CONTROL_LENGTH, [0])?;
         thread.write(header + FLAGS, &(if rest.is_empty() { 0 } else { libc::MSG_TRUNC }).to_le_bytes())?;
     }
     let flags = files::message_flags(thread);
     if flags & libc::MSG_PEEK == 0 {
-        let datagrams = &mut tracer.network.sockets[socket].datagrams;
-        datagrams.pop_front();
-        if datagrams.is_empty() {
-            silence(thread)?;
-        }
+        tracer.network.sockets[socket].datagrams.pop_front();
+        settle(tracer, thread, socket)?;
     }
     returns(if flags & libc::MSG_TRUNC == 0 { bytes.len() - rest.len() } else { bytes.len() } as i64)
 }
 
-/// Takes away the byte that made a datagram socket readable.
+/// Takes the error that the next call on a socket reports.
+pub(super) fn take_error(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> nix::Result<Option<Errno>> {
+    let error = tracer.network.sockets[socket].error.take();
+    if error.is_some() {
+        settle(tracer, thread, socket)?;
+    }
+    Ok(error)
+}
+
+/// Leaves a datagram socket with one byte if it has more to read, and else with none.
+fn settle(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> nix::Result<()> {
+    let socket = &mut tracer.network.sockets[socket];
+    while socket.rings > usize::from(!socket.datagrams.is_empty()) {
+        socket.rings -= 1;
+        silence(thread)?;
+    }
+    Ok(())
+}
+
+/// Takes away a byte that made a datagram socket readable.
 pub(super) fn silence(thread: &mut Thread) -> nix::Result<()> {
     let arguments = [thread.descriptor().into(), vdso::SCRATCH, 1, libc::MSG_DONTWAIT as u64, 0, 0];
     thread.probe(libc::SYS_recvfrom, arguments).map(drop)

@@ -32,9 +32,10 @@ pub(super) const PATHS: &[(&[usize], &[i64])] = &[
 pub(super) const IDS: &[(&[usize], &[i64])] = &[
     (&[0], &[
         SYS_prlimit64, SYS_pidfd_open, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_getattr,
-        SYS_sched_rr_get_interval, SYS_get_robust_list,
+        SYS_sched_rr_get_interval, SYS_get_robust_list, SYS_sched_setaffinity, SYS_sched_setscheduler,
+        SYS_sched_setparam, SYS_sched_setattr,
     ]),
-    (&[1], &[SYS_getpriority, SYS_ioprio_get]),
+    (&[1], &[SYS_ioprio_get]),
 ];
 
 fn indexes(table: &[(&'static [usize], &[i64])], call: i64) -> &'static [usize] {
@@ -47,7 +48,7 @@ impl Tracer {
         for (&index, scratch) in indexes(PATHS, thread.call()).iter().zip(vdso::PATHS) {
             // The kernel reports a bad address.
             let Ok(text) = thread.read_text(arguments[index]) else { continue };
-            let Some(real) = self.real_path(Path::new(OsStr::from_bytes(&text))) else { continue };
+            let Some(real) = self.real_path(thread, Path::new(OsStr::from_bytes(&text))) else { continue };
             let real = [real.as_os_str().as_bytes(), &[0]].concat();
             if real.len() > vdso::LONGEST_PATH {
                 return Err(Errno::ENAMETOOLONG.into());
@@ -55,51 +56,28 @@ impl Tracer {
             thread.write(scratch, &real)?;
             arguments[index] = scratch;
         }
-        if [SYS_bind, SYS_connect].contains(&thread.call()) {
-            self.translate_socket(thread, &mut arguments)?;
-        }
+        self.translate_address(thread, &mut arguments)?;
         for &index in indexes(IDS, thread.call()) {
-            arguments[index] = self.own_id(arguments[index])?;
+            arguments[index] = self.own_id(thread, arguments[index])?;
         }
         thread.translated = (arguments != thread.arguments()).then_some(arguments);
         Ok(())
     }
 
-    /// The address of a Unix socket has a path too.
-    fn translate_socket(&self, thread: &Thread, arguments: &mut [u64; 6]) -> nix::Result<()> {
-        let family = (AF_UNIX as u16).to_le_bytes();
-        let address = thread.read(arguments[1], size_of::<sockaddr_un>().min(arguments[2] as u32 as usize));
-        let address = address.unwrap_or_default();
-        let text = address.strip_prefix(&family).and_then(|rest| rest.split(|byte| *byte == 0).next());
-        let Some(real) = text.and_then(|text| self.real_path(Path::new(OsStr::from_bytes(text)))) else {
-            return Ok(());
-        };
-        let address = [&family, real.as_os_str().as_bytes(), &[0]].concat();
-        if address.len() > size_of::<sockaddr_un>() {
-            return Err(Errno::ENAMETOOLONG);
+    /// The real id for an id of the program, or 0 for 0.
+    pub(super) fn own_id(&self, thread: &Thread, id: u64) -> nix::Result<u64> {
+        match id as i32 {
+            ..0 => Err(Errno::EINVAL),
+            0 => Ok(0),
+            _ => Ok(self.find(thread, id)?.0.as_raw() as u64),
         }
-        arguments[1] = vdso::PATHS[0];
-        arguments[2] = address.len() as u64;
-        thread.write(arguments[1], &address)
-    }
-
-    /// The real id for an id of the program, or 0 for 0. Other processes do not exist for it.
-    pub(super) fn own_id(&self, id: u64) -> nix::Result<u64> {
-        let real = self.real_id(id);
-        if id as i32 == 0 || self.ids.contains(&real) { Ok(real.as_raw() as u64) } else { Err(Errno::ESRCH) }
     }
 
     /// Where a path of the program leads, if that is not where the kernel would look.
-    pub(super) fn real_path(&self, path: &Path) -> Option<PathBuf> {
+    pub(super) fn real_path(&self, thread: &Thread, path: &Path) -> Option<PathBuf> {
         if path.is_relative() {
             return None;
         }
-        let real_id = |part: &OsStr| match part.to_str().and_then(|text| text.parse().ok()) {
-            Some(id) => self.real_id(id).to_string().into(),
-            None => part.to_owned(),
-        };
-        let in_proc = || Some(path.iter().map(real_id).collect()).filter(|real| real != path);
-        let in_proc = || if path.starts_with("/proc") { in_proc() } else { None };
-        self.private.replacement(path).or_else(|| self.places.real(path)).or_else(in_proc)
+        self.places.real(path).or_else(|| self.fact_file(thread, path))
     }
 }

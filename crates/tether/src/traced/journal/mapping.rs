@@ -1,6 +1,7 @@
 //! Writes through shared mappings. They need no system call, so the journal finds them by comparing the file with a copy.
 
 use super::{Edit, FileId, Journal};
+use std::collections::btree_map::Entry;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt};
@@ -37,13 +38,13 @@ impl Mapping {
 impl Journal {
     /// Watches a file that the program maps for writing. Returns whether it can watch all of it.
     pub(in crate::traced) fn watch(&mut self, path: &Path, name: String) -> io::Result<bool> {
-        let file = File::open(path)?;
+        let file = super::open(path)?;
         let metadata = file.metadata()?;
         let id = self.id(metadata.ino());
-        if !self.mappings.contains_key(&id) {
+        if let Entry::Vacant(entry) = self.mappings.entry(id) {
             let mut mapping = Mapping { file, name, copy: Vec::new() };
             mapping.refresh()?;
-            self.mappings.insert(id, mapping);
+            entry.insert(mapping);
         }
         Ok(metadata.size() <= LARGEST)
     }

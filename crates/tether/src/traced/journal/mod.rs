@@ -17,7 +17,7 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io;
 use std::ops::Range;
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 /// Linux writes a change back after so many nanoseconds (`dirty_expire_centisecs`).
@@ -154,7 +154,7 @@ impl Journal {
         let (file, size) = self.look_at(path)?;
         // Logs are often allocated in advance. Their holes need no copy, because a file grows with zeros.
         let mut end = new_size;
-        let handle = File::open(path)?;
+        let handle = open(path)?;
         while let Ok(data) = rustix::fs::seek(&handle, rustix::fs::SeekFrom::Data(end)) {
             end = rustix::fs::seek(&handle, rustix::fs::SeekFrom::Hole(data))?;
         }
@@ -304,10 +304,20 @@ impl Journal {
     }
 }
 
+/// Opens a file for reading, also if its mode forbids that.
+fn open(path: &Path) -> io::Result<File> {
+    File::open(path).or_else(|_| {
+        let permissions = path.metadata()?.permissions();
+        fs::set_permissions(path, fs::Permissions::from_mode(0o400))?;
+        let file = File::open(path);
+        fs::set_permissions(path, permissions).and(file)
+    })
+}
+
 fn read(path: &Path, offset: u64, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = vec![0; length as usize];
     if length > 0 {
-        File::open(path)?.read_exact_at(&mut bytes, offset)?;
+        open(path)?.read_exact_at(&mut bytes, offset)?;
     }
     Ok(bytes)
 }

@@ -3,9 +3,10 @@
 //! Each TCP socket is a Unix stream socket whose other end the tracer holds. So the kernel still takes care of descriptors, reading,
 //! `epoll` and `fork`. What the program writes never enters that socket: the tracer copies it from the program's memory into packets.
 //!
-//! Each UDP socket is a Unix datagram socket. It holds one byte while the tracer has datagrams for it, so that it is readable.
+//! Each UDP socket is a Unix datagram socket. It gets a byte for each datagram that the tracer has for it, so that it is readable.
 
 mod options;
+mod splits;
 mod tcp;
 #[cfg(test)]
 mod tests;
@@ -31,10 +32,15 @@ const EPHEMERAL: Range<u16> = 32_768..61_000;
 /// Further datagrams are dropped while so many wait to be read.
 const MOST_DATAGRAMS: usize = 256;
 
+/// A Unix socket may hold only ten datagrams.
+const MOST_RINGS: usize = 8;
+
 pub(super) const UNBOUND: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 
 pub(super) struct Socket {
     pub(super) is_udp: bool,
+    /// Whether it is a netlink socket, which is a UDP socket in all other respects.
+    pub(super) is_netlink: bool,
     /// The inode of the Unix socket.
     pub(super) inode: u64,
     pub(super) local: SocketAddrV4,
@@ -47,13 +53,23 @@ pub(super) struct Socket {
     pub(super) stream: Option<Stream>,
     /// The sockets of a listener that the program has yet to accept.
     pub(super) backlog: VecDeque<usize>,
+    longest_backlog: usize,
     pub(super) datagrams: VecDeque<(SocketAddrV4, Arc<[u8]>)>,
+    /// How many bytes its Unix socket holds for them.
+    pub(super) rings: usize,
+}
+
+impl Socket {
+    fn is_at(&self, is_udp: bool, address: SocketAddrV4) -> bool {
+        let is_any = self.local.ip().is_unspecified() || address.ip().is_unspecified();
+        self.is_udp == is_udp && self.local.port() == address.port() && (is_any || self.local == address)
+    }
 }
 
 pub(super) struct Network {
     /// All sockets that the program ever had. Their places are their numbers.
     pub(super) sockets: Vec<Socket>,
-    /// The listeners and the bound UDP sockets. The program may have closed some.
+    /// The sockets that have an address and no TCP connection. The program may have closed some.
     pub(super) bound: Vec<usize>,
     /// The socket of each connection, by its own address and that of its peer.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), usize>,
@@ -61,6 +77,11 @@ pub(super) struct Network {
     backed_up: Vec<usize>,
     /// Whether the program may have closed a socket since the tracer last looked.
     pub(super) may_have_closed: bool,
+    /// The connections that are to be opened when their listener has room.
+    overflow: VecDeque<Packet>,
+    /// Packets from the host, which may be split before they arrive.
+    pub(super) incoming: VecDeque<Packet>,
+    splits: splits::Splits,
     /// Packets for this machine, and for others.
     pub(super) arrived: VecDeque<Packet>,
     pub(super) sent: Vec<Packet>,
@@ -86,6 +107,9 @@ impl Network {
             connections: BTreeMap::new(),
             backed_up: Vec::new(),
             may_have_closed: false,
+            overflow: VecDeque::new(),
+            incoming: VecDeque::new(),
+            splits: splits::Splits::new(machine.splits_per_million, random),
             arrived: VecDeque::new(),
             sent: Vec::new(),
             door,
@@ -99,6 +123,7 @@ impl Network {
     pub(super) fn add(&mut self, is_udp: bool) -> usize {
         self.sockets.push(Socket {
             is_udp,
+            is_netlink: false,
             inode: 0,
             local: UNBOUND,
             peer: None,
@@ -107,7 +132,9 @@ impl Network {
             options: BTreeMap::new(),
             stream: None,
             backlog: VecDeque::new(),
+            longest_backlog: 0,
             datagrams: VecDeque::new(),
+            rings: 0,
         });
         self.sockets.len() - 1
     }
@@ -141,13 +168,22 @@ impl Network {
         local
     }
 
-    /// The listener or UDP socket that took this address last.
-    pub(super) fn owner(&self, is_udp: bool, address: SocketAddrV4) -> Option<usize> {
-        self.bound.iter().rev().copied().find(|socket| {
-            let Socket { local, is_udp: other, .. } = &self.sockets[*socket];
-            let is_any = local.ip().is_unspecified() || address.ip().is_unspecified();
-            *other == is_udp && local.port() == address.port() && (is_any || local.ip() == address.ip())
-        })
+    /// The sockets that keep this one from taking an address. The program may have closed some.
+    pub(super) fn rivals(&self, number: usize, address: SocketAddrV4) -> Vec<usize> {
+        let socket = &self.sockets[number];
+        let is_rival = |other: &Socket| other.is_at(socket.is_udp, address) && !socket.may_share_with(other);
+        let others = self.bound.iter().chain(self.connections.values()).copied();
+        others.filter(|other| *other != number && is_rival(&self.sockets[*other])).collect()
+    }
+
+    /// The listener or UDP socket that gets a packet.
+    pub(super) fn owner(&self, is_udp: bool, from: SocketAddrV4, to: SocketAddrV4) -> Option<usize> {
+        let accepts = |(_, socket): &(usize, &Socket)| match is_udp {
+            true => socket.peer.is_none_or(|peer| peer == from),
+            false => socket.phase == Phase::Listening,
+        };
+        let bound = self.bound.iter().map(|number| (*number, &self.sockets[*number]));
+        bound.filter(|(_, socket)| socket.is_at(is_udp, to)).rfind(accepts).map(|(number, _)| number)
     }
 
     pub(super) fn send(&mut self, packet: Packet) {
@@ -160,6 +196,7 @@ impl Network {
             self.find_closed();
         }
         let mut has_changed = false;
+        self.admit();
         for socket in std::mem::take(&mut self.backed_up) {
             has_changed |= self.flush(socket);
         }
@@ -175,11 +212,44 @@ impl Network {
     }
 
     fn receive_datagram(&mut self, from: SocketAddrV4, to: SocketAddrV4, bytes: Arc<[u8]>, private: &Private) {
-        let Some(number) = self.owner(true, to) else { return };
+        while let Some(owner) = self.owner(true, from, to) {
+            if self.queue_datagram(owner, from, bytes.clone(), private) {
+                return;
+            }
+            self.bound.retain(|other| *other != owner);
+        }
+        // So a resolver learns at once that its machine has no name server.
+        let sender = self.owner(true, to, from).filter(|sender| self.sockets[*sender].peer.is_some());
+        if let Some(sender) = sender.filter(|_| self.is_own(*from.ip())) {
+            self.sockets[sender].error = Some(Errno::ECONNREFUSED);
+            self.ring(sender, private);
+        }
+    }
+
+    /// Returns whether the socket is still open.
+    pub(super) fn queue_datagram(
+        &mut self,
+        number: usize,
+        from: SocketAddrV4,
+        bytes: Arc<[u8]>,
+        private: &Private,
+    ) -> bool {
+        let is_open = self.ring(number, private);
         let socket = &mut self.sockets[number];
-        let is_wanted = socket.peer.is_none_or(|peer| peer == from) && socket.datagrams.len() < MOST_DATAGRAMS;
-        if is_wanted && (!socket.datagrams.is_empty() || private.ring(&name(number))) {
+        if is_open && socket.datagrams.len() < MOST_DATAGRAMS {
             socket.datagrams.push_back((from, bytes));
         }
+        is_open
+    }
+
+    /// Makes a datagram socket readable, which is a new edge for `epoll`. Returns whether it is still open.
+    fn ring(&mut self, number: usize, private: &Private) -> bool {
+        let rings = &mut self.sockets[number].rings;
+        if *rings == MOST_RINGS {
+            return true;
+        }
+        let is_open = private.ring(&name(number));
+        *rings += usize::from(is_open);
+        is_open
     }
 }

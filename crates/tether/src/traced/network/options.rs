@@ -1,6 +1,6 @@
 //! The options of a socket that have an effect.
 
-use super::{Network, Socket};
+use super::{Network, Phase, Socket};
 use crate::traced::clock::SECOND;
 use crate::{Content, Packet};
 use nix::libc::*;
@@ -16,7 +16,6 @@ impl Socket {
         }
         match (level, name) {
             (SOL_SOCKET, SO_RCVBUF | SO_SNDBUF) => 212_992,
-            (SOL_SOCKET, SO_RCVLOWAT | SO_SNDLOWAT) => 1,
             (IPPROTO_TCP, TCP_KEEPIDLE) => 7_200,
             (IPPROTO_TCP, TCP_KEEPINTVL) => 75,
             (IPPROTO_TCP, TCP_KEEPCNT) => 9,
@@ -29,6 +28,11 @@ impl Socket {
     /// Whether this option of `SOL_SOCKET` is switched on.
     pub(in crate::traced) fn has(&self, name: i32) -> bool {
         self.option(SOL_SOCKET, name) != 0
+    }
+
+    /// Whether it may take an address that the other one has.
+    pub(super) fn may_share_with(&self, other: &Self) -> bool {
+        self.has(SO_REUSEADDR) && other.has(SO_REUSEADDR) && other.phase != Phase::Listening
     }
 
     fn options_for_host(&self) -> Content {

@@ -11,15 +11,22 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddrV4};
 use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
+use std::sync::LazyLock;
 
 /// How many bytes may be on their way to the peer's socket. Then the writer must wait.
 const WINDOW: u64 = 256 << 10;
 
+/// The same within a machine, where a single thread may write a large message before it reads it.
+const LOCAL_WINDOW: u64 = 2 << 20;
+
 /// The most bytes in a packet. A receiver reports free room in steps of this size.
 const SEGMENT: usize = 64 << 10;
 
-/// Further connections are refused while so many wait to be accepted.
-const BACKLOG: usize = 128;
+/// The longest backlog. Beyond that of the real machine the tracer itself would block.
+static LONGEST_BACKLOG: LazyLock<u32> = LazyLock::new(|| {
+    let real = std::fs::read_to_string("/proc/sys/net/core/somaxconn").ok();
+    real.and_then(|text| text.trim().parse().ok()).unwrap_or(128).min(4_096)
+});
 
 /// So many bytes fill the smallest send buffer. The tracer puts them into a socket that must not look writable: one that is
 /// connecting, or whose window is full.
@@ -42,6 +49,7 @@ pub(in crate::traced) struct Stream {
     /// Bytes that went into the socket since the peer was last told.
     unreported: u64,
     in_flight: u64,
+    window: u64,
     pub(in crate::traced) is_plugged: bool,
     /// Whether this side has stopped writing, and whether the peer has.
     pub(in crate::traced) has_closed: bool,
@@ -57,6 +65,7 @@ impl Stream {
             inbox: VecDeque::new(),
             unreported: 0,
             in_flight: 0,
+            window: WINDOW,
             is_plugged: false,
             has_closed: false,
             has_peer_closed: false,
@@ -66,12 +75,7 @@ impl Stream {
 
     /// How many bytes the program may write now.
     pub(in crate::traced) fn room(&self) -> u64 {
-        WINDOW.saturating_sub(self.in_flight)
-    }
-
-    /// Whether more bytes may come, and the socket has room for them.
-    pub(in crate::traced) fn expects_more(&self) -> bool {
-        !self.has_peer_closed && self.inbox.is_empty()
+        self.window.saturating_sub(self.in_flight)
     }
 
     fn unplug(&mut self) {
@@ -89,6 +93,13 @@ impl Drop for Stream {
     }
 }
 
+impl Socket {
+    /// Takes the argument of `listen`. Linux queues one connection more.
+    pub(in crate::traced) fn set_backlog(&mut self, length: u32) {
+        self.longest_backlog = length.min(*LONGEST_BACKLOG) as usize + 1;
+    }
+}
+
 impl Network {
     /// Begins a connection for a socket that has just connected to the door.
     pub(in crate::traced) fn open(&mut self, socket: usize, peer: SocketAddrV4) -> io::Result<()> {
@@ -97,6 +108,7 @@ impl Network {
         if local.port() == 0 {
             local.set_port(self.free_port());
         }
+        self.bound.retain(|other| *other != socket);
         self.attach(socket, stream, local, peer);
         self.sockets[socket].phase = Phase::Connecting;
         self.say(socket, Content::Open);
@@ -104,7 +116,10 @@ impl Network {
         Ok(())
     }
 
-    fn attach(&mut self, number: usize, stream: Stream, local: SocketAddrV4, peer: SocketAddrV4) {
+    fn attach(&mut self, number: usize, mut stream: Stream, local: SocketAddrV4, peer: SocketAddrV4) {
+        if self.is_own(*peer.ip()) {
+            stream.window = LOCAL_WINDOW;
+        }
         let socket = &mut self.sockets[number];
         socket.local = local;
         socket.peer = Some(peer);
@@ -152,14 +167,25 @@ impl Network {
         let (sockets, mut ends): (Vec<usize>, Vec<PollFd>) =
             streams.map(|(socket, stream)| (socket, PollFd::new(stream.end.as_fd(), hang_up))).unzip();
         while poll(&mut ends, PollTimeout::ZERO) == Err(Errno::EINTR) {}
-        let is_closed: Vec<bool> = ends.iter().map(|end| end.revents() != Some(hang_up)).collect();
-        for (socket, _) in sockets.into_iter().zip(is_closed).filter(|(_, is_closed)| *is_closed) {
-            if self.sockets[socket].phase == Phase::Connecting {
-                self.reset(socket);
+        let events: Vec<PollFlags> = ends.iter().map(|end| end.revents().unwrap_or(hang_up)).collect();
+        for (number, events) in sockets.into_iter().zip(events).filter(|(_, events)| *events != hang_up) {
+            let socket = &self.sockets[number];
+            // The kernel reports an error if the socket had unread bytes, or if its listener closed before it was accepted.
+            if events.contains(PollFlags::POLLERR) || socket.phase == Phase::Connecting {
+                self.bound.retain(|listener| !self.sockets[*listener].backlog.contains(&number));
+                self.reset(number);
+                self.retry_opens();
             } else {
-                self.close(socket);
+                self.close(number);
             }
         }
+    }
+
+    /// A listener may have room again, or be gone.
+    pub(in crate::traced) fn retry_opens(&mut self) {
+        // They are older than all else that has arrived.
+        self.overflow.append(&mut self.arrived);
+        std::mem::swap(&mut self.overflow, &mut self.arrived);
     }
 
     fn reset(&mut self, socket: usize) {
@@ -168,16 +194,23 @@ impl Network {
     }
 
     pub(super) fn receive_open(&mut self, from: SocketAddrV4, to: SocketAddrV4, private: &Private) -> io::Result<()> {
-        let listener = self.owner(false, to).filter(|listener| self.sockets[*listener].backlog.len() < BACKLOG);
-        let (listener, end) =
-            match listener.map(|listener| (listener, UnixStream::connect(private.path(&name(listener))))) {
-                Some((listener, Ok(end))) => (listener, end),
-                Some((_, Err(error))) if error.kind() != ErrorKind::ConnectionRefused => return Err(error),
-                _ => {
-                    self.send(Packet::new(to, from, Content::Reset));
-                    return Ok(());
-                }
-            };
+        let Some(listener) = self.owner(false, from, to) else {
+            self.send(Packet::new(to, from, Content::Reset));
+            return Ok(());
+        };
+        // Linux ignores the request, and the client repeats it.
+        if self.sockets[listener].backlog.len() >= self.sockets[listener].longest_backlog {
+            self.overflow.push_back(Packet::new(from, to, Content::Open));
+            return Ok(());
+        }
+        let end = match UnixStream::connect(private.path(&name(listener))) {
+            Err(error) if error.kind() == ErrorKind::ConnectionRefused => {
+                // The program has closed it. Another listener may share its port.
+                self.bound.retain(|other| *other != listener);
+                return self.receive_open(from, to, private);
+            }
+            end => end?,
+        };
         let socket = self.add(false);
         self.attach(socket, Stream::new(end)?, to, from);
         self.sockets[socket].phase = Phase::Open;
@@ -190,6 +223,7 @@ impl Network {
 
     pub(super) fn receive(&mut self, from: SocketAddrV4, to: SocketAddrV4, content: Content) {
         let Some(&number) = self.connections.get(&(to, from)) else {
+            self.overflow.retain(|open| (open.from, open.to) != (from, to) || content != Content::Reset);
             // The connection was that of a program which ran on this machine before.
             if matches!(content, Content::Data(_) | Content::Accept) {
                 self.send(Packet::new(to, from, Content::Reset));

@@ -9,7 +9,7 @@ const PEER: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(10, 0, 0, 2), 6379);
 
 fn network(random: u64) -> (Network, Private) {
     let machine = Machine { address: OWN, ..Machine::default() };
-    let private = Private::new(&machine).unwrap();
+    let private = Private::new().unwrap();
     (Network::new(&machine, &private, random).unwrap(), private)
 }
 
@@ -85,4 +85,21 @@ fn the_host_learns_each_change_of_keep_alive_and_the_user_timeout_once() {
         |user_timeout| Content::Options { keep_alive: Some([5_000_000_000, 75_000_000_000, 9]), user_timeout };
     let sent: Vec<Content> = network.sent.into_iter().map(|packet| packet.content).collect();
     assert_eq!(sent, [Content::Open, options(None), options(Some(3_000_000))]);
+}
+
+#[test]
+fn a_split_packet_arrives_in_two_pieces_and_before_later_ones() {
+    let (mut network, mut program) = connected(&[Content::Accept]);
+    let private = Private::new().unwrap();
+    network.splits = splits::Splits::new(1_000_000, 7);
+    let local = network.sockets[0].local;
+    let packets = [Content::Data(b"+PONG"[..].into()), Content::Close];
+    network.incoming.extend(packets.map(|content| Packet::new(PEER, local, content)));
+    let mut bytes = Vec::new();
+    network.work(&private).unwrap();
+    assert!(program.read_to_end(&mut bytes).is_err() && (1..5).contains(&bytes.len()), "{bytes:?}");
+    assert!(network.release());
+    network.work(&private).unwrap();
+    program.read_to_end(&mut bytes).unwrap();
+    assert!(bytes == b"+PONG" && !network.release());
 }
