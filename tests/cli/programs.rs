@@ -220,8 +220,9 @@ fn a_run_that_may_not_repeat_says_so() {
     for flaw in ["alarm", "busy-wait"] {
         says(&run(&scenario("echo", flaw, "config.max_time = '60s'")).exits(PASSED), "this run may not repeat");
     }
-    let place = Place::with(&[("s.toml", &scenario("unique-ids", "pid", ""))]);
-    says(&place.run(&["run", "s.toml", "--verify", "--no-page"]).exits(3), "such as its process id");
+    // The number of a pipe's inode is among the few things that a program still learns from the real machine.
+    let place = Place::with(&[("s.toml", &scenario("unique-ids", "inode", ""))]);
+    says(&place.run(&["run", "s.toml", "--verify", "--no-page"]).exits(3), "something that is not simulated");
 }
 
 #[test]
@@ -299,14 +300,17 @@ fn no_process_or_folder_outlives_a_command_that_is_killed() {
         })
     };
     for time in ["simulated", "told", "real"] {
-        let script = "trap \"\" HUP TERM; sleep 60 & echo $$ $! > $0; while :; do :; done";
+        let script = "trap \"\" HUP TERM; sleep 60 & while :; do :; done";
         let text = format!(
-            "title = 'T'\npattern = 'process'\nduration = '60s'\n[config]\nnodes = 1\ntime = '{time}'\ncommand = ['sh', '-c', '{script}', 'ids']"
+            "title = 'T'\npattern = 'process'\nduration = '60s'\n[config]\nnodes = 1\ntime = '{time}'\ncommand = ['sh', '-c', '{script}']"
         );
-        let place = Place::with(&[("s.toml", &text), ("ids", "")]);
-        let is_alive =
-            |id: &&str| std::fs::read_to_string(format!("/proc/{id}/stat")).is_ok_and(|stat| !stat.contains(") Z"));
-        let alive = || place.read("ids").split_whitespace().filter(is_alive).count();
+        let place = Place::with(&[("s.toml", &text)]);
+        // A traced program does not know its real process id, so its processes are found by their folder.
+        let own = place.path("").canonicalize().unwrap();
+        let is_node = |process: &std::fs::DirEntry| {
+            process.path().join("cwd").read_link().is_ok_and(|folder| folder.starts_with(&own) && folder != own)
+        };
+        let alive = || std::fs::read_dir("/proc").unwrap().flatten().filter(is_node).count();
         let mut command =
             place.command(&["run", "s.toml"]).env("TMPDIR", place.path("")).stdout(Stdio::null()).spawn().unwrap();
         let has_started = soon(&|| alive() == 2);

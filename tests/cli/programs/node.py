@@ -106,7 +106,7 @@ def handle(kind, body):
     if flaw == "surplus-" + kind: return {**body, "type": kind + "_ok"}
     if kind in ("init", "topology"): return {}
     if kind == "echo": return {} if has("no-field") else {"echo": body["echo"] + "!" * has("invents")}
-    if kind == "generate": return {"id": [os.getpid() if flaw == "pid" else me, count - has("doubles")]}
+    if kind == "generate": return {"id": [os.fstat(0).st_ino if flaw == "inode" else me, count - has("doubles")]}
     if kind in ("broadcast", "add"): return add(body.get("message", body.get("element", body.get("delta"))))
     if kind == "txn": return txn(body["txn"])
     if kind == "send": return append(data.setdefault(body["key"], []), body["msg"])
