@@ -1,13 +1,40 @@
-//! What the machine says about itself in `/etc`, and about its processes in `/proc`. The tracer writes each file when it is asked for.
+//! What the machine says about itself in `/etc`, `/proc` and `/sys`. Nothing in it depends on the real machine's size or load.
+//!
+//! The tracer writes each file when the program asks for it. A file of `/proc` or `/sys` that is not known here does not exist.
 
 use super::Tracer;
+use super::clock::SECOND;
 use super::thread::Thread;
-use nix::libc::SYS_openat;
+use nix::libc::{CLOCK_MONOTONIC, SYS_openat};
 use nix::unistd::Pid;
 use std::path::{Path, PathBuf};
 
-const FIXED: &[(&str, &str)] =
-    &[("/etc/resolv.conf", ""), ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n")];
+/// The bytes of memory of a machine. Half of them are free.
+pub(super) const MEMORY: u64 = 4 << 30;
+
+const FIXED: &[(&str, &str)] = &[
+    ("/etc/resolv.conf", ""),
+    ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
+    ("/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"),
+    ("/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0 0 0\nbtime 1735688600\n"),
+    ("/proc/sys/kernel/random/boot_id", "00000000-0000-4000-8000-000000000000\n"),
+    ("/proc/sys/net/core/somaxconn", "4096\n"),
+    ("/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"),
+    ("/proc/sys/vm/max_map_count", "65530\n"),
+    ("/proc/sys/vm/overcommit_memory", "1\n"),
+    ("/sys/devices/system/cpu/online", "0-1\n"),
+    ("/sys/devices/system/cpu/possible", "0-1\n"),
+    ("/sys/devices/system/cpu/present", "0-1\n"),
+];
+
+/// What the kernel may say itself, because it changes only with the kernel.
+const REAL: [&str; 5] = [
+    "/proc/filesystems",
+    "/proc/mounts",
+    "/proc/version",
+    "/proc/sys/kernel/osrelease",
+    "/proc/sys/kernel/ngroups_max",
+];
 
 /// The lines of a process's real status that are the same in each run.
 const STATUS: [&str; 10] = ["Name", "Umask", "Uid", "Gid", "Groups", "SigPnd", "SigBlk", "SigIgn", "SigCgt", "Cap"];
@@ -28,6 +55,8 @@ impl Tracer {
                 let real = self.process_file(thread, &parts).unwrap_or_else(|| self.private.file(path, None));
                 return Some(real).filter(|real| real != path);
             }
+            _ if REAL.iter().any(|real| path == Path::new(real)) => return None,
+            ["proc" | "sys", _, ..] => self.machine_fact(&parts),
             _ => return None,
         };
         Some(self.private.file(path, text))
@@ -40,7 +69,24 @@ impl Tracer {
                 let hosts = self.machine.hosts.iter().map(|(name, address)| format!("{address} {name}\n"));
                 format!("127.0.0.1 localhost\n{}", String::from_iter(hosts))
             }
-            "/etc/hostname" => format!("{}\n", self.machine.name),
+            "/etc/hostname" | "/proc/sys/kernel/hostname" => format!("{}\n", self.machine.name),
+            "/proc/uptime" => format!("{}.00 0.00\n", self.clock.read(CLOCK_MONOTONIC) / SECOND),
+            "/proc/sys/kernel/random/uuid" => {
+                let time = self.clock.read(CLOCK_MONOTONIC);
+                format!("{:08x}-0000-4000-8000-{:012x}\n", self.machine.address.to_bits(), time % (1 << 48))
+            }
+            "/proc/meminfo" => {
+                let sizes = [("MemTotal", MEMORY), ("MemFree", MEMORY / 2), ("MemAvailable", MEMORY / 2)];
+                let unused = ["Buffers", "Cached", "SwapTotal", "SwapFree"].map(|name| (name, 0));
+                sizes.iter().chain(&unused).map(|(name, bytes)| format!("{name}: {} kB\n", bytes >> 10)).collect()
+            }
+            "/proc/cpuinfo" => {
+                // A program can ask the CPU itself for its features.
+                let real = std::fs::read_to_string(&path).unwrap_or_default();
+                let flags = real.lines().find(|line| line.starts_with("flags")).unwrap_or("flags\t\t:");
+                let model = "model name\t: Simulated CPU\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncpu cores\t: 2";
+                (0..2).map(|cpu| format!("processor\t: {cpu}\n{model}\ncore id\t\t: {cpu}\n{flags}\n\n")).collect()
+            }
             _ => FIXED.iter().find(|(name, _)| *name == path)?.1.into(),
         })
     }

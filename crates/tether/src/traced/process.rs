@@ -1,9 +1,10 @@
-//! The processes of a program as it sees them: their ids and groups.
+//! The processes of a program as it sees them: their ids, groups and limits.
 //!
 //! Servers put their process ids into random seeds, file names and messages. So threads are numbered in the order of their
 //! creation. The numbers lie above all real ids, which the C library still uses for its threads.
 
 use super::Tracer;
+use super::calls::{LIMITS, Limits};
 use super::thread::Thread;
 use nix::errno::Errno;
 use nix::unistd::{Pid, getpgid};
@@ -18,12 +19,14 @@ pub(super) struct Process {
     pub(super) group: i64,
     pub(super) session: i64,
     pub(super) nice: i32,
+    pub(super) limits: Limits,
     /// Whether it only waits for its parent to ask how it ended.
     pub(super) has_ended: bool,
 }
 
 impl Process {
-    pub(super) const FIRST: Self = Self { parent: None, group: FIRST_ID, session: FIRST_ID, nice: 0, has_ended: false };
+    pub(super) const FIRST: Self =
+        Self { parent: None, group: FIRST_ID, session: FIRST_ID, nice: 0, limits: LIMITS, has_ended: false };
 }
 
 impl Tracer {

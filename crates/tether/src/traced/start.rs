@@ -18,7 +18,6 @@ use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct as Registers};
 use nix::sys::personality::{self, Persona};
 use nix::sys::ptrace::{self, Options};
-use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, raise};
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
@@ -49,7 +48,8 @@ pub(crate) fn submit() -> io::Result<()> {
     nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
     // Containers may refuse this. The tracer sees that and warns.
     let _ = personality::set(Persona::ADDR_NO_RANDOMIZE);
-    fix_limits();
+    calls::fix_limits();
+    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
     ptrace::traceme()?;
     raise(Signal::SIGSTOP)?;
     let filter = calls::rules()
@@ -57,17 +57,6 @@ pub(crate) fn submit() -> io::Result<()> {
     let program = filter.and_then(BpfProgram::try_from).map_err(io::Error::other)?;
     set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?;
     seccompiler::apply_filter(&program).map_err(io::Error::other)
-}
-
-/// A program sizes its tables by its limits, and the size of the stack moves all its addresses. Neither may depend on the shell.
-fn fix_limits() {
-    for (resource, value) in [(Resource::RLIMIT_NOFILE, 16_384), (Resource::RLIMIT_STACK, 8 << 20)] {
-        let hard = getrlimit(resource).map_or(value, |(_, hard)| hard);
-        let wanted = if resource == Resource::RLIMIT_STACK { hard.max(value) } else { value };
-        // Only root can raise a hard limit.
-        let _ = setrlimit(resource, value, wanted).or_else(|_| setrlimit(resource, hard, hard));
-    }
-    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
 }
 
 /// Starts a program on a machine in simulated time. The seed decides its random bytes and the order of its threads.
@@ -80,6 +69,7 @@ pub fn simulated_on(
     seed: u64,
 ) -> Result<Box<dyn Program>, Trouble> {
     let (watch, core) = (watchdog::Watch::new(), affinity::pin());
+    calls::raise_own_file_limit();
     let (reader, writer) = io::pipe()?;
     let mut command = launch.prepare(TRACED, folder)?;
     if let Some((user, group)) = folder.owner {

@@ -15,7 +15,7 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect,
     // Threads and children, which are traced in their turn.
     SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_exit_group, SYS_set_tid_address, SYS_set_robust_list,
-    SYS_arch_prctl, SYS_restart_syscall, SYS_getrlimit, SYS_setrlimit, SYS_umask, SYS_fchdir,
+    SYS_arch_prctl, SYS_restart_syscall, SYS_umask, SYS_fchdir,
     SYS_sched_get_priority_max, SYS_sched_get_priority_min, SYS_clock_getres,
     // The caller's user.
     SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_getgroups, SYS_setuid,
@@ -25,12 +25,10 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_signalfd,
     SYS_signalfd4, SYS_timer_create, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete, SYS_getitimer,
     // Reading what is open, and new descriptors that lead nowhere else.
-    SYS_fstat, SYS_fstatfs, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
+    SYS_fstat, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
     SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_flock, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,
     SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1, SYS_inotify_init, SYS_inotify_init1,
     SYS_inotify_rm_watch,
-    // Facts about the real machine.
-    SYS_sysinfo, SYS_times,
 ];
 
 /// The harmless commands of `fcntl`.

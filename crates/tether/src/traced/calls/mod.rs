@@ -7,6 +7,7 @@ mod files;
 mod filter;
 mod futex;
 mod interfaces;
+mod limits;
 mod options;
 mod paths;
 mod poll;
@@ -22,6 +23,7 @@ mod translate;
 mod unix;
 
 pub(super) use filter::rules;
+pub(super) use limits::{LIMITS, Limits, fix_limits, raise_own_file_limit};
 pub(super) use segments::Segment;
 pub(super) use timers::Timer;
 
@@ -115,9 +117,11 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_getpriority, SYS_setpriority], processes::priority),
     (&[SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo], processes::signal),
     (&[SYS_prctl], processes::control),
+    (&[SYS_getrlimit, SYS_setrlimit, SYS_prlimit64], limits::limit),
     (&[SYS_shmget], segments::get),
     (&[SYS_shmat, SYS_shmctl], segments::access),
-    (&[SYS_getrusage], system::usage),
+    (&[SYS_getrusage, SYS_times, SYS_sysinfo], system::usage),
+    (&[SYS_statfs, SYS_fstatfs], system::file_system),
     (&[SYS_exit], system::exit),
     // A process stays on its core, and keeps its real priority.
     (&[SYS_sched_setaffinity, SYS_ioprio_set], |_, _| returns(0)),

@@ -2,8 +2,11 @@
 
 use super::{Answer, PASS, returns};
 use crate::traced::Tracer;
+use crate::traced::clock::SECOND;
+use crate::traced::facts::MEMORY;
 use crate::traced::thread::{State, Thread, Wait};
 use nix::errno::Errno;
+use nix::libc;
 use rand_chacha::rand_core::Rng;
 
 /// The most random bytes of one call, as in Linux.
@@ -11,6 +14,9 @@ const MOST_RANDOM: u64 = (32 << 20) - 1;
 
 /// The CPU time and the memory that a program has used read as zero.
 pub(super) const NO_USAGE: [u64; 18] = [0; 18];
+
+/// The bytes of each file system.
+const DISK: u64 = 64 << 30;
 
 pub(super) fn random(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [address, length, ..] = thread.arguments();
@@ -51,9 +57,33 @@ pub(super) fn host_name(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     returns(0)
 }
 
-/// `getrusage`.
-pub(super) fn usage(_: &mut Tracer, thread: &mut Thread) -> Answer {
-    thread.write_words(thread.arguments()[1], NO_USAGE)?;
+/// `getrusage`, `times` and `sysinfo`.
+pub(super) fn usage(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let [first, second, ..] = thread.arguments();
+    let uptime = tracer.clock.read(libc::CLOCK_MONOTONIC);
+    match thread.call() {
+        libc::SYS_getrusage => thread.write_words(second, NO_USAGE)?,
+        // Behind the uptime come the load, the memory, the swap, the number of processes and the unit of the sizes.
+        libc::SYS_sysinfo => {
+            thread.write_words(first, [uptime / SECOND, 0, 0, 0, MEMORY, MEMORY / 2, 0, 0, 0, 0, 1, 0, 0, 1])?
+        }
+        _ => {
+            thread.write_words(first, [0; 4])?;
+            return returns((uptime / (SECOND / 100)) as i64);
+        }
+    }
+    returns(0)
+}
+
+/// `statfs` and `fstatfs`. The free room of the real disk changes all the time.
+pub(super) fn file_system(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    thread.attempt(thread.call(), thread.arguments())?;
+    let address = thread.arguments()[1];
+    let [kind, block_size] = thread.read_words(address)?;
+    let blocks = DISK / block_size.max(1);
+    let free = if tracer.is_disk_full { 0 } else { blocks / 2 };
+    // Behind the blocks come the inodes and the id.
+    thread.write_words(address, [kind, block_size, blocks, free, free, blocks, blocks / 2, 0])?;
     returns(0)
 }
 

@@ -31,7 +31,7 @@ pub(super) const PATHS: &[(&[usize], &[i64])] = &[
 #[rustfmt::skip]
 pub(super) const IDS: &[(&[usize], &[i64])] = &[
     (&[0], &[
-        SYS_prlimit64, SYS_pidfd_open, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_getattr,
+        SYS_pidfd_open, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_getattr,
         SYS_sched_rr_get_interval, SYS_get_robust_list, SYS_sched_setaffinity, SYS_sched_setscheduler,
         SYS_sched_setparam, SYS_sched_setattr,
     ]),
