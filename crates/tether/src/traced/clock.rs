@@ -16,7 +16,7 @@ pub(super) const FILE: &str = "clock";
 pub(super) const SECOND: u64 = 1_000_000_000;
 
 /// Every run begins on 1 January 2025.
-const EPOCH: u64 = 1_735_689_600 * SECOND;
+pub(super) const EPOCH: u64 = 1_735_689_600 * SECOND;
 
 /// How long the machine has been up by then.
 const UPTIME: u64 = 1_000 * SECOND;

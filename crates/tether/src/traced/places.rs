@@ -1,9 +1,12 @@
 //! The folders that belong to a machine: what its program calls them, and where they really are.
 
+use super::clock::{EPOCH, SECOND};
 use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY};
+use rustix::fs::{AtFlags, CWD, Timespec, Timestamps, utimensat};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 /// The name of each folder for the program, and within the real folder of the machine.
 const FOLDERS: [(&str, &str); 5] =
@@ -47,6 +50,22 @@ impl Places {
         Some(rest.iter().fold(PathBuf::from(name), |path, part| path.join(part)))
     }
 
+    /// Dates the files that have a real time of change, because the host made or restored them, at the beginning of the run.
+    pub(super) fn backdate(&self) {
+        let Ok(created) = self.root.metadata().and_then(|root| root.modified()) else { return };
+        let mut open: Vec<PathBuf> = FOLDERS.iter().map(|(_, folder)| self.root.join(folder)).collect();
+        while let Some(path) = open.pop() {
+            let Ok(file) = path.symlink_metadata() else { continue };
+            if file.is_dir() {
+                open.extend(fs::read_dir(&path).into_iter().flatten().flatten().map(|entry| entry.path()));
+            }
+            // The root is a little younger than the first folders in it.
+            if !file.is_symlink() && file.modified().is_ok_and(|time| time + Duration::from_secs(60) >= created) {
+                set_times(&path, EPOCH);
+            }
+        }
+    }
+
     /// The name of a real path in traces, if it lies on the simulated disk.
     pub(super) fn stored_name(&self, real: &Path) -> Option<String> {
         let within = real.strip_prefix(&self.root).ok().filter(|_| self.has_disk)?;
@@ -57,6 +76,12 @@ impl Places {
         };
         Some(name.display().to_string())
     }
+}
+
+/// Gives a file these nanoseconds since 1970 as its time of change. Web servers send that time to their clients.
+pub(super) fn set_times(path: &Path, time: u64) {
+    let time = Timespec { tv_sec: (time / SECOND) as i64, tv_nsec: (time % SECOND) as i64 };
+    let _ = utimensat(CWD, path, &Timestamps { last_access: time, last_modification: time }, AtFlags::empty());
 }
 
 /// Whether a name in the real `/tmp` may be a program or its files. The sockets and lock files of real servers are not.

@@ -70,6 +70,8 @@ pub fn simulated_on(
 ) -> Result<Box<dyn Program>, Trouble> {
     let (watch, core) = (watchdog::Watch::new(), affinity::pin());
     calls::raise_own_file_limit();
+    let places = Places::new(folder.root().into(), machine.has_disk);
+    places.backdate();
     let (reader, writer) = io::pipe()?;
     let mut command = launch.prepare(TRACED, folder)?;
     if let Some((user, group)) = folder.owner {
@@ -104,7 +106,7 @@ pub fn simulated_on(
         unix_names: Vec::new(),
         segments: Vec::new(),
         timers: Vec::new(),
-        places: Places::new(folder.root().into(), machine.has_disk),
+        places,
         journal: folder.journal.clone(),
         is_disk_full: false,
         events: Vec::new(),

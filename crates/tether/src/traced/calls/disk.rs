@@ -3,10 +3,10 @@
 use super::{Answer, Failure, PASS, files, returns};
 use crate::DiskRequest;
 use crate::folder::lock;
-use crate::traced::Tracer;
 use crate::traced::journal::{Edit, Scope};
 use crate::traced::thread::{State, Thread, Wait};
 use crate::traced::vdso::PAGE;
+use crate::traced::{Tracer, places};
 use nix::errno::Errno;
 use nix::libc;
 use std::fs::Metadata;
@@ -18,7 +18,9 @@ const CHANGE: u64 = 10_000;
 
 impl Tracer {
     /// Notes a change of the disk. It ends the step, so that a fault can come between any two changes.
-    pub(super) fn record(&mut self, text: String, edit: Edit) -> std::io::Result<()> {
+    pub(super) fn record(&mut self, text: String, edit: Edit, changed: &[&Path]) -> std::io::Result<()> {
+        let now = self.clock.read(libc::CLOCK_REALTIME);
+        changed.iter().for_each(|path| places::set_times(path, now));
         self.output.step.disk.push(DiskRequest::Change(text.clone()));
         self.clock.pass(CHANGE);
         self.must_yield = true;
@@ -88,7 +90,7 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     if let Edit::Write { length, .. } = &mut edit {
         *length = written;
     }
-    tracer.record(format!("write {written} bytes at {offset} of {name}"), edit)?;
+    tracer.record(format!("write {written} bytes at {offset} of {name}"), edit, &[&path])?;
     if flags as i32 & libc::O_DSYNC == 0 {
         return returns(written as i64);
     }
@@ -127,7 +129,7 @@ pub(super) fn resize_by(
     let edit = changes.then(|| lock(&tracer.journal).before_resize(&file.path, new_size)).transpose()?;
     let result = thread.attempt(call, arguments)?;
     if let Some(edit) = edit {
-        tracer.record(format!("truncate {} to {new_size} bytes", file.name), edit)?;
+        tracer.record(format!("truncate {} to {new_size} bytes", file.name), edit, &[&file.path])?;
     }
     returns(result as i64)
 }

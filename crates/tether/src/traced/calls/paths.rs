@@ -3,9 +3,9 @@
 use super::disk::{self, Stored};
 use super::{Answer, Failure, PASS, returns};
 use crate::folder::lock;
-use crate::traced::Tracer;
 use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
+use crate::traced::{Tracer, places};
 use nix::errno::Errno;
 use nix::libc::{self, AT_FDCWD};
 use nix::unistd::{Pid, getpgid};
@@ -195,7 +195,10 @@ pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb
     }
     let entries = vec![journal.entry(path, None)?];
     drop(journal);
-    tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None })?;
+    // A link leads to an older file, which may lie outside.
+    let is_new = verb != "link" && !path.is_symlink();
+    let changed: Vec<&Path> = path.ancestors().take(2).skip(usize::from(!is_new)).collect();
+    tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None }, &changed)?;
     returns(result as i64)
 }
 
@@ -250,6 +253,12 @@ pub(super) fn set_attributes(tracer: &mut Tracer, thread: &mut Thread) -> Answer
     if exists(&path) || path.to_string_lossy().ends_with(" (deleted)") {
         guard(tracer, &path)?;
     }
+    // Without times, `utimensat` would take the real clock.
+    if thread.call() == libc::SYS_utimensat && thread.arguments()[2] == 0 && !path.is_symlink() {
+        thread.attempt(thread.call(), thread.arguments())?;
+        places::set_times(&path, tracer.clock.read(libc::CLOCK_REALTIME));
+        return returns(0);
+    }
     PASS
 }
 
@@ -265,7 +274,7 @@ fn remove(path: &Path, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     thread.attempt(thread.call(), thread.arguments())?;
     let entries = vec![journal.entry(path, old)?];
     drop(journal);
-    tracer.record(format!("unlink {name}"), Edit::Names { entries, kept })?;
+    tracer.record(format!("unlink {name}"), Edit::Names { entries, kept }, path.parent().as_slice())?;
     returns(0)
 }
 
@@ -288,6 +297,7 @@ fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) ->
     thread.attempt(thread.call(), thread.arguments())?;
     let entries = vec![journal.entry(&from, moved)?, journal.entry(&to, replaced)?];
     drop(journal);
-    tracer.record(format!("rename {old_name} to {new_name}"), Edit::Names { entries, kept })?;
+    let folders: Vec<&Path> = from.parent().into_iter().chain(to.parent()).collect();
+    tracer.record(format!("rename {old_name} to {new_name}"), Edit::Names { entries, kept }, &folders)?;
     returns(0)
 }
