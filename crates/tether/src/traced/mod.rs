@@ -98,6 +98,8 @@ struct Tracer {
     network: network::Network,
     /// The names of the Unix sockets that the program has made.
     unix_names: Vec<PathBuf>,
+    /// The abstract names that it has used for them.
+    abstract_names: Vec<Vec<u8>>,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

@@ -104,6 +104,7 @@ pub fn simulated_on(
         input: Input::new(reader, writer)?,
         network: Network::new(machine, &private, seed)?,
         unix_names: Vec::new(),
+        abstract_names: Vec::new(),
         segments: Vec::new(),
         timers: Vec::new(),
         places,

@@ -27,6 +27,7 @@ pub(super) fn read(tracer: &mut Tracer, thread: &mut Thread, channel: Channel, m
     }
     let pass = files::change(tracer, thread);
     match channel {
+        Channel::Unix => unix::call_with_names(tracer, thread),
         Channel::Signals if thread.call() == SYS_read => {
             let start = thread.arguments()[1];
             let length = thread.attempt(SYS_read, thread.arguments())?;

@@ -207,7 +207,7 @@ pub(super) fn shutdown(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 /// `getsockname` and `getpeername`.
 pub(super) fn name(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(number) = simulated(tracer, thread) else { return PASS };
+    let Some(number) = simulated(tracer, thread) else { return unix::call_with_names(tracer, thread) };
     let socket = &tracer.network.sockets[number];
     let is_connected = socket.is_udp || socket.stream.is_some() && socket.phase != Phase::Connecting;
     let name = match thread.call() {
