@@ -100,6 +100,8 @@ struct Tracer {
     unix_names: Vec<PathBuf>,
     /// The abstract names that it has used for them.
     abstract_names: Vec<Vec<u8>>,
+    /// Whether it has given one of them a timeout.
+    has_unix_timeouts: bool,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

@@ -95,6 +95,7 @@ impl Tracer {
         let was_ready = std::mem::take(&mut thread.may_pass);
         let written = std::mem::take(&mut thread.written);
         let deadline = thread.deadline.take();
+        thread.opened = None;
         if !std::mem::take(&mut thread.is_repeating) || was_ready {
             return Ok(());
         }

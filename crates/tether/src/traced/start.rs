@@ -105,6 +105,7 @@ pub fn simulated_on(
         network: Network::new(machine, &private, seed)?,
         unix_names: Vec::new(),
         abstract_names: Vec::new(),
+        has_unix_timeouts: false,
         segments: Vec::new(),
         timers: Vec::new(),
         places,

@@ -94,6 +94,8 @@ pub(super) struct Thread {
     pub(super) may_pass: bool,
     /// How many bytes the call that it repeats has written so far, to a file or to its buffers.
     pub(super) written: u64,
+    /// The descriptor that the `open` which it repeats has got already.
+    pub(super) opened: Option<u64>,
     /// Whether it is on its way to repeat its call.
     pub(super) is_repeating: bool,
     /// In how many turns it is to run before all others, unless it waits for more than a lock before.
@@ -121,6 +123,7 @@ impl Thread {
             streak: 0,
             may_pass: false,
             written: 0,
+            opened: None,
             is_repeating: false,
             first_turns: 0,
             delivery: None,

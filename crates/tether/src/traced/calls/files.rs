@@ -1,6 +1,6 @@
 //! Reading, writing and closing. What happens depends on what the descriptor points to.
 
-use super::{Answer, Failure, PASS, channels, disk, interfaces, poll, returns, system, timers, transfer};
+use super::{Answer, Failure, PASS, channels, disk, interfaces, locks, poll, returns, system, timers, transfer};
 use crate::output::Output;
 use crate::traced::descriptors::{self, Channel, Target};
 use crate::traced::thread::{State, Thread, Wait};
@@ -148,6 +148,9 @@ pub(super) fn fcntl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [file, command, owner, ..] = thread.arguments();
     match command as i32 {
         libc::F_SETFL => tracer.descriptors.forget_flags(),
+        libc::F_GETLK | libc::F_SETLK | libc::F_SETLKW | libc::F_OFD_GETLK | libc::F_OFD_SETLK | libc::F_OFD_SETLKW => {
+            return locks::lock(tracer, thread);
+        }
         libc::F_SETOWN => {
             return returns(thread.probe(thread.call(), [file, command, tracer.own_id(thread, owner)?, 0, 0, 0])?);
         }

@@ -26,7 +26,7 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_signalfd4, SYS_timer_create, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete, SYS_getitimer,
     // Reading what is open, and new descriptors that lead nowhere else.
     SYS_fstat, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
-    SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_flock, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,
+    SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,
     SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1, SYS_inotify_init, SYS_inotify_init1,
     SYS_inotify_rm_watch,
 ];
@@ -34,8 +34,7 @@ pub(super) const HARMLESS: &[i64] = &[
 /// The harmless commands of `fcntl`.
 #[rustfmt::skip]
 const COMMANDS: &[i32] = &[
-    F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK, F_OFD_SETLK,
-    F_OFD_SETLKW, F_GETPIPE_SZ, F_SETPIPE_SZ, F_GET_SEALS, F_ADD_SEALS,
+    F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_GETPIPE_SZ, F_SETPIPE_SZ, F_GET_SEALS, F_ADD_SEALS,
 ];
 
 /// The harmless options of `prctl`.

@@ -8,6 +8,7 @@ mod filter;
 mod futex;
 mod interfaces;
 mod limits;
+mod locks;
 mod options;
 mod paths;
 mod poll;
@@ -69,6 +70,7 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_close, SYS_close_range, SYS_dup2, SYS_dup3], files::close),
     (&[SYS_epoll_ctl], poll::control),
     (&[SYS_fcntl], files::fcntl),
+    (&[SYS_flock], locks::lock),
     (&[SYS_ioctl], files::ioctl),
     (&[SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6, SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2], poll::poll),
     (&[SYS_wait4, SYS_waitid], poll::child),

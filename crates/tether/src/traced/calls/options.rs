@@ -59,6 +59,7 @@ fn normalize(option: (i32, i32), value: Vec<u8>) -> nix::Result<Vec<u8>> {
 
 pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(socket) = sockets::simulated(tracer, thread) else {
+        tracer.has_unix_timeouts |= matches!(option(thread), (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO));
         return PASS;
     };
     if !is_known(option(thread)) {

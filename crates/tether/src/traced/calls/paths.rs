@@ -1,7 +1,7 @@
 //! The names of files on a simulated disk, and the guard that keeps a program from changing anything outside its machine.
 
 use super::disk::{self, Stored};
-use super::{Answer, Failure, PASS, returns};
+use super::{Answer, Failure, PASS, channels, returns};
 use crate::folder::lock;
 use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
@@ -11,7 +11,7 @@ use nix::libc::{self, AT_FDCWD};
 use nix::unistd::{Pid, getpgid};
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 /// What a program may write to outside its machine.
@@ -155,8 +155,10 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_creat => libc::O_WRONLY | libc::O_CREAT | libc::O_TRUNC,
         _ => thread.arguments()[index + 1] as i32,
     };
+    let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
-        return PASS;
+        let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
+        return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { PASS };
     }
     let path = argument(thread, index, index == 1, flags & (libc::O_NOFOLLOW | libc::O_EXCL) == 0)?;
     if DEVICES.iter().any(|device| path == Path::new(device)) {
@@ -167,6 +169,9 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     if exists(&path) {
         guard(tracer, &path)?;
+    }
+    if is_fifo(&path) && thread.call() != libc::SYS_creat {
+        return channels::open_fifo(tracer, thread, index + 1);
     }
     if flags & libc::O_TMPFILE == libc::O_TMPFILE {
         let descriptor = thread.attempt(thread.call(), thread.arguments())?;
