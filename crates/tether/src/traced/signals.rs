@@ -6,7 +6,7 @@
 use super::Tracer;
 use super::group::Stop;
 use super::thread::{Resume, State, Thread, Wait};
-use super::vdso;
+use super::{calls, vdso};
 use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct as Registers};
 use nix::sys::ptrace;
@@ -109,6 +109,7 @@ impl Tracer {
             _ if deadline.is_some() => ERESTARTNOHAND,
             _ => ERESTARTSYS,
         };
+        calls::write_time_left(thread, deadline.unwrap_or(0).saturating_sub(self.clock.now()));
         ptrace::setregs(thread.id, Registers { rax: result as u64, ..thread.registers })
     }
 

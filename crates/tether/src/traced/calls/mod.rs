@@ -26,6 +26,7 @@ mod unix;
 pub(super) use filter::rules;
 pub(super) use limits::{LIMITS, Limits, fix_limits, raise_own_file_limit};
 pub(super) use segments::Segment;
+pub(super) use time::write_time_left;
 pub(super) use timers::Timer;
 
 use super::Tracer;

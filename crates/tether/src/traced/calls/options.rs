@@ -98,6 +98,7 @@ pub(super) fn get(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         (SOL_SOCKET, SO_TYPE) => number(if socket.is_udp { SOCK_DGRAM } else { SOCK_STREAM }),
         (SOL_SOCKET, SO_PROTOCOL) => number(if socket.is_udp { IPPROTO_UDP } else { IPPROTO_TCP }),
         (SOL_SOCKET, SO_ACCEPTCONN) => number((socket.phase == Phase::Listening).into()),
+        (IPPROTO_TCP, TCP_INFO) => tcp_info(socket),
         (SOL_SOCKET, SO_LINGER) => vec![0; size_of::<linger>()],
         (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) => vec![0; size_of::<timeval>()],
         (level, name) if is_known((level, name)) => number(socket.option(level, name)),
@@ -107,6 +108,19 @@ pub(super) fn get(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let room = thread.read_int(length)? as usize;
     addresses::write_sized(thread, [address, length], &value[..value.len().min(room)])?;
     returns(0)
+}
+
+/// A `tcp_info` with the state, in the numbers of Linux, and without measurements.
+fn tcp_info(socket: &Socket) -> Vec<u8> {
+    let mut info = vec![0; 104];
+    info[0] = match (socket.phase, &socket.stream) {
+        (Phase::Listening, _) => 10,
+        (_, None) => 7,
+        (Phase::Connecting, _) => 2,
+        (_, Some(stream)) if stream.has_peer_closed => 8,
+        _ => 1,
+    };
+    info
 }
 
 /// The nanoseconds of `SO_RCVTIMEO` or `SO_SNDTIMEO`, if the socket has that timeout.

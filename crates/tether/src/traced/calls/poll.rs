@@ -2,6 +2,7 @@
 
 use super::time::{timespec, timeval};
 use super::{Answer, PASS, files, returns, system};
+use crate::traced::clock::SECOND;
 use crate::traced::thread::{Resume, State, Thread, Wait};
 use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
@@ -60,6 +61,12 @@ pub(super) fn poll(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     if result == 0 && !has_timed_out(tracer, thread, timeout) {
         sets.iter().try_for_each(|(address, set)| thread.write(*address, set))?;
         return PARK;
+    }
+    // `select` says how much of its timeout is left.
+    if let Some(deadline) = thread.deadline.filter(|_| is_select(thread)) {
+        let left = deadline.saturating_sub(tracer.clock.now());
+        let unit = if thread.call() == libc::SYS_select { 1_000 } else { 1 };
+        let _ = thread.write_words(thread.arguments()[4], [left / SECOND, left % SECOND / unit]);
     }
     match result {
         // The kernel's internal codes for a call that a signal interrupted.

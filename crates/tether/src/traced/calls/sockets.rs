@@ -4,7 +4,7 @@ use super::{Answer, Failure, PASS, addresses, files, interfaces, returns, transf
 use crate::traced::Tracer;
 use crate::traced::descriptors::{self, Target};
 use crate::traced::network::{self, DOOR, Phase, UNBOUND};
-use crate::traced::thread::Thread;
+use crate::traced::thread::{Resume, State, Thread};
 use nix::errno::Errno;
 use nix::libc;
 use std::net::SocketAddrV4;
@@ -165,7 +165,10 @@ pub(super) fn connect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
             transfer::plug(tracer, thread, number)?;
             Errno::EINPROGRESS
         }
-        Phase::Connecting if socket.stream.is_none() => return Err(Errno::ECONNABORTED.into()),
+        Phase::Connecting if socket.stream.is_none() => {
+            renew(tracer, thread, number)?;
+            return Ok(State::Ready(Resume::Repeat));
+        }
         Phase::Connecting => Errno::EALREADY,
         Phase::Accepted => {
             socket.phase = Phase::Open;
@@ -174,6 +177,18 @@ pub(super) fn connect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         Phase::Listening | Phase::Open => return Err(Errno::EISCONN.into()),
     };
     transfer::wait(tracer, thread, number, libc::SO_SNDTIMEO).map_err(|_| unfinished.into())
+}
+
+/// Gives a socket whose `connect` has failed a new Unix socket under the same descriptor, so that it can try again.
+fn renew(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> Result<(), Failure> {
+    let descriptor = thread.descriptor().into();
+    let [_, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
+    let kind = libc::SOCK_STREAM as u64 | flags & libc::O_NONBLOCK as u64;
+    let file = thread.attempt(libc::SYS_socket, [libc::AF_UNIX as u64, kind, 0, 0, 0, 0])?;
+    thread.attempt(libc::SYS_dup3, [file, descriptor, flags & libc::O_CLOEXEC as u64, 0, 0, 0])?;
+    thread.attempt(libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
+    tracer.network.sockets[socket].phase = Phase::New;
+    hand_over(tracer, thread, descriptor, socket).map(drop)
 }
 
 fn connect_udp(tracer: &mut Tracer, thread: &Thread, socket: usize) -> Answer {

@@ -62,6 +62,16 @@ pub(super) fn sleep(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     Ok(State::Parked(Wait::Time))
 }
 
+/// Tells a sleep that a signal has interrupted how many nanoseconds were left.
+pub(in crate::traced) fn write_time_left(thread: &Thread, left: u64) {
+    let address = match (thread.call(), thread.arguments()) {
+        (libc::SYS_nanosleep, [_, address, ..]) => address,
+        (libc::SYS_clock_nanosleep, [_, flags, _, address, ..]) if flags as i32 & libc::TIMER_ABSTIME == 0 => address,
+        _ => return,
+    };
+    let _ = thread.write_words(address, [left / SECOND, left % SECOND]);
+}
+
 /// Yielding takes a microsecond, so a thread that yields until a sleeping one has run gets there.
 pub(super) fn yield_now(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     tracer.clock.pass(1_000);

@@ -83,7 +83,7 @@ pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize, mut 
     let room = match socket.stream.as_ref().filter(|stream| !stream.has_closed) {
         Some(stream) => stream.room(),
         None if written > 0 => return returns(written as i64),
-        None => return Err(socket.error.take().unwrap_or(Errno::EPIPE).into()),
+        None => return Err(socket.error.take().map_or_else(|| broken_pipe(thread), Ok)?.into()),
     };
     let timeout = options::timeout(socket, libc::SO_SNDTIMEO);
     if room > 0 && socket.phase != Phase::Connecting {
@@ -99,6 +99,14 @@ pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize, mut 
         }
     }
     files::wait(tracer, thread, timeout, written)
+}
+
+/// Sends `SIGPIPE` unless the call forbids it, and returns the error that goes with it.
+fn broken_pipe(thread: &mut Thread) -> nix::Result<Errno> {
+    if files::message_flags(thread) & libc::MSG_NOSIGNAL == 0 {
+        thread.probe(libc::SYS_tkill, [thread.id.as_raw() as u64, libc::SIGPIPE as u64, 0, 0, 0, 0])?;
+    }
+    Ok(Errno::EPIPE)
 }
 
 fn send_datagram(tracer: &mut Tracer, thread: &mut Thread, socket: usize) -> Answer {

@@ -183,7 +183,10 @@ impl Network {
             false => socket.phase == Phase::Listening,
         };
         let bound = self.bound.iter().map(|number| (*number, &self.sockets[*number]));
-        bound.filter(|(_, socket)| socket.is_at(is_udp, to)).rfind(accepts).map(|(number, _)| number)
+        let owners: Vec<_> = bound.filter(|(_, socket)| socket.is_at(is_udp, to)).filter(accepts).collect();
+        let (last, socket) = *owners.last()?;
+        let shares = socket.has(nix::libc::SO_REUSEPORT);
+        Some(if shares { owners[usize::from(from.port()) % owners.len()].0 } else { last })
     }
 
     pub(super) fn send(&mut self, packet: Packet) {

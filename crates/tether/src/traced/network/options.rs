@@ -30,9 +30,15 @@ impl Socket {
         self.option(SOL_SOCKET, name) != 0
     }
 
+    /// Whether `SO_LINGER` asks for a reset in place of an orderly end.
+    pub(super) fn aborts(&self) -> bool {
+        self.has(SO_LINGER) && self.options[&(SOL_SOCKET, SO_LINGER)].ends_with(&[0; 4])
+    }
+
     /// Whether it may take an address that the other one has.
     pub(super) fn may_share_with(&self, other: &Self) -> bool {
-        self.has(SO_REUSEADDR) && other.has(SO_REUSEADDR) && other.phase != Phase::Listening
+        let both = |name| self.has(name) && other.has(name);
+        both(SO_REUSEPORT) || both(SO_REUSEADDR) && other.phase != Phase::Listening
     }
 
     fn options_for_host(&self) -> Content {

@@ -53,7 +53,7 @@ pub(in crate::traced) struct Stream {
     pub(in crate::traced) is_plugged: bool,
     /// Whether this side has stopped writing, and whether the peer has.
     pub(in crate::traced) has_closed: bool,
-    has_peer_closed: bool,
+    pub(in crate::traced) has_peer_closed: bool,
     pub(super) reported_options: Content,
 }
 
@@ -170,8 +170,9 @@ impl Network {
         let events: Vec<PollFlags> = ends.iter().map(|end| end.revents().unwrap_or(hang_up)).collect();
         for (number, events) in sockets.into_iter().zip(events).filter(|(_, events)| *events != hang_up) {
             let socket = &self.sockets[number];
+            let is_aborted = socket.aborts() && socket.stream.as_ref().is_some_and(|stream| !stream.has_closed);
             // The kernel reports an error if the socket had unread bytes, or if its listener closed before it was accepted.
-            if events.contains(PollFlags::POLLERR) || socket.phase == Phase::Connecting {
+            if events.contains(PollFlags::POLLERR) || is_aborted || socket.phase == Phase::Connecting {
                 self.bound.retain(|listener| !self.sockets[*listener].backlog.contains(&number));
                 self.reset(number);
                 self.retry_opens();
