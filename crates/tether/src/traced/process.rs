@@ -95,5 +95,6 @@ impl Tracer {
         // The real machine clears orphans away when it likes.
         self.processes.retain(|_, process| !process.has_ended || process.parent.is_some());
         self.stopped.retain(|other| *other != id);
+        self.timers.iter_mut().for_each(|timer| timer.end_with(id));
     }
 }

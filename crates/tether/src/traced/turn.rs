@@ -113,6 +113,7 @@ impl Tracer {
                 self.threads.retain(|other| other.process != thread.process);
                 *thread = Thread::new(thread.process, thread.process)?;
                 self.release(thread.id);
+                self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
                 self.equip(thread)
             }
             _ => self.on_child(thread, event),

@@ -21,9 +21,9 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_getgroups, SYS_setuid,
     SYS_setgid, SYS_setreuid, SYS_setregid, SYS_setresuid, SYS_setresgid, SYS_setgroups, SYS_setfsuid, SYS_setfsgid,
     SYS_capget, SYS_capset,
-    // What it does with its signals and timers.
+    // What it does with its signals.
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_signalfd,
-    SYS_signalfd4, SYS_timer_create, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete, SYS_getitimer,
+    SYS_signalfd4,
     // Reading what is open, and new descriptors that lead nowhere else.
     SYS_fstat, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
     SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,

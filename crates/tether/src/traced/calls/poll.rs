@@ -148,7 +148,7 @@ fn child_in_group(tracer: &mut Tracer, thread: &Thread, group: i64) -> nix::Resu
 }
 
 /// Whether one of these signals waits for a thread.
-fn is_pending(thread: &Thread, signals: u64) -> bool {
+pub(super) fn is_pending(thread: &Thread, signals: u64) -> bool {
     thread.signal_sets(["SigPnd:", "ShdPnd:"]).iter().any(|pending| pending & signals != 0)
 }
 
