@@ -29,6 +29,7 @@ mod limits;
 mod mistakes;
 mod new;
 mod parts;
+mod probes;
 mod programs;
 mod promises;
 mod released;
