@@ -2,12 +2,14 @@
 
 use super::clock::{self, Clock};
 use super::descriptors::{Descriptors, Target};
+use super::group::Stop;
 use super::input::Input;
 use super::network::Network;
 use super::places::Places;
 use super::private::Private;
+use super::process::Process;
 use super::thread::{Resume, SYSCALL, State, Thread, Wait};
-use super::{Group, Tracer, affinity, calls, vdso, watchdog};
+use super::{Group, Tracer, affinity, calls, signals, vdso, watchdog};
 use crate::folder::RUN;
 use crate::launch::TRACED;
 use crate::output::Output;
@@ -16,9 +18,7 @@ use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct as Registers};
 use nix::sys::personality::{self, Persona};
 use nix::sys::ptrace::{self, Options};
-use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, raise};
-use nix::sys::wait::WaitStatus;
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
@@ -48,25 +48,15 @@ pub(crate) fn submit() -> io::Result<()> {
     nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
     // Containers may refuse this. The tracer sees that and warns.
     let _ = personality::set(Persona::ADDR_NO_RANDOMIZE);
-    fix_limits();
+    calls::fix_limits();
+    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
     ptrace::traceme()?;
     raise(Signal::SIGSTOP)?;
     let filter = calls::rules()
         .and_then(|rules| SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64));
     let program = filter.and_then(BpfProgram::try_from).map_err(io::Error::other)?;
-    seccompiler::apply_filter(&program).map_err(io::Error::other)?;
-    Ok(set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?)
-}
-
-/// A program sizes its tables by its limits, and the size of the stack moves all its addresses. Neither may depend on the shell.
-fn fix_limits() {
-    for (resource, value) in [(Resource::RLIMIT_NOFILE, 16_384), (Resource::RLIMIT_STACK, 8 << 20)] {
-        let hard = getrlimit(resource).map_or(value, |(_, hard)| hard);
-        let wanted = if resource == Resource::RLIMIT_STACK { hard.max(value) } else { value };
-        // Only root can raise a hard limit.
-        let _ = setrlimit(resource, value, wanted).or_else(|_| setrlimit(resource, hard, hard));
-    }
-    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
+    set_time_stamp_counter_readability(TimeStampCounterReadability::RaiseSIGSEGV)?;
+    seccompiler::apply_filter(&program).map_err(io::Error::other)
 }
 
 /// Starts a program on a machine in simulated time. The seed decides its random bytes and the order of its threads.
@@ -79,6 +69,9 @@ pub fn simulated_on(
     seed: u64,
 ) -> Result<Box<dyn Program>, Trouble> {
     let (watch, core) = (watchdog::Watch::new(), affinity::pin());
+    calls::raise_own_file_limit();
+    let places = Places::new(folder.root().into(), machine.has_disk);
+    places.backdate();
     let (reader, writer) = io::pipe()?;
     let mut command = launch.prepare(TRACED, folder)?;
     if let Some((user, group)) = folder.owner {
@@ -86,16 +79,19 @@ pub fn simulated_on(
     }
     let mut child = command.stdin(reader.try_clone()?).stderr(Stdio::piped()).process_group(0).spawn()?;
     let group = Group(Pid::from_raw(child.id() as i32));
-    if !matches!(group.wait()?, WaitStatus::Stopped(..)) {
+    if !matches!(group.wait()?, (_, Stop::Signal(_))) {
         let reason = io::read_to_string(child.stderr.take().expect("it is piped"))?;
         return Err(Trouble::NotTraced(reason.trim().into()));
     }
     ptrace::setoptions(group.0, OPTIONS)?;
     let mut entropy = ChaCha8Rng::seed_from_u64(seed);
-    let private = Private::new(machine)?;
+    let private = Private::new()?;
     let mut tracer = Tracer {
         threads: vec![Thread::new(group.0, group.0)?],
         ids: vec![group.0],
+        processes: [(group.0, Process::FIRST)].into(),
+        signalled: Vec::new(),
+        stopped: Vec::new(),
         group,
         newborn: Vec::new(),
         is_launched: false,
@@ -108,13 +104,16 @@ pub fn simulated_on(
         input: Input::new(reader, writer)?,
         network: Network::new(machine, &private, seed)?,
         unix_names: Vec::new(),
+        abstract_names: Vec::new(),
+        has_unix_timeouts: false,
         segments: Vec::new(),
         timers: Vec::new(),
-        places: Places::new(folder.root().into(), machine.has_disk),
+        places,
         journal: folder.journal.clone(),
         is_disk_full: false,
         events: Vec::new(),
         must_yield: false,
+        must_switch: false,
         busy_for: Duration::ZERO,
         private,
         output: Output::new(launch.limits),
@@ -193,13 +192,16 @@ impl Tracer {
         thread.write(vdso::CODE, &vdso::image())?;
         let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
         inject(thread, libc::SYS_mprotect, [vdso::CODE, vdso::PAGE, executable, 0, 0, 0])?;
+        inject(thread, libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
         if !self.is_launched {
-            // A shell lets its background jobs ignore these, and a program would inherit that. Zeros are the default action.
-            for signal in [libc::SIGHUP, libc::SIGINT, libc::SIGQUIT] {
+            // A program would inherit the signals that the shell ignores, and the files that it has open.
+            let _ = inject(thread, libc::SYS_close_range, [3, u32::MAX.into(), 0, 0, 0, 0]);
+            let [ignored] = thread.signal_sets(["SigIgn:"]);
+            for signal in (1..=64).filter(|signal| ignored & signals::bit(*signal) != 0) {
+                // Zeros are the default action.
                 inject(thread, libc::SYS_rt_sigaction, [signal as u64, vdso::ZEROS, 0, 8, 0, 0])?;
             }
         }
-        inject(thread, libc::SYS_close, [file, 0, 0, 0, 0, 0])?;
         ptrace::write(thread.id, entry, instruction)?;
         ptrace::setregs(thread.id, Registers { rax: 0, ..thread.registers })
     }

@@ -3,10 +3,10 @@
 use super::{Answer, Failure, PASS, files, returns};
 use crate::DiskRequest;
 use crate::folder::lock;
-use crate::traced::Tracer;
 use crate::traced::journal::{Edit, Scope};
 use crate::traced::thread::{State, Thread, Wait};
 use crate::traced::vdso::PAGE;
+use crate::traced::{Tracer, places};
 use nix::errno::Errno;
 use nix::libc;
 use std::fs::Metadata;
@@ -18,7 +18,9 @@ const CHANGE: u64 = 10_000;
 
 impl Tracer {
     /// Notes a change of the disk. It ends the step, so that a fault can come between any two changes.
-    pub(super) fn record(&mut self, text: String, edit: Edit) -> std::io::Result<()> {
+    pub(super) fn record(&mut self, text: String, edit: Edit, changed: &[&Path]) -> std::io::Result<()> {
+        let now = self.clock.read(libc::CLOCK_REALTIME);
+        changed.iter().for_each(|path| places::set_times(path, now));
         self.output.step.disk.push(DiskRequest::Change(text.clone()));
         self.clock.pass(CHANGE);
         self.must_yield = true;
@@ -69,12 +71,11 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
     let [position, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
     let offset = match thread.call() {
-        libc::SYS_sendfile => return Err(Errno::EINVAL.into()),
         _ if flags as i32 & libc::O_APPEND != 0 => metadata.size(),
         libc::SYS_pwrite64 | libc::SYS_pwritev => thread.arguments()[3],
         _ => position,
     };
-    let length = files::buffers(thread)?.iter().fold(0, |sum: u64, [_, length]| sum.saturating_add(*length));
+    let length = files::length(thread)?;
     if length == 0 {
         return PASS;
     }
@@ -83,10 +84,13 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     let mut edit = lock(&tracer.journal).before_write(&path, offset, length)?;
     let written = thread.attempt(thread.call(), thread.arguments())?;
+    if written == 0 {
+        return returns(0);
+    }
     if let Edit::Write { length, .. } = &mut edit {
         *length = written;
     }
-    tracer.record(format!("write {written} bytes at {offset} of {name}"), edit)?;
+    tracer.record(format!("write {written} bytes at {offset} of {name}"), edit, &[&path])?;
     if flags as i32 & libc::O_DSYNC == 0 {
         return returns(written as i64);
     }
@@ -125,7 +129,7 @@ pub(super) fn resize_by(
     let edit = changes.then(|| lock(&tracer.journal).before_resize(&file.path, new_size)).transpose()?;
     let result = thread.attempt(call, arguments)?;
     if let Some(edit) = edit {
-        tracer.record(format!("truncate {} to {new_size} bytes", file.name), edit)?;
+        tracer.record(format!("truncate {} to {new_size} bytes", file.name), edit, &[&file.path])?;
     }
     returns(result as i64)
 }
@@ -171,22 +175,10 @@ pub(super) fn map(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 /// `msync`.
 pub(super) fn sync_mapping(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [address, length, flags, ..] = thread.arguments();
-    let mapped = mapped_at(thread, address).filter(|_| flags as i32 & libc::MS_SYNC != 0 && address % PAGE == 0);
-    let watched = mapped.and_then(|(inode, offset)| Some((lock(&tracer.journal).watched(inode)?, offset)));
+    let mapped = thread.shared_at(address).filter(|_| flags as i32 & libc::MS_SYNC != 0 && address % PAGE == 0);
+    let watched = mapped.and_then(|place| Some((lock(&tracer.journal).watched(place.inode)?, place.offset)));
     let Some(((file, name), offset)) = watched else { return PASS };
     // The kernel writes whole pages.
     let end = offset.saturating_add(length).checked_next_multiple_of(PAGE).unwrap_or(u64::MAX);
     begin_sync(tracer, Scope::Bytes(file, offset..end), &name, 0)
-}
-
-/// The inode of the file that is mapped at an address, and the offset of that address in the file.
-fn mapped_at(thread: &Thread, address: u64) -> Option<(u64, u64)> {
-    let hex = |text| u64::from_str_radix(text, 16).ok();
-    let maps = std::fs::read_to_string(format!("/proc/{}/maps", thread.id)).ok()?;
-    maps.lines().find_map(|line| {
-        let [range, _, offset, _, inode] = line.split(' ').take(5).collect::<Vec<_>>()[..] else { return None };
-        let (start, end) = range.split_once('-')?;
-        let within = address.checked_sub(hex(start)?).filter(|_| Some(address) < hex(end))?;
-        Some((inode.parse().ok()?, hex(offset)? + within))
-    })
 }

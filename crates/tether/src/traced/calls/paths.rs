@@ -1,16 +1,17 @@
 //! The names of files on a simulated disk, and the guard that keeps a program from changing anything outside its machine.
 
 use super::disk::{self, Stored};
-use super::{Answer, Failure, PASS, returns};
+use super::{Answer, Failure, PASS, channels, returns};
 use crate::folder::lock;
-use crate::traced::Tracer;
 use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
+use crate::traced::{Tracer, places};
 use nix::errno::Errno;
 use nix::libc::{self, AT_FDCWD};
+use nix::unistd::{Pid, getpgid};
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 /// What a program may write to outside its machine.
@@ -44,8 +45,17 @@ pub(super) fn current_folder(tracer: &mut Tracer, thread: &mut Thread) -> Answer
 /// `readlink` and `readlinkat`, whose answer may be a real name too.
 pub(super) fn read_link(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let index = usize::from(thread.call() == libc::SYS_readlinkat);
-    let link = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
-    let Some(target) = link.read_link().ok().and_then(|target| tracer.places.shown(&target)) else { return PASS };
+    let path = text(thread, index)?;
+    let process = || tracer.shown_id(thread.process);
+    let target = match path.to_str() {
+        Some("/proc/self") => Some(process().to_string().into()),
+        Some("/proc/thread-self") => Some(format!("{}/task/{}", process(), tracer.shown_id(thread.id)).into()),
+        _ => {
+            let target = in_proc(thread, base(thread, index, index == 1), &path).read_link();
+            target.ok().and_then(|target| tracer.places.shown(&target))
+        }
+    };
+    let Some(target) = target else { return PASS };
     let arguments = thread.arguments();
     let bytes = target.as_os_str().as_bytes();
     let length = bytes.len().min(arguments[index + 2] as usize);
@@ -112,6 +122,10 @@ fn exists(path: &Path) -> bool {
 }
 
 fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
+    // These stand for files of the system. Their real names differ from run to run, and must not get into a warning.
+    if tracer.private.contains(path) || path.starts_with("/proc") && !is_own_in_proc(tracer, path) {
+        return Err(Errno::EACCES.into());
+    }
     let is_free = !tracer.machine.has_disk && !SYSTEM.iter().any(|folder| path.starts_with(folder));
     if is_free || tracer.places.shown(path).is_some() || is_own_in_proc(tracer, path) {
         return Ok(());
@@ -127,7 +141,7 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
 fn is_own_in_proc(tracer: &Tracer, path: &Path) -> bool {
     let text = path.to_string_lossy();
     let parts: Vec<&str> = text.split('/').collect();
-    let is_own = |id: &str| tracer.ids.iter().any(|known| id.parse() == Ok(known.as_raw()));
+    let is_own = |id: &str| id.parse().is_ok_and(|id| getpgid(Some(Pid::from_raw(id))) == Ok(tracer.group.0));
     match parts[..] {
         ["", "proc", id, "fd", _] => is_own(id),
         ["", "proc", id, .., name] => is_own(id) && OWN_SETTINGS.contains(&name),
@@ -141,8 +155,10 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_creat => libc::O_WRONLY | libc::O_CREAT | libc::O_TRUNC,
         _ => thread.arguments()[index + 1] as i32,
     };
+    let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
-        return PASS;
+        let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
+        return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { PASS };
     }
     let path = argument(thread, index, index == 1, flags & (libc::O_NOFOLLOW | libc::O_EXCL) == 0)?;
     if DEVICES.iter().any(|device| path == Path::new(device)) {
@@ -153,6 +169,9 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     if exists(&path) {
         guard(tracer, &path)?;
+    }
+    if is_fifo(&path) && thread.call() != libc::SYS_creat {
+        return channels::open_fifo(tracer, thread, index + 1);
     }
     if flags & libc::O_TMPFILE == libc::O_TMPFILE {
         let descriptor = thread.attempt(thread.call(), thread.arguments())?;
@@ -181,7 +200,10 @@ pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb
     }
     let entries = vec![journal.entry(path, None)?];
     drop(journal);
-    tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None })?;
+    // A link leads to an older file, which may lie outside.
+    let is_new = verb != "link" && !path.is_symlink();
+    let changed: Vec<&Path> = path.ancestors().take(2).skip(usize::from(!is_new)).collect();
+    tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None }, &changed)?;
     returns(result as i64)
 }
 
@@ -236,6 +258,12 @@ pub(super) fn set_attributes(tracer: &mut Tracer, thread: &mut Thread) -> Answer
     if exists(&path) || path.to_string_lossy().ends_with(" (deleted)") {
         guard(tracer, &path)?;
     }
+    // Without times, `utimensat` would take the real clock.
+    if thread.call() == libc::SYS_utimensat && thread.arguments()[2] == 0 && !path.is_symlink() {
+        thread.attempt(thread.call(), thread.arguments())?;
+        places::set_times(&path, tracer.clock.read(libc::CLOCK_REALTIME));
+        return returns(0);
+    }
     PASS
 }
 
@@ -251,7 +279,7 @@ fn remove(path: &Path, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     thread.attempt(thread.call(), thread.arguments())?;
     let entries = vec![journal.entry(path, old)?];
     drop(journal);
-    tracer.record(format!("unlink {name}"), Edit::Names { entries, kept })?;
+    tracer.record(format!("unlink {name}"), Edit::Names { entries, kept }, path.parent().as_slice())?;
     returns(0)
 }
 
@@ -274,6 +302,7 @@ fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) ->
     thread.attempt(thread.call(), thread.arguments())?;
     let entries = vec![journal.entry(&from, moved)?, journal.entry(&to, replaced)?];
     drop(journal);
-    tracer.record(format!("rename {old_name} to {new_name}"), Edit::Names { entries, kept })?;
+    let folders: Vec<&Path> = from.parent().into_iter().chain(to.parent()).collect();
+    tracer.record(format!("rename {old_name} to {new_name}"), Edit::Names { entries, kept }, &folders)?;
     returns(0)
 }
