@@ -42,9 +42,15 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
     place.run(&shrink.split(' ').chain(["--out", "small.toml", "--runs", "25"]).collect::<Vec<_>>()).exits(PASSED);
     assert_eq!(place.read("small.toml").matches("[[fault]]").count(), 1);
     says(&place.run(&["run", "small.toml", "--verify", "--no-page"]).exits(PASSED), "Verified");
-    tells(&place, "small/failure.txt", &["test → ledger: POST /pay-", "no answer", "(a retry)", "ledger logs: booked pay-"]);
+    tells(
+        &place,
+        "small/failure.txt",
+        &["test → ledger: POST /pay-", "no answer", "(a retry)", "ledger logs: booked pay-"],
+    );
 
-    place.run(&["run", "small.toml", "--tape", "out/process/small/tape.jsonl", "--out", "again", "--no-page"]).exits(PASSED);
+    place
+        .run(&["run", "small.toml", "--tape", "out/process/small/tape.jsonl", "--out", "again", "--no-page"])
+        .exits(PASSED);
     assert_eq!(place.read("out/process/small/story.txt"), place.read("again/process/small/story.txt"));
 }
 
@@ -53,7 +59,11 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
 fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
     let stubborn = "config.services.ledger.command = 'APP serve stubborn'\n";
     for (more, fault, story) in [
-        ("", "kill = 'ledger'", &["1.000  ledger gets SIGKILL", "ConnectionResetError after 1s", "1.100  ledger starts"][..]),
+        (
+            "",
+            "kill = 'ledger'",
+            &["1.000  ledger gets SIGKILL", "ConnectionResetError after 1s", "1.100  ledger starts"][..],
+        ),
         ("", "kill = 'ledger', for = '2s'", &["the connection is refused", "3.000  ledger starts again"]),
         ("", "terminate = 'ledger'", &["ledger ends (signal: SIGTERM)", "ends with b'' after 1s"]),
         (stubborn, "terminate = 'ledger', grace = '1s'", &["ignores SIGTERM", "2.000  ledger gets SIGKILL"]),
@@ -79,7 +89,8 @@ fn a_fault_comes_right_after_what_it_waits_for() {
         ("bytes = 'pay-2', on = 'ledger'", VIOLATED, &["POST /pay-2", "gets SIGKILL", "POST /pay-2 (a retry)"]),
         ("file = 'absent'", UNKNOWN, &[]),
     ] {
-        let place = place("APP pay", &format!("{paid_once}fault = [{{ at = '0s', kill = 'there', upon = {{ {upon} }} }}]"));
+        let place =
+            place("APP pay", &format!("{paid_once}fault = [{{ at = '0s', kill = 'there', upon = {{ {upon} }} }}]"));
         run(&place).exits(code);
         tells(&place, "s/story.txt", story);
     }
@@ -92,7 +103,10 @@ fn files_are_damaged_and_disk_errors_reach_the_program() {
     let cut = place("APP pay", &format!("config.test.finally = 'APP audit'\n{damaged}"));
     run(&cut).exits(PASSED);
     tells(&cut, "s/story.txt", &["ledger has ledger cut from"]);
-    let full = place("APP pay", "config.test.finally = 'APP audit'\nfault = [{ at = '1s', for = '1s', disk_full = 'ledger' }]");
+    let full = place(
+        "APP pay",
+        "config.test.finally = 'APP audit'\nfault = [{ at = '1s', for = '1s', disk_full = 'ledger' }]",
+    );
     run(&full).exits(PASSED);
     tells(&full, "s/story.txt", &["gets ENOSPC for ledger", "No space left on device", "(a retry)"]);
 }
@@ -126,7 +140,12 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say 'faultlab: always paid maybe'", "", UNKNOWN, "write `faultlab: always NAME true|false DETAIL`"),
         ("APP say 'faultlab: sometimes refund false'", "", PASSED, "Not seen refund"),
         (&format!("APP say {unreachable}"), "", VIOLATED, "no-debt: No debt"),
-        ("APP say", "config.test.finally = 'sh -c \"echo 3 are lost; exit 1\"'", VIOLATED, "(exit status: 1): 3 are lost"),
+        (
+            "APP say",
+            "config.test.finally = 'sh -c \"echo 3 are lost; exit 1\"'",
+            VIOLATED,
+            "(exit status: 1): 3 are lost",
+        ),
         ("APP register 1", register, PASSED, "History"),
         ("APP register 2", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),

@@ -154,6 +154,7 @@ def misbehave(flaw, *arguments):
         write(arguments[0] + "/new", "")
     if flaw == "maps":
         write("data", "data")
+        os.truncate("data", 1 << 29)
         mmap.mmap(os.open("data", os.O_RDWR), 4)
 
 

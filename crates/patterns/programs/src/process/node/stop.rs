@@ -40,11 +40,8 @@ const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must s
 pub(in super::super) fn finding(log: &[String]) -> Option<String> {
     /// How Go, Rust, Node.js, Java and Python begin or end a stack trace.
     const TRACES: [&str; 5] = ["goroutine ", "note: run with `RUST_BACKTRACE", "    at ", "\tat ", "Traceback "];
-    let lines: Vec<&str> = log
-        .iter()
-        .map(String::as_str)
-        .filter(|line| !line.trim().is_empty() && !is_statement(line))
-        .collect();
+    let lines: Vec<&str> =
+        log.iter().map(String::as_str).filter(|line| !line.trim().is_empty() && !is_statement(line)).collect();
     let has_trace = lines.iter().any(|line| TRACES.iter().any(|trace| line.starts_with(trace)));
     let is_message = |line: &&str| {
         let first = line.split(' ').next().unwrap_or_default();

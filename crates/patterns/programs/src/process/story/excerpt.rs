@@ -36,12 +36,11 @@ impl Story {
     pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let (mut chosen, rule) = match self.subject(finding, past) {
-            Some(word) => {
-                (self.about(word, past), format!("lines about `{word}`, and the faults"))
-            }
-            None => {
-                (around_end(past, self.is_from_check(finding)), "no request has an id from the finding, so these are the last lines".into())
-            }
+            Some(word) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
+            None => (
+                around_end(past, self.is_from_check(finding)),
+                "no request has an id from the finding, so these are the last lines".into(),
+            ),
         };
         thin_out(&mut chosen, past);
         let mut told = vec![format!("({rule}; the run's story.txt has all)")];
@@ -95,8 +94,7 @@ impl Story {
         let times: Vec<Time> = chosen.iter().map(|index| past[*index].time).collect();
         let is_near =
             |line: &Line| times.iter().any(|time| line.time <= *time + AFTERMATH && *time <= line.time + CAUSE);
-        let is_loss =
-            |line: &Line| line.content.starts_with(LOST) && times.first() <= Some(&line.time);
+        let is_loss = |line: &Line| line.content.starts_with(LOST) && times.first() <= Some(&line.time);
         let incidents = (0..past.len()).filter(|index| past[*index].kind == Kind::Incident);
         chosen.extend(incidents.filter(|index| is_near(&past[*index]) || is_loss(&past[*index])));
         chosen
@@ -105,8 +103,7 @@ impl Story {
 
 /// The last lines before the finding. A final check finds old damage, so for it these are the lines around the last fault too.
 fn around_end(past: &[Line], is_final: bool) -> BTreeSet<usize> {
-    let fault =
-        past.iter().rposition(Line::is_fault).filter(|_| is_final);
+    let fault = past.iter().rposition(Line::is_fault).filter(|_| is_final);
     let Some(fault) = fault else { return (past.len().saturating_sub(MOST_LINES * 2 / 3)..past.len()).collect() };
     let around = fault.saturating_sub(MOST_LINES / 4)..past.len().min(fault + MOST_LINES / 2);
     around.chain(past.len().saturating_sub(MOST_LINES / 6)..past.len()).collect()
@@ -117,7 +114,8 @@ fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line]) {
     let mut previous: BTreeMap<Option<NodeId>, &Line> = BTreeMap::new();
     let mut polls = BTreeSet::new();
     for line in chosen.iter().map(|index| &past[*index]).filter(|line| matches!(line.kind, Kind::Request(_))) {
-        let repeated = previous.insert(line.node, line).filter(|it| it.content == line.content && line.remark.is_empty());
+        let repeated =
+            previous.insert(line.node, line).filter(|it| it.content == line.content && line.remark.is_empty());
         polls.extend(repeated.filter(|it| it.remark.is_empty()).and_then(request_of));
     }
     chosen.retain(|index| request_of(&past[*index]).is_none_or(|number| !polls.contains(&number)));

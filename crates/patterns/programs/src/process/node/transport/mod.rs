@@ -101,7 +101,8 @@ impl Connection {
 
     /// When it sends the next probe. A connection that repeats segments needs none.
     fn probe_at(&self) -> Option<u64> {
-        let KeepAlive { idle, interval, .. } = self.keep_alive.filter(|_| self.retry.is_none() && self.acknowledged > 0)?;
+        let KeepAlive { idle, interval, .. } =
+            self.keep_alive.filter(|_| self.retry.is_none() && self.acknowledged > 0)?;
         Some(self.heard_at.saturating_add(idle).saturating_add(interval.saturating_mul(self.probes)))
     }
 
@@ -115,7 +116,11 @@ impl Connection {
             self.probes += 1;
             // It has the number of a segment that the peer has got, so the peer only acknowledges it.
             let empty = single((from, to), self.peer_tag, Content::Window(0));
-            emit(Segment { from_tag: self.tag, number: self.acknowledged - 1, ack: self.received, ..empty }, directory, ctx);
+            emit(
+                Segment { from_tag: self.tag, number: self.acknowledged - 1, ack: self.received, ..empty },
+                directory,
+                ctx,
+            );
         }
         !is_gone
     }
