@@ -99,6 +99,7 @@
 //! - `patterns`: the patterns that come with Faultlab, for tests of their settings.
 //! - `basics`, `consensus`, `data`, `discovery`, `edge`, `operations`, `physics`, `security`, `services`, `transactions`: one group of them.
 //! - `process`: programs in any language as nodes.
+//! - `application`: tests of a crate's own binaries under faults, such as a service on tokio; `process` brings it along.
 //! - `lab`: the lessons of the command.
 //! - `ops`: what the command does, as functions, such as `ops::impact`.
 //! - `page`: a run as one HTML file (`report::explorer`).
@@ -117,6 +118,7 @@
 //! - [`scenario`]: scenario files, from text to report;
 //! - [`explore`]: many runs of one scenario, and shrinking what fails;
 //! - [`testing`]: property tests in an ordinary `#[test]`;
+//! - `application`: such tests of a crate's own binaries, with the default features;
 //! - [`kit`]: what a pattern need not write itself;
 //! - [`patterns`]: the patterns themselves;
 //! - `import`: scenarios from traces and compose files, with the default features;
@@ -125,6 +127,8 @@
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+#[cfg(feature = "application")]
+pub mod application;
 #[cfg(feature = "cli")]
 pub mod cli;
 #[cfg(any(

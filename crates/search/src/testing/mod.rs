@@ -30,6 +30,8 @@
 //! **With proptest**, and the feature of that name, faults, settings and operations are strategies like any other: see the module
 //! `testing::proptest`.
 //!
+//! **A whole program**, such as a service on tokio, is tested unchanged by the module `faultlab::application`.
+//!
 //! **To depend on it** takes no feature: `faultlab = { path = "../faultlab", default-features = false }` among the
 //! `[dev-dependencies]`, with the path of your clone, and `features = ["patterns"]` for tests of the patterns that come with Faultlab.
 //!
@@ -72,10 +74,11 @@ use crate::explore::mix::Mix;
 use faultlab_check::Monitor;
 use faultlab_core::actor::Protocol;
 use faultlab_core::sim::World;
-use faultlab_scenario::{AnyPattern, Class, System, SystemPattern};
+use faultlab_scenario::{AnyPattern, Class, Document, System, SystemPattern};
 use regressions::Regressions;
 use serde::Serialize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use tested::Tested;
 
 #[doc(hidden)]
@@ -109,7 +112,18 @@ pub struct Test {
     only: Vec<String>,
     regressions: Option<PathBuf>,
     candidates: u32,
+    file: Option<ScenarioFile>,
 }
+
+/// The file of a scenario that names other files.
+#[derive(Clone)]
+struct ScenarioFile {
+    path: PathBuf,
+    relocate: Arc<Relocate>,
+}
+
+/// Rewrites the paths in a scenario that is to be stored in this folder.
+type Relocate = dyn Fn(&mut Document, &Path) + Send + Sync;
 
 impl Test {
     /// A test of `pattern` under its default settings.
@@ -120,6 +134,18 @@ impl Test {
     /// A test of a system that is a value, with its settings in its fields.
     pub fn system(system: impl System) -> Self {
         Self::testing(Tested::own(SystemPattern::new(system)))
+    }
+
+    /// A test of the scenario in a file. `relocate` rewrites the paths in a failure for the folder in which it is stored.
+    #[doc(hidden)]
+    pub fn of_file(
+        pattern: impl AnyPattern + Send + 'static,
+        path: PathBuf,
+        text: String,
+        relocate: impl Fn(&mut Document, &Path) + Send + Sync + 'static,
+    ) -> Self {
+        let file = Some(ScenarioFile { path, relocate: Arc::new(relocate) });
+        Self { text, file, ..Self::testing(Tested::own(pattern)) }
     }
 
     fn testing(pattern: Tested) -> Self {
@@ -133,6 +159,7 @@ impl Test {
             only: Vec::new(),
             regressions: None,
             candidates: CANDIDATES,
+            file: None,
         }
     }
 
@@ -288,7 +315,9 @@ impl Test {
     /// # Errors
     /// [`TestFailure`] says what went wrong.
     pub fn run(&self) -> Result<Passed, TestFailure> {
-        let kept = Regressions::of_this_test(AnyPattern::name(&self.pattern), self.regressions.as_deref());
+        // Tests in a `main` have no names, so their files tell them apart.
+        let stem = self.file.as_ref().and_then(|file| file.path.file_stem()?.to_str());
+        let kept = Regressions::of_this_test(stem.unwrap_or(self.pattern.name()), self.regressions.as_deref());
         for (file, text) in kept.read().map_err(TestFailure::File)? {
             self.replay(file, &text)?;
         }

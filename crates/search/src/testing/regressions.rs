@@ -50,6 +50,12 @@ impl Regressions {
         name.is_some_and(|name| name.starts_with(&self.prefix) && name.ends_with(".toml"))
     }
 
+    /// Creates the folder, and returns its path without links.
+    pub(super) fn create_folder(&self) -> io::Result<PathBuf> {
+        fs::create_dir_all(&self.folder)?;
+        self.folder.canonicalize()
+    }
+
     /// Keeps a scenario that breaks `property`. Nothing is overwritten: a second failure of the same property gets a number.
     pub(super) fn keep(&self, property: &str, text: &str) -> Result<PathBuf, (PathBuf, io::Error)> {
         let place = (1..).map(|number| self.place(property, number)).find(|place| !place.exists());

@@ -38,6 +38,9 @@ impl Test {
             if let Some(said) = doubt.our_fault {
                 return Err(TestFailure::Ours { seed: doubt.seed, class: doubt.class, said });
             }
+            if let Some(explained) = self.file.as_ref().and_then(|_| explain_unknown(&*scenario, &doubt)) {
+                return Err(TestFailure::Scenario(explained));
+            }
             return Err(TestFailure::Unknown { seed: doubt.seed, class: doubt.class, properties: doubt.unknown });
         }
         if let Some((claim, _)) = seen.happened.iter().find(|(_, happened)| !**happened) {
@@ -48,8 +51,8 @@ impl Test {
 
     /// What the test says, as text and as values.
     pub(super) fn scenario_of_this_test(&self) -> Result<Box<dyn AnyScenario>, TestFailure> {
-        const NAME: &str = "the test's scenario";
-        let refused = |problem: String| TestFailure::Scenario(format!("{NAME}: {problem}"));
+        let name = self.file.as_ref().map_or("the test's scenario".into(), |file| file.path.to_string_lossy());
+        let refused = |problem: String| TestFailure::Scenario(format!("{name}: {problem}"));
         let said: toml::Table = self.text.parse().map_err(|error: toml::de::Error| refused(error.to_string()))?;
         let mut values = toml::Table::new();
         for (section, value) in &self.values {
@@ -59,7 +62,7 @@ impl Test {
             let value = value.clone().map_err(|error| refused(format!("the value for `{section}`: {error}")))?;
             values.insert((*section).to_owned(), value);
         }
-        self.load(NAME, &format!("{}\n{values}", self.text))
+        self.load(&name, &format!("{}\n{values}", self.text))
     }
 
     /// Reads a scenario of this test's pattern.
@@ -96,6 +99,10 @@ impl Test {
         }
         if !table.contains_key("duration") {
             head.push("duration = \"5s\"".to_owned());
+        }
+        // Messages name the lines of a complete file as they are.
+        if head.is_empty() && self.file.is_some() {
+            return Ok(text.to_owned());
         }
         Ok(head.join("\n") + "\n" + text)
     }
@@ -146,14 +153,21 @@ impl Test {
         let property = self.broken(failed).unwrap_or_default();
         let budget = Budget { runs: self.candidates };
         let shrunk = self.shrink(&*plan, failed, property, budget);
-        let small = shrunk.as_ref().ok().map(|shrunk| shrunk.document.clone()).unwrap_or_else(|| plan.document());
-        let text = small.text(&[format!(
+        let mut small = shrunk.as_ref().ok().map(|shrunk| shrunk.document.clone()).unwrap_or_else(|| plan.document());
+        let comment = [format!(
             "Found by the test {} under seed {} of class `{}`, and made small.",
             regressions::test_name().unwrap_or_else(|| "of a program".into()),
             failed.seed,
             failed.class
-        )]);
-        let read = self.pattern.load("the shrunk scenario", &text);
+        )];
+        let read = self.pattern.load("the shrunk scenario", &small.text(&comment));
+        // If the folder cannot be created, `keep` reports that.
+        if let Some(file) = &self.file
+            && let Some(Ok(folder)) = kept.map(Regressions::create_folder)
+        {
+            (file.relocate)(&mut small, &folder);
+        }
+        let text = small.text(&comment);
         let file = kept.map(|kept| kept.keep(property, &text));
         // What is kept is played first when the test is run again.
         let replay = match &file {
@@ -185,12 +199,22 @@ impl Test {
             (true, true) => &["duration", "config", "workload", "operation"],
         };
         let pattern = self.pattern.with_fixed(&plan.document().0, fixed);
+        // A scenario of programs refuses the candidates under which a correct program would fail too.
+        let stricter = plan.shrinking_pattern();
+        let pattern = stricter.as_deref().unwrap_or(&pattern);
         // The search must not slip to another assertion.
         let assertion = failed.first.as_ref().filter(|first| first.property == property && property == ASSERTIONS.name);
         let place = assertion.map_or("", |assertion| drive::place(&assertion.seen));
-        let found = shrink::shrink_to(cores(), &pattern, plan, (Some(property), place), budget, &mut |_| true);
+        let found = shrink::shrink_to(cores(), pattern, plan, (Some(property), place), budget, &mut |_| true);
         found.map(|(shrunk, _)| shrunk)
     }
+}
+
+/// Why a run of programs could not be judged. Usually its test has checked nothing, and higher limits would not help.
+fn explain_unknown(scenario: &dyn AnyScenario, doubt: &Outcome) -> Option<String> {
+    let report = scenario.draw(doubt.class, Orders::default(), doubt.seed).run(&RunOptions::default());
+    let reason = doubt.unknown.iter().find_map(|property| report.why_unknown(property))?;
+    Some(format!("seed {} of class `{}` could not be judged: {reason}", doubt.seed, doubt.class))
 }
 
 /// What the page of a kept failure is called.
