@@ -133,3 +133,121 @@ fn a_command_from_a_repository_names_it_with_its_commit() {
     let folder = manifest("two", "path+file:///srv/faultlab");
     assert!(folder.contains(env!("CARGO_MANIFEST_DIR")), "{folder}");
 }
+
+#[test]
+fn options_that_make_no_application_are_refused() {
+    let place = Place::new();
+    let refusal = |options: &str| {
+        let arguments: Vec<_> = ["new"].into_iter().chain(options.split(' ')).collect();
+        place.run(&arguments).exits(code::BAD_INPUT).err
+    };
+    let said = [
+        "shop --application",
+        "shop --language go",
+        "shop --application --pattern",
+        "shop --application --language go --path .",
+        "../shop --application --language go",
+    ];
+    insta::assert_snapshot!(said.map(refusal).concat(), @r"
+    error: an application needs a language
+      help: add --language go, python, javascript or rust
+    error: only an application has a choice of language
+      help: add --application, or leave --language out
+    error: --application and --pattern do not go together
+      help: keep --application to test an ordinary program, or --pattern to write a protocol as Rust actors
+    error: only a Rust crate depends on the source of Faultlab
+      help: leave --path and --git out
+    error: `../shop` cannot be the name of an application: `.` is not allowed in it
+      help: letters, digits, - and _ make a name, such as shop
+    ");
+    assert!(refusal("shop --application --language java").contains("go, python, javascript, rust"));
+    assert_eq!(place.tree(), Vec::<String>::new());
+}
+
+#[test]
+#[should_panic(expected = "harness = false")]
+fn a_test_of_an_application_without_a_main_is_told_what_to_do() {
+    faultlab::application::init();
+}
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod applications {
+    use crate::support::{Place, Ran, code};
+    use std::fs;
+    use std::path::Path;
+    use std::process::Command;
+
+    fn new_shop(language: &str) -> Place {
+        let place = Place::new();
+        place.run(&["new", "shop", "--application", "--language", language]).exits(code::PASSED);
+        place
+    }
+
+    /// Applies the diff in the README, which replaces one line.
+    fn fix(place: &Place, source: &str) {
+        let readme = place.read("shop/README.md");
+        let old = readme.lines().find_map(|line| line.strip_prefix('-')).unwrap();
+        let new: Vec<_> = readme.lines().filter_map(|line| line.strip_prefix('+')).collect();
+        place.write(source, place.read(source).replace(old, &new.join("\n")));
+    }
+
+    fn assert_bug_is_found_and_fixed(language: &str, source: &str, build: impl Fn(&Place)) {
+        let place = new_shop(language);
+        build(&place);
+        let sweep = ["sweep", "shop/shop.toml", "--seeds", "6", "--fail-fast"];
+        let found = place.run(&sweep).exits(code::VIOLATED).out;
+        assert!(found.contains("has 2 charges"), "{found}");
+        fix(&place, source);
+        build(&place);
+        place.run(&sweep).exits(code::PASSED);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn in_go() {
+        assert_bug_is_found_and_fixed("go", "shop/cmd/shop/main.go", |place| {
+            let mut go = Command::new("go");
+            go.args(["build", "-o", "bin/", "./..."]).current_dir(place.path("shop"));
+            Ran::from(go.output().unwrap()).exits(0);
+        });
+    }
+
+    #[test]
+    #[ignore = "needs Python 3"]
+    fn in_python() {
+        assert_bug_is_found_and_fixed("python", "shop/shop.py", |_| {});
+    }
+
+    #[test]
+    #[ignore = "needs Node.js"]
+    fn in_javascript() {
+        assert_bug_is_found_and_fixed("javascript", "shop/shop.mjs", |_| {});
+    }
+
+    /// The target folder is not the one that the scenario names.
+    #[test]
+    #[ignore = "needs tokio from the registry"]
+    fn in_rust_with_a_regression_that_works_in_another_folder() {
+        let cargo_test = |place: &Place| {
+            let mut cargo = Command::new(env!("CARGO"));
+            cargo.args(["test", "--quiet", "--test", "faults"]).current_dir(place.path("shop"));
+            cargo.env("CARGO_TARGET_DIR", Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap());
+            // The gate asks for optimisation, which would take longer than all these runs.
+            cargo.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0").env("FAULTLAB_SEEDS", "6");
+            Ran::from(cargo.output().unwrap())
+        };
+        let first = new_shop("rust");
+        first.write("shop/Cargo.lock", include_str!("../../Cargo.lock"));
+        let found = cargo_test(&first).exits(101).err;
+        assert!(found.contains("has 2 charges") && !found.contains("warning"), "{found}");
+        let stored = first.read("shop/faultlab-regressions/shop--main--charged-once.toml");
+        assert!(stored.contains("\"../target/debug/shop\""), "{stored}");
+
+        let second = Place::new();
+        fs::rename(first.path("shop"), second.path("shop")).unwrap();
+        let again = cargo_test(&second).exits(101).err;
+        assert!(again.contains("found before is still there"), "{again}");
+        fix(&second, "shop/src/bin/shop.rs");
+        cargo_test(&second).exits(0);
+    }
+}

@@ -29,15 +29,16 @@ impl Dependency {
         is_source(folder).then(|| Self::Folder(std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned())))
     }
 
-    /// As the manifest has it.
-    pub(super) fn text(&self) -> String {
+    /// As the manifest has it, with one feature of Faultlab or none.
+    pub(super) fn text(&self, feature: Option<&str>) -> String {
         let quoted = |text: &str| Value::String(text.to_owned()).to_string();
         let from = match self {
             Self::Folder(folder) => format!("path = {}", quoted(&folder.display().to_string())),
             Self::Git(url, None) => format!("git = {}", quoted(url)),
             Self::Git(url, Some(commit)) => format!("git = {}, rev = {}", quoted(url), quoted(commit)),
         };
-        format!("{{ {from}, default-features = false }}")
+        let features = feature.map(|name| format!(", features = [{}]", quoted(name))).unwrap_or_default();
+        format!("{{ {from}, default-features = false{features} }}")
     }
 }
 

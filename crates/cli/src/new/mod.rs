@@ -1,29 +1,41 @@
-//! `faultlab new`: a crate with an actor, a scenario and a property test that passes.
+//! `faultlab new`: a crate with an actor, a scenario and a property test that passes, or an [`application`].
 //!
 //! The files are those in `template/`, with the crate's name in place of `counter`. The folder is filled under a temporary name
 //! and then gets its own, so that there is a whole crate or none.
 
+mod application;
 mod dependency;
 
 use super::Exit;
 use super::files::{self, Scratch};
 use super::output::{self, Failure};
+use application::{Language, Template};
 use dependency::Dependency;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// Create a crate with an example actor and a property test that passes
+/// Create a crate with an example actor and its test, or an application to test
 ///
 /// The crate is a new folder with that name. `cargo test` in it runs a thousand random fault schedules and more, and shrinks failures.
+///
+/// With --application the folder has a small service with a bug, its test and its scenario, in Go, Python, JavaScript or Rust.
 #[derive(clap::Args)]
 pub(super) struct Arguments {
-    /// The crate's name, such as `my-store`
+    /// The name of the new folder and crate, such as `my-store`
     name: String,
 
     /// Add settings, a planted bug and a scenario that shows it, as Faultlab's own patterns have them
     #[arg(long)]
     pattern: bool,
+
+    /// Write an ordinary service with a bug that a sweep finds, in place of an actor
+    #[arg(long)]
+    application: bool,
+
+    /// The language of the application
+    #[arg(long, ignore_case = true)]
+    language: Option<Language>,
 
     /// The folder with the source of Faultlab that the crate is to use [default: what this command was built from]
     #[arg(long, value_name = "FOLDER", conflicts_with = "git")]
@@ -68,22 +80,68 @@ const EXAMPLE: &str = "counter";
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
     let name = &arguments.name;
-    if let Some(problem) = problem(name) {
+    let language = language(arguments)?;
+    let is_crate = language.is_none_or(|language| language == Language::Rust);
+    if let Some(problem) = problem(name, is_crate) {
         let help = format!("letters, digits, - and _ make a name, such as {}", usable(name));
-        return Err(Failure::input(format!("`{name}` cannot be the name of a crate: {problem}"), help));
+        let what = if is_crate { "a crate" } else { "an application" };
+        return Err(Failure::input(format!("`{name}` cannot be the name of {what}: {problem}"), help));
     }
     if fs::symlink_metadata(name).is_ok() {
         let help = "choose another name, or take away what is there; nothing was changed";
         return Err(Failure::input(format!("there is a file or folder `{name}` already"), help));
     }
-    let dependency = dependency(arguments)?;
-    let files = if arguments.pattern { PATTERN } else { FILES };
-    write(name, files, &dependency.text()).map_err(|error| {
+    let (mut files, commands) = match language.map(Template::of) {
+        Some(template) => (template.files(), template.commands()),
+        None => (actor_files(arguments.pattern), vec!["cargo test"]),
+    };
+    if is_crate {
+        let dependency = dependency(arguments)?.text(language.and(Some("application")));
+        files.iter_mut().for_each(|(_, text)| *text = fill(text, name, &dependency));
+    }
+    write(name, &files).map_err(|error| {
         let message = format!("the folder {name} cannot be written: {}", files::said(&error));
         Failure::input(message, "go to a folder in which you may write, and where there is room")
     })?;
-    output::result(&format!("Wrote {name}. Next:\n\n  cd {name}\n  cargo test\n"))?;
+    output::result(&format!("Wrote {name}. Next:\n\n  cd {name}\n  {}\n", commands.join("\n  ")))?;
+    if language.is_some() {
+        output::result(
+            "\nThe run passes, and the sweep finds a customer who is charged twice. README.md has the fix.\n",
+        )?;
+        if !tether::CAN_SIMULATE {
+            output::note(application::ELSEWHERE);
+        }
+    }
     Ok(Exit::Passed)
+}
+
+/// The language, if an application is wanted. Options that would have no effect are refused.
+fn language(arguments: &Arguments) -> super::Result<Option<Language>> {
+    let names_source = arguments.path.is_some() || arguments.git.is_some();
+    let (message, help) = match (arguments.application, arguments.language) {
+        (true, _) if arguments.pattern => (
+            "--application and --pattern do not go together",
+            "keep --application to test an ordinary program, or --pattern to write a protocol as Rust actors",
+        ),
+        (true, None) => ("an application needs a language", "add --language go, python, javascript or rust"),
+        (false, Some(_)) => {
+            ("only an application has a choice of language", "add --application, or leave --language out")
+        }
+        (true, Some(language)) if language != Language::Rust && names_source => {
+            ("only a Rust crate depends on the source of Faultlab", "leave --path and --git out")
+        }
+        (_, language) => return Ok(language),
+    };
+    Err(Failure::input(message, help))
+}
+
+/// The paths and texts of a crate with an actor.
+fn actor_files(is_pattern: bool) -> Vec<(&'static str, String)> {
+    if is_pattern {
+        PATTERN.iter().map(|&(path, text)| (path, text.replace("serde = ", SCHEMARS))).collect()
+    } else {
+        FILES.iter().map(|&(path, text)| (path, text.to_owned())).collect()
+    }
 }
 
 /// Where the crate gets Faultlab from. A crate that could not be built is not written.
@@ -106,8 +164,8 @@ fn dependency(arguments: &Arguments) -> super::Result<Dependency> {
 /// Words that a crate cannot be called, because `use` would mean something else.
 const TAKEN: [&str; 7] = ["faultlab", "std", "core", "alloc", "test", "proc-macro", "serde"];
 
-/// Why a crate cannot have this name.
-fn problem(name: &str) -> Option<String> {
+/// Why the new folder cannot have this name.
+fn problem(name: &str, is_crate: bool) -> Option<String> {
     let fits = |letter: char| letter.is_ascii_alphanumeric() || letter == '-' || letter == '_';
     if name.is_empty() {
         return Some("it is empty".into());
@@ -121,7 +179,7 @@ fn problem(name: &str) -> Option<String> {
     if name.len() > 64 {
         return Some("it is longer than 64 letters".into());
     }
-    let taken = TAKEN.contains(&name) || is_keyword(name);
+    let taken = is_crate && (TAKEN.contains(&name) || is_keyword(name));
     taken.then(|| "the word has a meaning of its own in Rust, or here".into())
 }
 
@@ -139,21 +197,19 @@ fn usable(name: &str) -> String {
     let words: Vec<&str> = name.split(|letter| !allowed(letter)).filter(|word| !word.is_empty()).collect();
     let near = words.join("-").to_lowercase();
     let near: String = near.trim_start_matches(|letter: char| !letter.is_ascii_alphabetic()).chars().take(40).collect();
-    if problem(&near).is_none() { near } else { "my-store".into() }
+    if problem(&near, true).is_none() { near } else { "my-store".into() }
 }
 
-/// Writes the whole crate, or nothing.
-fn write(name: &str, files: &[File], dependency: &str) -> io::Result<()> {
+/// Writes the whole folder, or nothing.
+fn write(name: &str, files: &[(&str, String)]) -> io::Result<()> {
     let here = Path::new(".");
     Scratch::remove_leftovers(here);
     let scratch = Scratch::new(here)?;
     let draft = scratch.path().join(name);
-    let has_settings = files.iter().any(|(_, text)| text.contains("settings!"));
-    for &(file, text) in files {
+    for (file, text) in files {
         let place = draft.join(file);
         fs::create_dir_all(place.parent().unwrap_or(&draft))?;
-        let text = if has_settings { text.replace("serde = ", SCHEMARS) } else { text.to_owned() };
-        fs::write(place, fill(&text, name, dependency))?;
+        fs::write(place, text)?;
     }
     fs::rename(&draft, name)
 }
