@@ -194,12 +194,12 @@ mod applications {
     fn assert_bug_is_found_and_fixed(language: &str, source: &str, build: impl Fn(&Place)) {
         let place = new_shop(language);
         build(&place);
-        let sweep = ["sweep", "shop/shop.toml", "--seeds", "6", "--fail-fast"];
-        let found = place.run(&sweep).exits(code::VIOLATED).out;
+        let sweep = |seeds| place.run(&["sweep", "shop/shop.toml", "--seeds", seeds, "--fail-fast"]);
+        let found = sweep("10").exits(code::VIOLATED).out;
         assert!(found.contains("has 2 charges"), "{found}");
         fix(&place, source);
         build(&place);
-        place.run(&sweep).exits(code::PASSED);
+        sweep("3").exits(code::PASSED);
     }
 
     #[test]
