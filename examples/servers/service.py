@@ -18,7 +18,7 @@ class Handler(BaseHTTPRequestHandler):
         self.answer(b"")
 
     def do_GET(self) -> None:
-        self.answer(FILE.read_bytes() if FILE.exists() else b"")
+        self.answer(FILE.read_bytes())
 
     def answer(self, body: bytes) -> None:
         self.send_response(200)
@@ -27,4 +27,7 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+# A new file is durable only when its folder is synced too.
+FILE.touch()
+os.fsync(os.open(".", os.O_RDONLY))
 ThreadingHTTPServer(("0.0.0.0", 8080), Handler).serve_forever()

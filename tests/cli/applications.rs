@@ -206,7 +206,7 @@ fn a_default_sweep_tells_wrong_ways_to_store_a_record_from_right_ones() {
 fn crash_points_find_the_one_moment_and_name_the_mildest_file_system() {
     let short = ["--crash-points", "--set", "workload.until=200ms", "--set", "duration=2s"];
     says(&sweep_store("fsync", &short).exits(PASSED), "Each is tried in 5 ways");
-    for (way, message) in [("unlink-before-rename", "lost"), ("rename-without-file-sync", "under the rules of ext4")] {
+    for (way, message) in [("unlink-before-rename", "lost"), ("mkdir-without-parent-sync", "under the rules of ext4 this seed passes")] {
         says(&sweep_store(way, &short).exits(VIOLATED), message);
     }
 }

@@ -126,6 +126,8 @@ def disk():
         return
     for name in "log", "old", "gone", "cut":
         write(name, name)
+    # The disk is still busy with the new folder.
+    time.sleep(1)
     attempt("sync", os.sync)
     write("log", "-appended", "a")
     write("old", "OL", "r+")

@@ -103,7 +103,10 @@ impl Outcome {
         let mut broken = broken.into_iter();
         let stats = &report.stats;
         let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
-        let warnings = stats.remarks().iter().flat_map(Remark::warnings).map(|text| (format!("{WARNING}{text}"), 1));
+        // A real program may have been stopped by a limit in real time, and another run of the seed would not tell why.
+        let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
+        let warnings = stats.remarks().iter().flat_map(Remark::warnings).chain(stops.map(|stop| stop.text.as_str()));
+        let warnings = warnings.map(|text| (format!("{WARNING}{text}"), 1));
         Self {
             seed: report.seed,
             class,

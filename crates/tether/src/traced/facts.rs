@@ -14,6 +14,8 @@ pub(super) const MEMORY: u64 = 4 << 30;
 
 const FIXED: &[(&str, &str)] = &[
     ("/etc/resolv.conf", ""),
+    // Otherwise the C library gives only the first address of a name.
+    ("/etc/host.conf", "multi on\n"),
     ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
     ("/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"),
     ("/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0 0 0\nbtime 1735688600\n"),

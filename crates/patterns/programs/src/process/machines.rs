@@ -170,7 +170,7 @@ impl Machines {
             launch: launch(&own.command),
             setup: own.setup.as_ref().map(launch),
             machine,
-            user: own.user.clone(),
+            user: own.user.as_ref().or(config.user.as_ref().filter(|_| self.directory.servers().any(|it| it == node))).cloned(),
             files,
         }
     }
@@ -320,6 +320,9 @@ pub(super) fn problems(config: &Config) -> Vec<SettingProblem> {
     let mut add = |key, message: String, help: &str| problems.push(SettingProblem::config(key, message, help));
     if config.has_disk() && config.time != Timing::Simulated {
         add("time", "sockets and disks exist only in simulated time".into(), "leave `time` out");
+    }
+    if config.user.is_some() && config.time != Timing::Simulated {
+        add("user", "only a program in simulated time can run as another user".into(), "leave `user` or `time` out");
     }
     if config.ready != 0 && !config.has_driver() {
         let help = "name the program that speaks for the clients, such as driver = [\"python3\", \"driver.py\"]";

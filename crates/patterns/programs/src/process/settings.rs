@@ -72,6 +72,9 @@ faultlab_kit::settings! {
         program: Vec<Program> = Vec::new();
         /// The files with which each folder begins: { "redis.conf" = "port 6379" }.
         files: BTreeMap<String, String> = BTreeMap::new();
+        /// The user that servers and services run as if Faultlab runs as root, unless a service names its own.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        user: Option<String> = None;
         /// The text in a server's log that gives it a role: { leader = "became leader", follower = "became follower" }.
         roles: BTreeMap<String, String> = BTreeMap::new();
         /// Whether `fsync` takes time and a crash loses what was not synced, also without a driver.

@@ -179,7 +179,10 @@ pub(crate) fn shrink_to(
     passes::forget_expectations(&mut document);
     let most_events = report.stats.events.saturating_mul(2).max(10_000);
     let trial = Trial { pattern, property: first.property, leads, ending, original: &first.text, most_events };
-    let size_before = size(&document);
+    let mut size_before = size(&document);
+    if document.0.contains_key("nemesis") {
+        size_before.faults = size(&scenario.explicit(&[])).faults;
+    }
     let mut search =
         Search::new(trial, (Draft::new(document), Found::new(first.clone(), &report)), jobs, budget, watch);
     passes::run(&mut search);

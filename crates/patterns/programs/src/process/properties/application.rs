@@ -59,7 +59,7 @@ impl Application {
         let (first, remote) = remotes(world, Job::Test).next()?;
         let story = Story::of(&session.tape);
         let own = story.requests.iter().filter(|it| session.plan.machines.get(it.client).job == Job::Test);
-        let outcomes: Vec<Outcome> = own.map(|request| request.outcome).collect();
+        let outcomes: Vec<Outcome> = own.map(|request| request.outcome).filter(|outcome| *outcome != Outcome::Open).collect();
         let [answered, errors] =
             [Outcome::Answered, Outcome::Error].map(|wanted| outcomes.iter().filter(|it| **it == wanted).count());
         let unanswered = outcomes.len() - answered - errors;
@@ -96,6 +96,10 @@ impl Application {
             request = request.initial(Datum::Int(initial));
         }
         let text = history(tape, model);
+        if text.lines().count() == 1 {
+            let form = r#"{"type":"invoke","f":"write","value":1} and then {"type":"ok"}"#;
+            return findings.unknown(FITS.name, format!("the test printed no operation; print lines such as {form}"));
+        }
         let judgement = match judgement::assess(&text, None, Some(model), &request) {
             Ok(assessment) => assessment.judged.judgement,
             Err(NotJudged::Bad(bad)) => {
@@ -110,10 +114,6 @@ impl Application {
         match judgement.verdict {
             Verdict::Fail => findings.violated(&FITS, headline),
             Verdict::Pass => findings.remark(Remark::new("History", headline)),
-            Verdict::Unknown if text.lines().count() == 1 => {
-                let form = r#"{"type":"invoke","f":"write","value":1} and then {"type":"ok"}"#;
-                findings.unknown(FITS.name, format!("the test printed no operation; print lines such as {form}"));
-            }
             Verdict::Unknown => findings.unknown(FITS.name, headline),
         }
     }

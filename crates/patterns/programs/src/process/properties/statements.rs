@@ -21,6 +21,8 @@ use std::sync::{Mutex, PoisonError};
 /// Why each of these properties matters. It also tells them from the pattern's own.
 pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
 
+const ALWAYS: &str = "A program checks this, and never finds it false";
+
 const MARK: &str = "faultlab: ";
 const ANTITHESIS: &str = "{\"antithesis_";
 
@@ -75,7 +77,7 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
         _ if kind == Kind::Sometimes => true,
         _ => return Some(Err(())),
     };
-    let claim = if kind == Kind::Always { "Every check of this name holds" } else { "It happens at least once" };
+    let claim = if kind == Kind::Always { ALWAYS } else { "It happens at least once" };
     let is_name = (1..=LONGEST_NAME).contains(&name.len()) && !name.contains(char::is_control);
     let statement = Statement { name, claim: claim.into(), kind, holds: Some(holds), detail: rest.trim().into() };
     Some(is_name.then_some(statement).ok_or(()))
@@ -199,7 +201,7 @@ impl Monitor<Msg> for Statements {
         let session = seat(world).session();
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
         for name in session.plan.violates.iter().filter(is_new).map(|name| intern(name)) {
-            findings.declare(Property::always(name, "Every check of this name holds", STATED));
+            findings.declare(Property::always(name, ALWAYS, STATED));
             findings.unknown(name, format!("no program has stated `{name}`"));
         }
         let always = self.known.values().filter(|(property, _)| property.kind == Kind::Always);
