@@ -98,6 +98,13 @@ fn a_fault_comes_right_after_what_it_waits_for() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn what_a_killed_program_has_sent_still_arrives() {
+    let kill = "fault = [{ at = '0s', kill = 'there', upon = { bytes = '200 OK', on = 'ledger' } }]";
+    place("APP say done", kill).run(&["sweep", "s.toml", "--seeds", "8", "--mix", "written"]).exits(PASSED);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn files_are_damaged_and_disk_errors_reach_the_program() {
     let damaged = "fault = [{ at = '1s', corrupt_file = { who = 'ledger', file = 'ledger', damage = 'truncate' } }]";
     let cut = place("APP pay", &format!("config.test.finally = 'APP audit'\n{damaged}"));
@@ -146,8 +153,9 @@ fn a_test_states_what_must_hold_in_four_ways() {
             VIOLATED,
             "(exit status: 1): 3 are lost",
         ),
+        ("APP check_when_stopped", "config.test.finally = 'true'", VIOLATED, "test failed (exit status: 1): 7 is lost"),
         ("APP register 1", register, PASSED, "History"),
-        ("APP register 2", register, VIOLATED, "history-fits-model"),
+        ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
@@ -166,6 +174,12 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
     for (test, more, code, message) in [
         ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 10s"),
         ("APP say done", ledger("sh -c \"echo no key; exit 3\""), VIOLATED, "times (exit status: 3): no key"),
+        (
+            "APP say done",
+            "config.services.ledger.command = 'sleep 99'".into(),
+            UNKNOWN,
+            "did not listen on port 80 before",
+        ),
         ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
         ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
         ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
@@ -206,7 +220,9 @@ fn a_default_sweep_tells_wrong_ways_to_store_a_record_from_right_ones() {
 fn crash_points_find_the_one_moment_and_name_the_mildest_file_system() {
     let short = ["--crash-points", "--set", "workload.until=200ms", "--set", "duration=2s"];
     says(&sweep_store("fsync", &short).exits(PASSED), "Each is tried in 5 ways");
-    for (way, message) in [("unlink-before-rename", "lost"), ("mkdir-without-parent-sync", "under the rules of ext4 this seed passes")] {
+    for (way, message) in
+        [("unlink-before-rename", "lost"), ("mkdir-without-parent-sync", "under the rules of ext4 this seed passes")]
+    {
         says(&sweep_store(way, &short).exits(VIOLATED), message);
     }
 }
@@ -231,4 +247,13 @@ fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
 fn redis_survives_the_faults_of_its_process_but_not_a_damaged_log() {
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/servers/redis_restarts.toml");
     says(&Place::new().run(&["run", scenario, "--no-files"]).exits(PASSED), "2 passed (1 with an expected");
+}
+
+/// The tape and the digest come from a version whose tapes had the format 1. A full disk then stopped the node, and plans differed.
+#[test]
+fn a_tape_of_version_1_replays_under_the_rules_of_its_time() {
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/stored/tape-1");
+    let [scenario, tape] = ["s.toml", "tape.jsonl"].map(|name| format!("{stored}/{name}"));
+    let plan = ["run", &scenario, "--seed", "2", "--class", "storm", "--tape", &tape, "--no-files", "--json"];
+    says(&Place::new().run(&plan).exits(PASSED), "f9f773757c8d2b69788961b63c8f7923");
 }

@@ -157,6 +157,9 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let folder = folder(arguments, scenario);
     let (mix, count) = if arguments.crash_points {
         let left = programs::crash_points(&arguments.file, scenario)?.saturating_sub(arguments.from).max(1);
+        if let Some(seeds) = arguments.seeds.filter(|seeds| *seeds < left) {
+            output::note(&format!("With --seeds {seeds}, the last {} of these runs are left out.", left - seeds));
+        }
         (Mix::only(Class::Written), arguments.seeds.map_or(left, |seeds| seeds.min(left)))
     } else {
         (arguments.mix.unwrap_or_else(|| default_mix(scenario, &folder, fresh)), arguments.seeds.unwrap_or(SEEDS))

@@ -23,7 +23,9 @@ pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder:
         return Ok(Exit::Passed);
     }
     let cause = match Scenario::of(&*files::load(scenario)?) {
-        Some(_) => "the program uses something that is not simulated, such as the inode of a file, or a file outside its folder",
+        Some(_) => {
+            "the program uses something that is not simulated, such as the inode of a file, or a file outside its folder"
+        }
         None => "this is a fault of faultlab or of the pattern",
     };
     output::note(&format!("The run is not deterministic; {cause}. A is the first run, B the second."));

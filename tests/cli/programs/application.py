@@ -84,12 +84,18 @@ def say(*lines):
             print(line, file=file)
 
 
-def register(read):
+def check_when_stopped():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("7 is lost"))
+    urlopen("http://ledger/")
+    time.sleep(1000)
+
+
+def register(read, prefix=""):
     urlopen("http://ledger/")
     for function, value, answer in ("write", 1, None), ("read", None, int(read)):
-        print(json.dumps({"type": "invoke", "f": function, "value": value}))
+        print(prefix + json.dumps({"type": "invoke", "f": function, "value": value}))
         time.sleep(0.1)
-        print(json.dumps({"type": "ok", "value": answer}))
+        print(prefix + json.dumps({"type": "ok", "value": answer}))
 
 
 globals()[sys.argv[1]](*sys.argv[2:])

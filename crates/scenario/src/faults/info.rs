@@ -196,7 +196,7 @@ mod tests {
     fn every_kind_of_a_nemesis_is_described() {
         let (settings, kinds) = nemesis();
         assert!(settings.iter().any(|setting| setting.name == "keep_majority" && !setting.about.is_empty()));
-        assert_eq!(kinds.len(), 21);
+        assert_eq!(kinds.len(), 25);
         let phase = settings.iter().find(|setting| setting.name == "phase").unwrap();
         assert!(
             phase.written.starts_with("tables, each with") && phase.written.contains("`kinds`"),
@@ -232,7 +232,7 @@ mod tests {
             }
         }
         let beside: Vec<_> = faults.iter().filter(|fault| !fault.beside.is_empty()).map(|fault| &fault.name).collect();
-        assert_eq!(beside, ["crash"]);
+        assert_eq!(beside, ["crash", "reset", "terminate"]);
         assert_eq!(timetable().len(), TIMETABLE.len());
     }
 }

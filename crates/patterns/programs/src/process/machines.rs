@@ -142,7 +142,13 @@ impl Machines {
         let own = self.get(node);
         let placeholders = if own.job == Job::Node { Vec::new() } else { self.placeholders(node) };
         let fill = |text: &String| {
-            placeholders.iter().fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+            let fill_part = |part: &str| {
+                placeholders
+                    .iter()
+                    .fold(part.to_owned(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+            };
+            // `${name}` is a variable of the shell.
+            text.split("${").map(fill_part).collect::<Vec<_>>().join("${")
         };
         let fill_value = |(name, text): (&String, &String)| (name.clone(), fill(text));
         let mut env = usual_env(own, config);
@@ -170,7 +176,11 @@ impl Machines {
             launch: launch(&own.command),
             setup: own.setup.as_ref().map(launch),
             machine,
-            user: own.user.as_ref().or(config.user.as_ref().filter(|_| self.directory.servers().any(|it| it == node))).cloned(),
+            user: own
+                .user
+                .as_ref()
+                .or(config.user.as_ref().filter(|_| self.directory.servers().any(|it| it == node)))
+                .cloned(),
             files,
         }
     }

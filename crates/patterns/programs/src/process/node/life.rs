@@ -22,6 +22,9 @@ const LONGEST_BACKOFF: Span = Span::from_secs(2);
 /// How a program ends that has succeeded.
 pub(super) const SUCCESS: &str = "exit status: 0";
 
+/// How shells and Java end upon `SIGTERM`.
+const TERMINATED: &str = "exit status: 143";
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(in super::super) enum Phase {
     /// For its first start, or for the next.
@@ -46,6 +49,7 @@ pub(in super::super) struct Life {
     listens: Vec<SocketAddrV4>,
     has_said_ready: bool,
     pub(in super::super) is_ready: bool,
+    pub(in super::super) was_ever_ready: bool,
     /// Since when it has been started, perhaps several times, without getting ready.
     pub(in super::super) unready_since: Option<u64>,
     /// Whether a fault has given it a reason to end.
@@ -151,6 +155,7 @@ impl Remote {
         self.life.has_said_ready |= text.is_none_or(|text| step.log.iter().any(|line| line.contains(text)));
         if self.life.has_said_ready && self.closed_port().is_none() {
             self.life.is_ready = true;
+            self.life.was_ever_ready = true;
             self.life.unready_since = None;
             if self.job == Job::Server {
                 ctx.disarm(Timer::Timeout);
@@ -196,10 +201,13 @@ impl Remote {
     pub(super) fn on_exit(&mut self, ending: &Trouble, ctx: &mut Context<Msg>) {
         let Trouble::Ended(how) = ending else { return };
         let is_done = self.job == Job::Once && how == SUCCESS && !self.life.is_excused;
-        if !self.life.is_excused && !is_done {
+        // A test may check its results when it is told to stop.
+        let has_failed =
+            self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());
+        if has_failed || !self.life.is_excused && !is_done {
             self.life.exits.push((ctx.steady().as_nanos(), how.clone()));
         }
-        self.transport.close_all(ctx);
+        self.transport.end_all(false, ctx);
         self.go_down(ctx);
         if is_done {
             self.life.phase = Phase::Over;
@@ -238,7 +246,7 @@ impl Remote {
         if self.life.phase == Phase::Running {
             self.seat.note(self.node, clocks(ctx), &|_| note.into());
             self.life.is_excused = true;
-            self.transport.reset(&|_, _| true, ctx);
+            self.transport.end_all(true, ctx);
             self.go_down(ctx);
         }
     }

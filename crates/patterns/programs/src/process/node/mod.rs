@@ -125,7 +125,7 @@ impl Remote {
         // Without a program the kernel answers, and has no socket for anything.
         for Packet { from, to, content, .. } in packets {
             if matches!(content, Content::Open | Content::Accept | Content::Data(_)) {
-                self.transport.send(&Packet::new(to, from, Content::Reset), ctx);
+                self.transport.abort((to, from), ctx);
             }
         }
         self.transport.arm(ctx);
@@ -190,7 +190,14 @@ impl Remote {
             ctx.write(Write::Call(text.into()));
             ctx.send(self.node, Msg::signal(self.node, Signal::Synced(number)));
         }
-        step.packets.iter().for_each(|packet| self.transport.send(packet, ctx));
+        for packet in &step.packets {
+            // In the runs of old tapes a reset could overtake the bytes before it.
+            if packet.content == Content::Reset && !self.seat.session().tape.is_former() {
+                self.transport.abort((packet.from, packet.to), ctx);
+            } else {
+                self.transport.send(packet, ctx);
+            }
+        }
         self.transport.arm(ctx);
     }
 

@@ -7,17 +7,20 @@ use super::super::machines::Start;
 use super::session::Plan;
 use super::tape::lock;
 use std::sync::Mutex;
-use std::time::SystemTime;
 use tether::{Clocks, DiskRequest, Event, Folder, Launch, Step, Trouble};
 
 /// A setup that needs more nanoseconds of simulated time is waiting for something that never comes.
 const LONGEST: u64 = 600_000_000_000;
 
+/// Why such a setup fails.
+pub(in super::super) const ENDLESS: &str = "it does not end";
+
 /// A setup may take so many times as much real time as a step.
 const PATIENCE: u32 = 12;
 
 /// All on which the result of a setup depends. The files in its command count by when they were changed.
-type Recipe = (Launch, Option<String>, Vec<(String, String)>, Vec<Option<SystemTime>>);
+#[allow(clippy::disallowed_types, reason = "the time of a file only decides whether a setup runs again")]
+type Recipe = (Launch, Option<String>, Vec<(String, String)>, Vec<Option<std::time::SystemTime>>);
 
 static DONE: Mutex<Vec<(Recipe, Result<Folder, Step>)>> = Mutex::new(Vec::new());
 
@@ -71,7 +74,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch) -> Result<Folder, Box<Step>> 
         match (step.trouble, wake) {
             (Some(trouble), _) => break trouble,
             (None, Some(wake)) if wake <= LONGEST => now = wake,
-            _ => break Trouble::NotRun("it does not end".into()),
+            _ => break Trouble::NotRun(ENDLESS.into()),
         }
     };
     drop(program);

@@ -38,6 +38,7 @@ pub(in super::super) struct Application {
     statements: Statements,
     /// When the last instance of the test has ended by itself.
     finished: Option<Time>,
+    has_lost_test: bool,
 }
 
 fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
@@ -51,15 +52,17 @@ impl Application {
     pub(in super::super) const PROPERTIES: [Property; 3] = [SUCCEEDS, FINAL, FITS];
 
     pub(in super::super) fn new(test: &Test) -> Self {
-        Self { test: test.clone(), statements: Statements::default(), finished: None }
+        Self { test: test.clone(), statements: Statements::default(), finished: None, has_lost_test: false }
     }
 
     /// Why the test proves nothing, if so. It also says what became of the test's requests.
     fn doubt(&self, world: &World<Msg>, session: &Session, findings: &mut Findings) -> Option<String> {
         let (first, remote) = remotes(world, Job::Test).next()?;
         let story = Story::of(&session.tape);
-        let own = story.requests.iter().filter(|it| session.plan.machines.get(it.client).job == Job::Test);
-        let outcomes: Vec<Outcome> = own.map(|request| request.outcome).filter(|outcome| *outcome != Outcome::Open).collect();
+        let own =
+            story.requests.iter().filter(|it| session.plan.machines.get(it.client).job == Job::Test && !it.is_preamble);
+        let outcomes: Vec<Outcome> =
+            own.map(|request| request.outcome).filter(|outcome| *outcome != Outcome::Open).collect();
         let [answered, errors] =
             [Outcome::Answered, Outcome::Error].map(|wanted| outcomes.iter().filter(|it| **it == wanted).count());
         let unanswered = outcomes.len() - answered - errors;
@@ -133,8 +136,17 @@ pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
         else {
             continue;
         };
-        let objects = entry.step.log.iter().filter_map(|line| serde_json::from_str::<Map<String, Value>>(line).ok());
-        for mut event in objects {
+        // A logger may put its prefix before the object.
+        for object in entry.step.log.iter().filter_map(|line| Some(&line[line.find('{')?..])) {
+            let Some(Ok(mut event)) =
+                serde_json::Deserializer::from_str(object).into_iter::<Map<String, Value>>().next()
+            else {
+                // The judge reports what looks like an operation and cannot be read, such as a dictionary that Python has printed.
+                if object.contains("type") && object.contains("invoke") {
+                    text += &format!("\n{object}");
+                }
+                continue;
+            };
             event["type"] = match event.get("type").and_then(Value::as_str) {
                 Some(kind @ ("invoke" | "ok" | "failed" | "unknown")) => kind.into(),
                 // Jepsen's words.
@@ -175,6 +187,12 @@ impl Monitor<Msg> for Application {
                     .unwrap_or_else(|| "it printed nothing".into());
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
                 findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
+            }
+            let was_struck = remote.life.exits.is_empty() && world.now().since(Time::ZERO) < session.plan.until;
+            if was_struck && !std::mem::replace(&mut self.has_lost_test, true) {
+                let name = &world.info(*node).name;
+                findings
+                    .remark(Remark::warning(&[format!("a fault has ended {name}, and a test does not start again")]));
             }
             if remotes(world, Job::Test).all(|(_, test)| !test.life.exits.is_empty()) {
                 self.finished.get_or_insert(world.now());

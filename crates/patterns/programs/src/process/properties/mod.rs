@@ -123,7 +123,7 @@ fn watch_ends(world: &World<Msg>, session: &Session) {
         world.ids().filter(is_undisturbed).filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
     {
         // A service may still be starting after a fault.
-        let may_be_late = remote.job.is_test() || remote.job.is_service() && calm != Time::ZERO;
+        let may_be_late = remote.job.is_test() || remote.job.is_service() && remote.life.was_ever_ready;
         if let Some(stop) = remote.unready(None).filter(|_| !may_be_late) {
             session.stop(node, stop);
         }

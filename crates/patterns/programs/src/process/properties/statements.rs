@@ -12,6 +12,7 @@ use super::super::message::{Msg, excerpt};
 use super::seat;
 use faultlab_check::{Findings, Kind, Monitor, Property, Remark};
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::digest::Digest;
 use faultlab_core::sim::World;
 use serde::Deserialize;
 use serde_json::Value;
@@ -22,6 +23,7 @@ use std::sync::{Mutex, PoisonError};
 pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
 
 const ALWAYS: &str = "A program checks this, and never finds it false";
+const SOMETIMES: &str = "It happens at least once";
 
 const MARK: &str = "faultlab: ";
 const ANTITHESIS: &str = "{\"antithesis_";
@@ -77,7 +79,7 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
         _ if kind == Kind::Sometimes => true,
         _ => return Some(Err(())),
     };
-    let claim = if kind == Kind::Always { ALWAYS } else { "It happens at least once" };
+    let claim = if kind == Kind::Always { ALWAYS } else { SOMETIMES };
     let is_name = (1..=LONGEST_NAME).contains(&name.len()) && !name.contains(char::is_control);
     let statement = Statement { name, claim: claim.into(), kind, holds: Some(holds), detail: rest.trim().into() };
     Some(is_name.then_some(statement).ok_or(()))
@@ -105,9 +107,10 @@ fn antithesis(line: &str) -> Option<Statement> {
         "reachability" => (Kind::Always, false),
         _ => return None,
     };
-    let words: Vec<String> =
-        message.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).map(str::to_lowercase).collect();
-    let name = Some(words.join("-").chars().take(LONGEST_NAME).collect::<String>()).filter(|name| !name.is_empty())?;
+    let signs = [("<", " lt "), (">", " gt "), ("!", " not "), ("==", " eq "), ("=", " eq ")];
+    let spelt = signs.into_iter().fold(message.to_lowercase(), |text, (sign, word)| text.replace(sign, word));
+    let words: Vec<&str> = spelt.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let name: String = words.join("-").chars().take(LONGEST_NAME).collect();
     let mut detail = if details.is_null() { message.clone() } else { details.to_string() };
     if let Some(file) = location["file"].as_str().and_then(|file| file.rsplit('/').next()) {
         detail += &format!(" (at {file}:{})", location["begin_line"]);
@@ -141,7 +144,12 @@ impl Statements {
     }
 
     fn take(&mut self, node: &str, statement: Statement, findings: &mut Findings) {
-        let Statement { name, claim, kind, holds, detail } = statement;
+        let Statement { mut name, claim, kind, holds, detail } = statement;
+        // The messages of two assertions may differ only in what a name leaves out.
+        let is_message = ![ALWAYS, SOMETIMES].contains(&claim.as_str());
+        if is_message && (name.is_empty() || self.known.get(&name).is_some_and(|(other, _)| other.claim != claim)) {
+            name += &format!("-{:04x}", Digest::of(&claim) as u16);
+        }
         if !self.known.contains_key(&name) && self.known.len() == MOST_NAMES {
             let why = format!(
                 "{node} stated more than {MOST_NAMES} properties, such as `{name}`; put ids behind true or false"

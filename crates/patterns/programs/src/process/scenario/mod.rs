@@ -177,6 +177,10 @@ impl Scenario {
                 ("setup", Trouble::Ended(how)) => {
                     (format!("the setup of `{}` failed ({how})", machine.service), SETUP_HELP)
                 }
+                ("setup", Trouble::NotRun(why)) if why == setup::ENDLESS => (
+                    format!("the setup of `{}` failed: {why}", machine.service),
+                    "a setup must end; start the server in `command`",
+                ),
                 _ => (format!("`{}` {message}", program.command[0]), help),
             };
             let said = last_of(failure.log.iter())

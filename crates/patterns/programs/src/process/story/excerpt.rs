@@ -12,6 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most lines of an excerpt.
 const MOST_LINES: usize = 36;
 
+/// So many answers are shown for mentioning the subject of a finding.
+const MOST_ANSWERS: usize = 3;
+
 /// An incident may be a cause if it is at most so long before a line.
 const CAUSE: Span = Span::from_secs(2);
 
@@ -70,10 +73,25 @@ impl Story {
         candidates.iter().find(|word| word.parse::<f64>().is_err()).or(candidates.first()).copied()
     }
 
+    /// The `COMMIT` or `ROLLBACK` that follows a statement on its connection.
+    fn end_of_transaction(&self, number: usize, past: &[Line]) -> Option<usize> {
+        let is_later = |other: usize| other > number && self.requests[other].socket == self.requests[number].socket;
+        let later = past.iter().filter(|line| matches!(line.kind, Kind::Request(other) if is_later(other)));
+        let begins_with =
+            |line: &Line, word: &str| line.content.get(..word.len()).is_some_and(|it| it.eq_ignore_ascii_case(word));
+        let mut own = later.take(MOST_LINES).take_while(|line| !begins_with(line, "begin"));
+        own.find(|line| begins_with(line, "commit") || begins_with(line, "rollback")).and_then(request_of)
+    }
+
     fn about(&self, word: &str, past: &[Line]) -> BTreeSet<usize> {
         let mentions = |line: &Line| words(&line.content).any(|it| it == word);
         let asks = past.iter().filter(|line| matches!(line.kind, Kind::Request(_)) && mentions(line));
         let mut requests: BTreeSet<usize> = asks.filter_map(request_of).collect();
+        let ends: Vec<usize> = requests.iter().filter_map(|number| self.end_of_transaction(*number, past)).collect();
+        requests.extend(ends);
+        // A worker learns of a job from an answer. Lists may have the word in all later answers, so only the first few count.
+        let answers = past.iter().filter(|line| matches!(line.kind, Kind::Answer(_)) && mentions(line));
+        requests.extend(answers.filter_map(request_of).take(MOST_ANSWERS));
         let lines_of = |requests: &BTreeSet<usize>| -> BTreeSet<usize> {
             let is_meant = |line: &Line| request_of(line).map_or(mentions(line), |number| requests.contains(&number));
             (0..past.len()).filter(|index| is_meant(&past[*index])).collect()
@@ -97,6 +115,15 @@ impl Story {
         let is_loss = |line: &Line| line.content.starts_with(LOST) && times.first() <= Some(&line.time);
         let incidents = (0..past.len()).filter(|index| past[*index].kind == Kind::Incident);
         chosen.extend(incidents.filter(|index| is_near(&past[*index]) || is_loss(&past[*index])));
+        // What a fault has waited for stands right before it, at the same time.
+        let is_cue = |index: &usize| past[*index].kind != Kind::Incident && past[*index].time == past[*index + 1].time;
+        let cues: Vec<usize> = chosen
+            .iter()
+            .filter(|index| past[**index].is_fault())
+            .filter_map(|index| index.checked_sub(1))
+            .filter(is_cue)
+            .collect();
+        chosen.extend(cues);
         chosen
     }
 }

@@ -67,6 +67,10 @@ pub(super) enum Outcome {
 pub(super) struct Request {
     pub(super) client: NodeId,
     server: NodeId,
+    /// The client's end of its connection.
+    socket: SocketAddrV4,
+    /// Whether it only sets its connection up.
+    pub(super) is_preamble: bool,
     begun: Time,
     /// When its server sent the answer, even if that came too late.
     answered: Option<Time>,
@@ -122,12 +126,18 @@ impl Story {
                 story.lines[*line].remark += " (never read)";
             }
         }
-        for (time, text) in tape.faults() {
-            story.add(time, None, Kind::Incident, String::new(), text);
-        }
-        // A fault comes before what it causes at the same moment.
-        story.lines.sort_by_key(|line| (line.time, line.node.is_some()));
+        tape.faults().into_iter().for_each(|(time, text)| story.insert_fault(time, text));
         story
+    }
+
+    /// Among the lines of its moment a fault stands behind what it has waited for, and before what it causes.
+    fn insert_fault(&mut self, time: Time, content: String) {
+        let fault =
+            Line { time, node: None, kind: Kind::Incident, lead: String::new(), content, remark: String::new() };
+        let first = self.lines.partition_point(|line| line.time < time);
+        let is_earlier = |line: &&Line| line.node.is_none() || fault.is_fault() && line.kind != Kind::Incident;
+        let earlier = self.lines[first..].iter().take_while(|line| line.time == time).take_while(is_earlier).count();
+        self.lines.insert(first + earlier, fault);
     }
 
     /// The name of a node; `fault` for none.
@@ -190,7 +200,7 @@ impl Story {
                 connection.flows[usize::from(is_from_client)].sent += bytes.len();
                 for message in connection.decoder.read(is_from_client, bytes) {
                     let kind = match is_from_client {
-                        true => self.begin_request(time, packet, &mut connection),
+                        true => self.begin_request(time, packet, &message.text, &mut connection),
                         false => self.answer(time, &mut connection),
                     };
                     let flow = &mut connection.flows[usize::from(is_from_client)];
@@ -206,10 +216,18 @@ impl Story {
         }
     }
 
-    fn begin_request(&mut self, time: Time, packet: &Packet, connection: &mut Connection) -> Kind {
+    fn begin_request(&mut self, time: Time, packet: &Packet, text: &str, connection: &mut Connection) -> Kind {
         let number = self.requests.len();
         let [client, server] = [packet.from, packet.to].map(node_of);
-        self.requests.push(Request { client, server, begun: time, answered: None, outcome: Outcome::Open });
+        self.requests.push(Request {
+            client,
+            server,
+            socket: packet.from,
+            is_preamble: connection.decoder.is_preamble(text),
+            begun: time,
+            answered: None,
+            outcome: Outcome::Open,
+        });
         connection.unanswered.push_back(number);
         connection.awaited.push(number);
         Kind::Request(number)
@@ -276,6 +294,14 @@ impl Story {
             return;
         }
         connection.has_ended = true;
+        let has_read_all = connection.flows[0].received == connection.flows[0].sent;
+        if let Some((number, head)) =
+            first.zip(connection.decoder.unfinished_answer()).filter(|_| how.is_none() && has_read_all)
+        {
+            self.requests[number].outcome = if head.is_error { Outcome::Error } else { Outcome::Answered };
+            let text = format!("stops reading the answer of {server}: {}", head.text);
+            return self.add(time, Some(node_of(key.0)), Kind::Answer(number), String::new(), text);
+        }
         connection.awaited.drain(..).for_each(|number| self.requests[number].outcome = Outcome::Unanswered);
         let (kind, text) = match (first.zip(waited), how) {
             (Some((number, waited)), None) => {

@@ -1,6 +1,6 @@
 //! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 /// Of a long list so many elements are shown.
 const SHOWN: usize = 12;
@@ -42,6 +42,8 @@ pub(super) struct Decoder {
     partial: [Vec<u8>; 2],
     /// PostgreSQL's prepared statements, by name.
     statements: BTreeMap<String, String>,
+    /// For each request of HTTP that has no answer yet, whether it is a `HEAD`.
+    heads: VecDeque<bool>,
 }
 
 /// The bytes of one packet, as far as they can be read without those before them.
@@ -62,6 +64,45 @@ impl Decoder {
         matches!(self.protocol, Some(Protocol::Http | Protocol::Resp))
     }
 
+    /// Whether a request only sets its connection or a transaction up. Client libraries make these by themselves.
+    pub(super) fn is_preamble(&self, request: &str) -> bool {
+        let first = request.split([' ', ';']).next().unwrap_or_default().to_lowercase();
+        let words: &[&str] = match self.protocol {
+            Some(Protocol::Resp) => &["hello", "auth", "client", "select", "ping", "command", "info", "multi", "quit"],
+            Some(Protocol::Postgres) => {
+                &["logs", "asks", "sends", "prepares", "ok", "--", "begin", "commit", "rollback", "set", "show"]
+            }
+            _ => &[],
+        };
+        words.contains(&first.as_str()) && !request.contains("; ")
+    }
+
+    /// The head of an answer of HTTP whose body has not ended, as that of a stream of events.
+    pub(super) fn unfinished_answer(&self) -> Option<Message> {
+        let head =
+            take_until(&mut &self.partial[0][..], b"\r\n\r\n").filter(|_| self.protocol == Some(Protocol::Http))?;
+        let status = plain(head.strip_prefix(b"HTTP/1.")?.get(2..)?.split(|byte| *byte == b'\r').next()?);
+        Some(Message { is_error: status.starts_with(['4', '5']), text: status })
+    }
+
+    fn http(&mut self, bytes: &mut &[u8]) -> Option<Message> {
+        // An interim answer, such as `100 Continue`, answers no request.
+        while bytes.starts_with(b"HTTP/1.1 10") && !bytes.starts_with(b"HTTP/1.1 101") {
+            take_until(bytes, b"\r\n\r\n")?;
+        }
+        let is_answer = bytes.starts_with(b"HTTP/");
+        let message = http(bytes, is_answer && self.heads.front() == Some(&true))?;
+        if is_answer {
+            self.heads.pop_front();
+        } else {
+            self.heads.push_back(message.text.starts_with("HEAD "));
+        }
+        if message.text.starts_with("101") {
+            self.protocol = Some(Protocol::Other);
+        }
+        Some(message)
+    }
+
     /// Takes the next bytes of the client or of the server. Returns the messages that they complete.
     pub(super) fn read(&mut self, is_request: bool, bytes: &[u8]) -> Vec<Message> {
         let protocol = *self.protocol.get_or_insert_with(|| sniff(bytes));
@@ -70,7 +111,7 @@ impl Decoder {
         let mut rest = &partial[..];
         let mut messages = Vec::new();
         match protocol {
-            Protocol::Http => messages.extend(std::iter::from_fn(|| whole(&mut rest, http))),
+            Protocol::Http => messages.extend(std::iter::from_fn(|| whole(&mut rest, |rest| self.http(rest)))),
             Protocol::Resp => messages.extend(std::iter::from_fn(|| whole(&mut rest, |rest| resp(rest, 0)))),
             Protocol::Postgres => messages.extend(self.postgres(is_request, &mut rest)),
             Protocol::Other => messages.push(plain(std::mem::take(&mut rest)).into()),
@@ -228,14 +269,16 @@ fn values(body: &mut &[u8]) -> Option<Vec<String>> {
     Some(values)
 }
 
-fn http(bytes: &mut &[u8]) -> Option<Message> {
+fn http(bytes: &mut &[u8], answers_head: bool) -> Option<Message> {
     let head = String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?);
     let (first, headers) = head.split_once("\r\n").unwrap_or((&head, ""));
     let headers = || headers.lines().filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()));
     let header = |wanted: &str| headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
     let status = first.strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default());
     let mut body = Vec::new();
-    if header("transfer-encoding").is_some() {
+    if answers_head || status.is_some_and(|code| ["101", "204", "304"].iter().any(|it| code.starts_with(it))) {
+        // These have no body, whatever their headers say.
+    } else if header("transfer-encoding").is_some() {
         loop {
             let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
             let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
@@ -306,6 +349,9 @@ mod tests {
                     "POST /a [Idempotency-Key: k] {}",
                 ),
                 (false, b"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n", "error 503 Busy"),
+                (true, b"HEAD / HTTP/1.1\r\n\r\n", "HEAD /"),
+                (false, b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n", "200 OK"),
+                (false, b"HTTP/1.1 304 Same\r\nContent-Length: 2\r\n\r\n", "304 Same"),
             ],
             &[
                 (true, b"*2\r\n$4\r\nLLEN\r\n$6\r\nmylist\r\n", "LLEN mylist"),

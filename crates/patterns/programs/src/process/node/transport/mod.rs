@@ -196,9 +196,14 @@ impl Transport {
             Content::Open => drop(self.connections.insert(ends, Connection::new(ctx))),
             _ => {}
         }
+        self.enqueue(ends, packet.content.clone(), ctx);
+    }
+
+    /// Sends the next segment of a connection, and keeps it until it is acknowledged.
+    fn enqueue(&mut self, ends: Ends, content: Content, ctx: &mut Context<Msg>) {
         let Some(connection) = self.connections.get_mut(&ends) else { return };
-        connection.has_closed |= packet.content == Content::Close;
-        connection.unacknowledged.push_back(packet.content.clone());
+        connection.has_closed |= matches!(content, Content::Close | Content::Reset);
+        connection.unacknowledged.push_back(content);
         connection.transmit(ends, connection.unacknowledged.len() - 1, self.directory, ctx);
         if connection.retry.is_none() {
             connection.begin_waiting(ctx.steady().as_nanos());
@@ -216,10 +221,23 @@ impl Transport {
         meant.into_iter().map(|(own, other)| Packet::new(other, own, Content::Reset)).collect()
     }
 
-    /// The program has ended. What it has written is still delivered.
-    pub(super) fn close_all(&mut self, ctx: &mut Context<Msg>) {
+    /// Resets a connection behind all that its program has written, as a kernel does on a network that keeps the order.
+    pub(super) fn abort(&mut self, ends: Ends, ctx: &mut Context<Msg>) {
+        match self.connections.get(&ends) {
+            Some(connection) if connection.unacknowledged.contains(&Content::Reset) => {}
+            Some(connection) if connection.peer_tag != 0 && !connection.unacknowledged.is_empty() => {
+                self.enqueue(ends, Content::Reset, ctx);
+            }
+            _ => self.send(&Packet::new(ends.0, ends.1, Content::Reset), ctx),
+        }
+    }
+
+    /// The program has ended. What it has written is still delivered, and the connections that it has left open are closed or reset.
+    pub(super) fn end_all(&mut self, resets: bool, ctx: &mut Context<Msg>) {
         let open: Vec<Ends> = self.connections.iter().filter(|(_, it)| !it.has_closed).map(|(ends, _)| *ends).collect();
-        open.into_iter().for_each(|(own, other)| self.send(&Packet::new(own, other, Content::Close), ctx));
+        for ends in open {
+            if resets { self.abort(ends, ctx) } else { self.enqueue(ends, Content::Close, ctx) }
+        }
     }
 
     /// Takes a segment from the network. Returns what the program gets.
@@ -233,11 +251,12 @@ impl Transport {
         let is_first_answer = known.is_some_and(|known| known.peer_tag == 0);
         match &segment.content {
             Some(datagram @ Content::Datagram(_)) => return vec![packet(datagram.clone())],
-            Some(Content::Reset) if is_for_this => {
+            // A reset with a tag has its place among the segments of its connection.
+            Some(Content::Reset) if is_for_this && segment.from_tag == 0 => {
                 self.connections.remove(&ends);
                 return vec![packet(Content::Reset)];
             }
-            Some(Content::Reset) => return packets,
+            Some(Content::Reset) if segment.from_tag == 0 => return packets,
             Some(Content::Open) if is_from_peer => {}
             Some(Content::Open) => {
                 let connection = Connection { peer_tag: segment.from_tag, ..Connection::new(ctx) };
@@ -264,6 +283,10 @@ impl Transport {
             connection.received += 1;
             connection.has_peer_closed |= content == Content::Close;
             packets.push(packet(content));
+        }
+        if packets.last().is_some_and(|packet| packet.content == Content::Reset) {
+            self.connections.remove(&ends);
+            return packets;
         }
         connection.on_ack(ends, segment.ack, self.directory, ctx);
         if connection.is_over() {
