@@ -81,8 +81,9 @@ impl Application {
             Some(awaited) => {
                 Some(format!("the test never began, because {} was not ready; run longer", world.info(*awaited).name))
             }
+            None if answered == 0 && errors > 0 => Some("no request of the test succeeded; story.txt has the errors".into()),
             None if answered == 0 => Some(format!(
-                "no request of the test succeeded{last}; let it ask a service by its name and port, such as http://{}",
+                "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
                 address_of_some_service(session)
             )),
             None if has_check || has_finished => None,
