@@ -98,6 +98,26 @@ fn a_fault_comes_right_after_what_it_waits_for() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn the_final_check_waits_for_a_service_that_is_still_ending() {
+    let more = "config.services.ledger.command = 'APP serve stubborn'\nconfig.test.finally = 'APP audit'
+fault = [{ at = '2900ms', terminate = 'ledger' }]";
+    let place = place("APP say done", more);
+    run(&place).exits(PASSED);
+    tells(&place, "s/story.txt", &["4.900  ledger gets SIGKILL", "ledger starts again", "finally → ledger"]);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_power_failure_leaves_a_job_done_and_a_process_out_of_reach() {
+    let job = "config.services.job = { command = 'mkdir made && sync', once = true }\n";
+    let crash = "{ at = '1s', for = '1s', crash = 'job' }";
+    run(&place("APP say done", &format!("{job}fault = [{crash}]"))).exits(PASSED);
+    let killed = place("APP say done", &format!("{job}fault = [{crash}, {{ at = '1500ms', kill = 'job' }}]"));
+    says(&run(&killed).exits(UNKNOWN), "every-fault-strikes");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn what_a_killed_program_has_sent_still_arrives() {
     let kill = "fault = [{ at = '0s', kill = 'there', upon = { bytes = '200 OK', on = 'ledger' } }]";
     place("APP say done", kill).run(&["sweep", "s.toml", "--seeds", "8", "--mix", "written"]).exits(PASSED);
@@ -116,6 +136,11 @@ fn files_are_damaged_and_disk_errors_reach_the_program() {
     );
     run(&full).exits(PASSED);
     tells(&full, "s/story.txt", &["gets ENOSPC for ledger", "No space left on device", "(a retry)"]);
+    let more = "config.services.log = { command = 'while true; do echo a >> log; sleep 0.3; done', restart = false }
+fault = [{ at = '1s', for = '300ms', disk_full = 'log' }]";
+    let ended = place("APP say done", more);
+    run(&ended).exits(PASSED);
+    tells(&ended, "s/story.txt", &["log ends", "log starts again"]);
 }
 
 #[test]
@@ -139,6 +164,7 @@ config.services.worker = { command = 'sh -c \"echo I am {name}, $(hostname); sle
 fn a_test_states_what_must_hold_in_four_ways() {
     let unreachable = r#"'{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","message":"No debt","condition":false}}'"#;
     let register = "config.test.model = 'register'";
+    let read = |answer: &str| format!(r#"APP say '{{"type":"invoke","f":"read"}}' '{answer}' "#);
     for (test, more, code, message) in [
         ("APP say 'faultlab: always paid true'", "", PASSED, "test-succeeds, paid"),
         ("APP say 'faultlab: always paid false order 7'", "", VIOLATED, "test: order 7"),
@@ -157,6 +183,11 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP register 1", register, PASSED, "History"),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
+        (&read(r#"{"type":"info"}' '{"type":"invoke","f":"read"}' '{"type":"ok"}"#), register, PASSED, "History"),
+        (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
+        (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
+        (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
+        ("APP ignore_stop", "config.test.finally = 'true'", UNKNOWN, "test did not end upon SIGTERM"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

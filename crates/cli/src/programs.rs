@@ -112,8 +112,8 @@ pub(super) fn describe(scenario: &dyn AnyScenario) -> Vec<Described> {
     started.into_iter().flat_map(Scenario::programs).map(describe).collect()
 }
 
-/// How many runs `--crash-points` needs. It makes the healthy run to find out.
-pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario) -> Result<u64> {
+/// How many runs `--crash-points` needs from this one on. It makes the healthy run to find out.
+pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario, from: u64) -> Result<u64> {
     let healthy = Scenario::of(scenario).expect("only scenarios of programs have the setting").healthy();
     let report = healthy.run(&RunOptions::default());
     if let Some((property, seen)) = report.violations().find(|(_, seen)| seen != "it never happened") {
@@ -128,8 +128,12 @@ pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario) -> Result<u6
             "leave --crash-points out; a `setup` does not count, since it runs before",
         ));
     }
+    if from >= points * ways {
+        let message = format!("{}: its crash points are the seeds 0 to {}", path.display(), points * ways - 1);
+        return Err(Failure::input(message, "choose one of them for --from, or leave it out"));
+    }
     output::note(&format!("The healthy run changes or syncs a file {points} times. Each is tried in {ways} ways."));
-    Ok(points * ways)
+    Ok(points * ways - from)
 }
 
 /// The logs of a run as its page has them, if there are any. Of a very long log it has the end.

@@ -156,7 +156,7 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let fresh = arguments.fresh || Scenario::of(scenario).is_some();
     let folder = folder(arguments, scenario);
     let (mix, count) = if arguments.crash_points {
-        let left = programs::crash_points(&arguments.file, scenario)?.saturating_sub(arguments.from).max(1);
+        let left = programs::crash_points(&arguments.file, scenario, arguments.from)?;
         if let Some(seeds) = arguments.seeds.filter(|seeds| *seeds < left) {
             output::note(&format!("With --seeds {seeds}, the last {} of these runs are left out.", left - seeds));
         }

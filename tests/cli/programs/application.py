@@ -90,6 +90,12 @@ def check_when_stopped():
     time.sleep(1000)
 
 
+def ignore_stop():
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    urlopen("http://ledger/")
+    time.sleep(1000)
+
+
 def register(read, prefix=""):
     urlopen("http://ledger/")
     for function, value, answer in ("write", 1, None), ("read", None, int(read)):

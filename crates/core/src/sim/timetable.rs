@@ -116,6 +116,11 @@ impl Timetable {
         targets::record(fault as u32, &self.faults[fault].action, &self.states[fault].targets, nodes, late)
     }
 
+    /// One of the targets of a fault is out of its reach.
+    pub(super) fn miss(&mut self, fault: usize) {
+        self.states[fault].effect.met -= 1;
+    }
+
     /// A fault of links, which has chosen its targets, changes the network.
     pub(super) fn disturb_links(&mut self, fault: usize, network: &mut Network) {
         let picks_messages = self.picks_messages(fault);

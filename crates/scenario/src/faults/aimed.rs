@@ -37,3 +37,11 @@ pub(crate) fn some_moment(within: Span, messages: &[&'static str], rng: &mut Str
     let kind = if rng.below(4) == 0 { None } else { some_kind(messages, rng) };
     UponTable { nth: some_number(rng), within: Some(within), ..UponTable::new(kind) }
 }
+
+/// The moment when a real program begins a sync. All that it has written since the last one is then at stake.
+///
+/// The wait begins at a random time, so a small `nth` reaches each sync of an operation, and seldom waits in vain.
+pub(crate) fn some_sync(within: Span, rng: &mut Stream) -> UponTable {
+    let call = Some("fsync".to_owned());
+    UponTable { write: false, call, nth: 1 + rng.below(4), within: Some(within), ..UponTable::new(None) }
+}

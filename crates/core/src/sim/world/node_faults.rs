@@ -36,6 +36,8 @@ impl<P: Protocol> World<P> {
             NodeFault::Crash { wipe, .. } => self.take_down(node, cause, *wipe),
             NodeFault::Stall => self.halt_sync(node),
             NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
+            // A machine without power has no process.
+            NodeFault::Process(_) if !self.hosts[node.index()].up => self.timetable.miss(fault),
             NodeFault::Process(process_fault) => {
                 let news = FaultNews::Begins { fault: process_fault.clone(), lasts: self.lasts(fault) };
                 self.tell_process(node, news, cause);

@@ -9,6 +9,8 @@ use std::sync::Arc;
 pub(super) struct Disk {
     /// A `wipe` takes the folder away.
     pub(super) has_folder: bool,
+    /// Whether a job has succeeded.
+    pub(super) is_done: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -16,6 +18,7 @@ pub(super) enum Write {
     NewFolder,
     /// A change or a sync, in words.
     Call(Arc<str>),
+    Done,
 }
 
 impl Durable for Disk {
@@ -23,6 +26,7 @@ impl Durable for Disk {
 
     fn apply(&mut self, write: &Write) {
         self.has_folder |= *write == Write::NewFolder;
+        self.is_done |= *write == Write::Done;
     }
 }
 
@@ -31,6 +35,7 @@ impl fmt::Debug for Write {
         f.write_str(match self {
             Self::NewFolder => "NewFolder",
             Self::Call(text) => text,
+            Self::Done => "Done",
         })
     }
 }

@@ -1,6 +1,6 @@
 //! What a nemesis can do.
 
-use crate::faults::aimed::{late_copy, late_message, some_moment};
+use crate::faults::aimed::{late_copy, late_message, some_moment, some_sync};
 use crate::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
 use crate::faults::kinds::cuts::OneWayTable;
 use crate::faults::kinds::links::{ClogTable, DegradeTable, ReleaseSetting};
@@ -70,6 +70,8 @@ pub enum Kind {
     KillUpon,
     /// The connections of real programs are reset.
     Reset,
+    /// The machine of a real program loses power while that waits for a sync, and is back after 5 ms.
+    CrashInSync,
 }
 
 /// The longest restart.
@@ -85,7 +87,7 @@ impl Kind {
     }
 
     pub(crate) fn needs_programs(self) -> bool {
-        matches!(self, Self::Terminate | Self::Kill | Self::KillUpon | Self::Reset)
+        matches!(self, Self::Terminate | Self::Kill | Self::KillUpon | Self::Reset | Self::CrashInSync)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
@@ -153,10 +155,13 @@ impl Kind {
                 upon.sent = upon.received.take();
                 fault.upon = Some(Box::new(upon));
                 fault.kill = Some(Selector(Targets::there()));
-                fault.lasts = None;
+                // With an end, also a service that has `restart = false` starts again.
+                fault.lasts = Some(QUICK);
             }
-            Self::CrashUpon => {
-                let upon = UponTable { on: who, ..some_moment(lasts, messages, rng) };
+            Self::CrashUpon | Self::CrashInSync => {
+                let moment =
+                    if self == Self::CrashInSync { some_sync(lasts, rng) } else { some_moment(lasts, messages, rng) };
+                let upon = UponTable { on: who, ..moment };
                 (fault.upon, fault.lasts) = (Some(Box::new(upon)), Some(QUICK));
                 fault.crash = Some(Selector(Targets::there()));
                 return (fault, lasts + QUICK);

@@ -53,12 +53,26 @@ pub(in super::super) struct Life {
     /// Since when it has been started, perhaps several times, without getting ready.
     pub(in super::super) unready_since: Option<u64>,
     /// Whether a fault has given it a reason to end.
-    pub(super) is_excused: bool,
+    is_excused: bool,
+    has_disk_error: bool,
+    /// Whether it has got `SIGTERM`, and whether it was killed for not ending then.
+    is_ending: bool,
+    pub(in super::super) is_overdue: bool,
+    /// For the final check: whether a service was not ready at its time, and whether it has waited for that one to settle.
+    pub(super) has_waited: bool,
+    has_settled: bool,
     /// When and how it has ended without such a reason.
     pub(in super::super) exits: Vec<(u64, String)>,
 }
 
 impl Life {
+    /// A job is done.
+    fn finish(&mut self) {
+        self.phase = Phase::Over;
+        self.is_ready = true;
+        self.unready_since = None;
+    }
+
     /// The exits with a failure.
     pub(in super::super) fn failures(&self) -> impl Iterator<Item = &(u64, String)> {
         self.exits.iter().filter(|(_, how)| how != SUCCESS)
@@ -73,6 +87,7 @@ impl Remote {
         match (self.job, plan.finally_at) {
             (Job::Finally, Some(at)) => return ctx.arm(Timer::Launch, until(at)),
             (Job::Test, Some(_)) => ctx.arm(Timer::EndOfTest, until(plan.until)),
+            (Job::Once, _) if ctx.disk().is_done => return self.life.finish(),
             _ => {}
         }
         self.on_due(ctx);
@@ -104,11 +119,22 @@ impl Remote {
 
     pub(super) fn on_ready(&mut self, other: NodeId, ctx: &mut Context<Msg>) {
         self.life.after.retain(|awaited| *awaited != other);
-        if self.life.after.is_empty() {
-            ctx.disarm(Timer::Probe);
-            self.release_held(ctx);
-            self.launch_if_free(ctx);
+        if !self.life.after.is_empty() {
+            return;
         }
+        ctx.disarm(Timer::Probe);
+        // A service that has only just come back has work to catch up on.
+        if self.job == Job::Finally && self.life.has_waited && !std::mem::replace(&mut self.life.has_settled, true) {
+            self.life.is_due = false;
+            return ctx.arm(Timer::Launch, self.half_of_settle());
+        }
+        self.release_held(ctx);
+        self.launch_if_free(ctx);
+    }
+
+    fn half_of_settle(&self) -> Span {
+        let settle = self.seat.session().plan.config.test.as_ref().and_then(|test| test.settle);
+        Span::from_nanos(settle.unwrap_or_default().as_nanos() / 2)
     }
 
     fn launch_if_free(&mut self, ctx: &mut Context<Msg>) {
@@ -126,6 +152,8 @@ impl Remote {
         };
         life.phase = Phase::Running;
         life.is_excused = false;
+        life.has_disk_error = false;
+        life.is_ending = false;
         life.unready_since.get_or_insert(now);
         self.knows_disk_is_full = false;
         // JavaScript counts exactly up to here.
@@ -147,7 +175,7 @@ impl Remote {
     }
 
     pub(super) fn notice_readiness(&mut self, step: &Step, ctx: &mut Context<Msg>) {
-        if self.life.is_ready || self.job == Job::Once {
+        if self.life.is_ready || self.life.is_ending || self.job == Job::Once {
             return;
         }
         self.life.listens.extend(&step.listens);
@@ -210,9 +238,8 @@ impl Remote {
         self.transport.end_all(false, ctx);
         self.go_down(ctx);
         if is_done {
-            self.life.phase = Phase::Over;
-            self.life.is_ready = true;
-            self.life.unready_since = None;
+            ctx.write(Write::Done);
+            self.life.finish();
         }
     }
 
@@ -223,7 +250,8 @@ impl Remote {
         self.wake = None;
         self.awaited = None;
         self.role = usual_role(self.job);
-        let restarts = !self.job.is_test() && (self.machine().restarts || self.life.holds > 0);
+        let restarts =
+            !self.job.is_test() && (self.machine().restarts || self.life.holds > 0 || self.life.has_disk_error);
         let life = &mut self.life;
         life.listens.clear();
         life.has_said_ready = false;
@@ -254,6 +282,8 @@ impl Remote {
     fn terminate(&mut self, grace: Span, ctx: &mut Context<Msg>) {
         if self.life.phase == Phase::Running {
             self.life.is_excused = true;
+            self.life.is_ending = true;
+            self.life.is_ready = false;
             ctx.arm(Timer::Grace, grace);
             self.step(None, vec![Event::Terminate], ctx);
         }
@@ -264,9 +294,18 @@ impl Remote {
         if self.life.phase == Phase::Waiting {
             self.life.phase = Phase::Over;
         }
-        let plan = &self.seat.session().plan;
-        let quiet = plan.finally_at.map_or(0, |at| at.as_nanos() - plan.until.as_nanos());
-        self.terminate(Span::from_nanos(quiet / 4), ctx);
+        self.terminate(self.half_of_settle(), ctx);
+    }
+
+    pub(super) fn on_end_of_grace(&mut self, ctx: &mut Context<Msg>) {
+        self.life.is_overdue = true;
+        self.kill("gets SIGKILL, since it has not ended in time", ctx);
+    }
+
+    /// A write or a sync has failed. A program may answer that by ending.
+    pub(super) fn on_disk_error(&mut self) {
+        self.life.is_excused = true;
+        self.life.has_disk_error = true;
     }
 
     pub(super) fn on_fault(&mut self, news: &FaultNews, ctx: &mut Context<Msg>) {

@@ -21,7 +21,7 @@ mod tape;
 mod transport;
 
 pub(super) use life::Phase;
-pub(super) use session::{LOST, Plan, Seat, Session};
+pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
 pub(super) use stop::finding;
 #[doc(hidden)]
 pub use stop::{Cause, Stop};
@@ -143,7 +143,9 @@ impl Remote {
         let clocks = clocks(ctx);
         let Some(step) = self.seat.step(self.node, clocks, input, events) else { return };
         self.read_log(&step.log);
-        self.life.is_excused |= step.disk.iter().any(|request| matches!(request, DiskRequest::Refused(_)));
+        if step.disk.iter().any(|request| matches!(request, DiskRequest::Refused(_))) {
+            self.on_disk_error();
+        }
         if let Some(stop) = step.trouble.as_ref().and_then(|trouble| self.stop_for(trouble)) {
             return self.stop(stop);
         }
@@ -214,7 +216,9 @@ impl Remote {
                     Condition { syncs_lie: true, .. } => Event::SyncFaked(*number),
                     _ => Event::Synced(*number),
                 };
-                self.life.is_excused |= matches!(event, Event::SyncFailed(_));
+                if matches!(event, Event::SyncFailed(_)) {
+                    self.on_disk_error();
+                }
                 self.step(None, vec![event], ctx);
             }
             Signal::Probe if self.life.is_ready => ctx.send(from, Msg::signal(self.node, Signal::Ready)),
@@ -250,13 +254,16 @@ impl Actor<Msg> for Remote {
                 let packets = self.transport.on_timer(ctx);
                 self.deliver_packets(packets, ctx);
             }
-            Timer::Probe => self.probe(ctx),
+            Timer::Probe => {
+                self.life.has_waited = true;
+                self.probe(ctx);
+            }
             Timer::Wake | Timer::LastReads => {
                 self.wake = None;
                 self.step(None, Vec::new(), ctx);
             }
             Timer::Launch => self.on_due(ctx),
-            Timer::Grace => self.kill("gets SIGKILL, since it has not ended in time", ctx),
+            Timer::Grace => self.on_end_of_grace(ctx),
             Timer::EndOfTest => self.end_test(ctx),
         }
     }

@@ -18,8 +18,9 @@ use tether::{Clocks, Event, Folder, PowerFailure, Program, Step};
 /// A program, or the step that says why there is none.
 type Started = Result<Box<dyn Program>, Box<Step>>;
 
-/// How the note begins that tells what a power failure took back.
-pub(in super::super) const LOST: &str = "lost in the power failure";
+/// How the note of a restart begins, and how it does if a power failure took something back.
+pub(in super::super) const STARTS_AGAIN: &str = "starts again";
+pub(in super::super) const LOST: &str = "starts again, and has lost in the power failure";
 
 /// So many of the lost changes are named.
 const NAMED: usize = 6;
@@ -168,7 +169,7 @@ impl Seat {
             self.program = Some(Arc::new(Mutex::new(session.start(node, seed, boot, &mut lost))));
         }
         let describe = |_: Option<&Folder>| match &lost[lost.len().saturating_sub(NAMED)..] {
-            [] => "starts again".into(),
+            [] => STARTS_AGAIN.into(),
             last if last.len() == lost.len() => format!("{LOST}: {}", last.join("; ")),
             last => format!("{LOST}: {} earlier changes; {}", lost.len() - last.len(), last.join("; ")),
         };

@@ -5,15 +5,15 @@ use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
 use super::super::story::{Outcome, Story};
+use super::operations::history;
 use super::seat;
 use super::statements::Statements;
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_history::history::{Datum, jsonl};
+use faultlab_history::history::Datum;
 use faultlab_history::judgement::{self, NotJudged};
 use faultlab_report::words;
-use serde_json::{Map, Value, json};
 
 pub(super) const SUCCEEDS: Property = Property::always(
     "test-succeeds",
@@ -59,29 +59,42 @@ impl Application {
     fn doubt(&self, world: &World<Msg>, session: &Session, findings: &mut Findings) -> Option<String> {
         let (first, remote) = remotes(world, Job::Test).next()?;
         let story = Story::of(&session.tape);
-        let own =
-            story.requests.iter().filter(|it| session.plan.machines.get(it.client).job == Job::Test && !it.is_preamble);
+        let is_test = |node: NodeId| session.plan.machines.get(node).job == Job::Test;
+        let own = story.requests.iter().filter(|it| is_test(it.client) && !it.is_preamble);
         let outcomes: Vec<Outcome> =
             own.map(|request| request.outcome).filter(|outcome| *outcome != Outcome::Open).collect();
         let [answered, errors] =
             [Outcome::Answered, Outcome::Error].map(|wanted| outcomes.iter().filter(|it| **it == wanted).count());
         let unanswered = outcomes.len() - answered - errors;
-        let text = format!(
+        let unconnected = story.unconnected.iter().filter(|client| is_test(**client)).count();
+        let mut text = format!(
             "{} by the test: {answered} succeeded, {errors} got an error, {unanswered} no answer",
             outcomes.len()
         );
-        let counts = [("succeeded", answered), ("errors", errors), ("unanswered", unanswered)];
+        if unconnected > 0 {
+            text += &format!("; {unconnected} of its attempts to connect failed");
+        }
+        let counts =
+            [("succeeded", answered), ("errors", errors), ("unanswered", unanswered), ("unconnected", unconnected)];
         findings.remark(Remark::new("Requests", text).with_counts(counts.map(|(name, count)| (name, count as u64))));
 
         let log = session.tape.last_lines(first, session.steps());
         let last = finding(&log).map(|lines| format!(" (its log: {lines})")).unwrap_or_default();
         let has_finished = self.finished.is_some() && !log.is_empty();
         let has_check = self.test.finally.is_some() || self.test.model.is_some() || self.statements.has_checked();
+        if let Some((node, _)) = remotes(world, Job::Test).find(|(_, test)| test.life.is_overdue) {
+            return Some(format!(
+                "{} did not end upon SIGTERM and was killed, so its last checks may be missing; let it end sooner, or raise `settle` in [config.test]",
+                world.info(node).name
+            ));
+        }
         match remote.life.after.first() {
             Some(awaited) => {
                 Some(format!("the test never began, because {} was not ready; run longer", world.info(*awaited).name))
             }
-            None if answered == 0 && errors > 0 => Some("no request of the test succeeded; story.txt has the errors".into()),
+            None if answered == 0 && errors > 0 => {
+                Some("no request of the test succeeded; story.txt has the errors".into())
+            }
             None if answered == 0 => Some(format!(
                 "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
                 address_of_some_service(session)
@@ -126,46 +139,6 @@ impl Application {
 fn address_of_some_service(session: &Session) -> String {
     let servers = session.plan.machines.iter().filter_map(|(_, it)| Some(format!("{}:{}", it.service, it.port?)));
     servers.last().unwrap_or_else(|| "shop:8080".into())
-}
-
-/// The operations that the test has printed, as a file for `faultlab judge`. Each gets its time, and its node as a part of its process.
-pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
-    let mut text =
-        json!({ "format": jsonl::FORMAT, "format_version": jsonl::FORMAT_VERSION, "model": model }).to_string();
-    for (time, entry) in tape.timed() {
-        let Some(machine) = tape.plan().map(|plan| plan.machines.get(NodeId(entry.node))).filter(|it| it.job.is_test())
-        else {
-            continue;
-        };
-        // A logger may put its prefix before the object.
-        for object in entry.step.log.iter().filter_map(|line| Some(&line[line.find('{')?..])) {
-            let Some(Ok(mut event)) =
-                serde_json::Deserializer::from_str(object).into_iter::<Map<String, Value>>().next()
-            else {
-                // The judge reports what looks like an operation and cannot be read, such as a dictionary that Python has printed.
-                if object.contains("type") && object.contains("invoke") {
-                    text += &format!("\n{object}");
-                }
-                continue;
-            };
-            event["type"] = match event.get("type").and_then(Value::as_str) {
-                Some(kind @ ("invoke" | "ok" | "failed" | "unknown")) => kind.into(),
-                // Jepsen's words.
-                Some("fail") => "failed".into(),
-                Some("info") if event.contains_key("f") => "unknown".into(),
-                _ => continue,
-            };
-            let process = match event.get("process") {
-                None => machine.name.clone(),
-                Some(Value::String(own)) => format!("{}/{own}", machine.name),
-                Some(own) => format!("{}/{own}", machine.name),
-            };
-            event.insert("process".into(), process.into());
-            event.insert("t".into(), time.as_nanos().into());
-            text += &format!("\n{}", Value::Object(event));
-        }
-    }
-    text + "\n"
 }
 
 impl Monitor<Msg> for Application {
@@ -213,6 +186,9 @@ impl Monitor<Msg> for Application {
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
             let why = match check.life.after.first() {
                 Some(awaited) => format!("`finally` never began, because {} was not ready", world.info(*awaited).name),
+                None if check.life.phase == Phase::Waiting => {
+                    "`finally` never began, because a service came back too late".into()
+                }
                 None => "`finally` had not ended when the run did".into(),
             };
             findings.unknown(FINAL.name, format!("{why}; run longer, or choose an earlier `until` in [config.test]"));

@@ -2,12 +2,13 @@
 //! properties that programs state themselves.
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost. `application` judges
-//! the test of an application.
+//! the test of an application, and the `operations` that it prints.
 
 mod answers;
 mod application;
 mod evidence;
 mod measures;
+mod operations;
 mod origins;
 mod races;
 mod statements;
@@ -15,8 +16,9 @@ mod traffic;
 mod wording;
 
 pub(super) use answers::Answers;
-pub(super) use application::{Application, history};
+pub(super) use application::Application;
 pub(super) use measures::MEASURES;
+pub(super) use operations::history;
 pub(super) use statements::{STATED, is_statement};
 
 use super::machines::Job;

@@ -73,8 +73,12 @@ impl File {
 
     /// Whether a plan may cut the power of a simulated disk.
     pub(super) fn can_lose_power(&self) -> bool {
-        use NemesisKind::{Blackout, Crash, CrashUpon, Restart};
-        let is_drawn = self.config.tolerated().iter().any(|kind| [Crash, Restart, Blackout, CrashUpon].contains(kind));
+        use NemesisKind::{Blackout, Crash, CrashInSync, CrashUpon, Restart};
+        let is_drawn = self
+            .config
+            .tolerated()
+            .iter()
+            .any(|kind| [Crash, Restart, Blackout, CrashUpon, CrashInSync].contains(kind));
         let is_written = self.list("fault").iter().any(|fault| fault.get("crash").is_some());
         self.config.has_disk() && (is_drawn || is_written || self.document.0.contains_key("nemesis"))
     }

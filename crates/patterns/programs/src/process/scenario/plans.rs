@@ -10,6 +10,13 @@ use faultlab_core::engine::{Span, SpanRange};
 use faultlab_scenario::{Class, NemesisKind, Orders};
 use toml::{Table, Value, toml};
 
+/// A fault at a random time seldom comes between two writes or two requests. So these kinds bring others that wait for a moment.
+const AIMED: [(NemesisKind, NemesisKind); 3] = [
+    (NemesisKind::Crash, NemesisKind::CrashUpon),
+    (NemesisKind::Crash, NemesisKind::CrashInSync),
+    (NemesisKind::Kill, NemesisKind::KillUpon),
+];
+
 pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64) -> Scenario {
     // A sweep has seeds that no file can say.
     let usual = scenario.inner.draw(Class::Calm, orders, seed & i64::MAX as u64).document();
@@ -18,10 +25,11 @@ pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64)
     if let Some(order) = usual.0.get("network").and_then(|network| network.get("order")) {
         file::section(&mut plan.document, "network").insert("order".into(), order.clone());
     }
+    let mut former = plan.document.clone();
+    plan.former = Some(former.clone());
     vary_machines(&mut plan, &mut Stream::new(seed, Domain::Plan, 1));
     let without_faults = plan.clone();
     if class != Class::Calm && !plan.document.0.contains_key("nemesis") {
-        let mut former = plan.document.clone();
         former.0.insert("nemesis".into(), nemesis(&plan, class, false, seed).into());
         plan.former = Some(former);
         plan.document.0.insert("nemesis".into(), nemesis(&plan, class, true, seed).into());
@@ -34,7 +42,8 @@ pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64)
 
 /// Draws what a power failure leaves and whether reads are split, unless the file says so.
 fn vary_machines(plan: &mut File, rng: &mut Stream) {
-    let on_crash = rng.one_of(&["lose", "prefix", "subset", "torn"]);
+    // `subset` has by far the most outcomes, and only it shows a write that overtakes another.
+    let on_crash = rng.one_of(&["lose", "prefix", "torn", "subset", "subset", "subset"]);
     let splits = rng.below(4) == 0;
     if plan.can_lose_power() {
         file::section(&mut plan.document, "disk").entry("on_crash").or_insert(on_crash.into());
@@ -58,8 +67,7 @@ fn nemesis(file: &File, class: Class, has_moments: bool, seed: u64) -> Table {
         let certain = rng.one_of(&kinds);
         kinds.retain(|kind| *kind == certain || rng.below(2) == 0);
     }
-    // A fault at a random time seldom comes between two writes or two requests.
-    for (kind, aimed) in [(NemesisKind::Crash, NemesisKind::CrashUpon), (NemesisKind::Kill, NemesisKind::KillUpon)] {
+    for (kind, aimed) in AIMED {
         if has_moments && file.config.has_disk() && kinds.contains(&kind) {
             kinds.push(aimed);
         }

@@ -8,7 +8,7 @@ mod wire;
 pub(super) use wire::{find, summarise};
 
 use super::message::{Directory, excerpt as shortened};
-use super::node::{Entry, Tape};
+use super::node::{Entry, STARTS_AGAIN, Tape};
 use super::properties::is_statement;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_report::words;
@@ -102,6 +102,8 @@ struct Connection {
 pub(super) struct Story {
     pub(super) lines: Vec<Line>,
     pub(super) requests: Vec<Request>,
+    /// The client of each connection that could not be made.
+    pub(super) unconnected: Vec<NodeId>,
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
@@ -170,6 +172,11 @@ impl Story {
             self.add(time, node, Kind::Incident, String::new(), incident.into());
         }
         let step = &entry.step;
+        if step.notes.iter().any(|note| note.starts_with(STARTS_AGAIN)) {
+            // The new process waits for none of the answers that the old one has asked for.
+            let own = self.connections.iter_mut().filter(|((client, _), _)| Some(node_of(*client)) == node);
+            own.for_each(|(_, connection)| connection.has_ended = true);
+        }
         let refusals =
             step.disk.iter().filter_map(|it| if let DiskRequest::Refused(text) = it { Some(text) } else { None });
         for note in step.notes.iter().chain(refusals) {
@@ -314,6 +321,7 @@ impl Story {
             (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
             (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
         };
+        self.unconnected.extend((kind == Kind::Log).then(|| node_of(key.0)));
         self.add(time, Some(node_of(key.0)), kind, String::new(), text);
     }
 }
