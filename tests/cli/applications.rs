@@ -180,6 +180,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
             "(exit status: 1): 3 are lost",
         ),
         ("APP check_when_stopped", "config.test.finally = 'true'", VIOLATED, "test failed (exit status: 1): 7 is lost"),
+        ("A=1 APP check_when_stopped", "config.test.finally = 'true'", VIOLATED, "7 is lost"),
+        ("APP say 'faultlab: always a true faultlab: always b false'", "", VIOLATED, "✗ b"),
         ("APP register 1", register, PASSED, "History"),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
@@ -201,6 +203,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
 #[ignore = "needs Python 3"]
 fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
     let ledger = |command: &str| format!("duration = '14s'\nconfig.services.ledger.command = '{command}'");
+    let stuck = "config.services.ledger.command = 'APP serve once'\nfault = [{ at = '1s', kill = 'ledger' }]";
     let cycle = "config.services.ledger.after = ['a']\nconfig.services.a = { command = 'true', after = ['ledger'] }";
     for (test, more, code, message) in [
         ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 10s"),
@@ -221,6 +224,8 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
         ("echo done", String::new(), UNKNOWN, "no request of the test succeeded"),
         ("APP absent", String::new(), VIOLATED, "test failed (exit status: 1): KeyError: 'absent'"),
         ("yes", "config.max_log = '1MB'".into(), UNKNOWN, "log less, or raise `max_log`"),
+        ("APP pay", stuck.into(), UNKNOWN, "no request of the test succeeded after the last fault"),
+        ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "w kept ending"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {
         says(&run(&place(test, &more)).exits(code), message);

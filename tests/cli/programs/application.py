@@ -36,7 +36,10 @@ def serve(*options):
     print("sees", *sorted(os.listdir()), "as", os.getuid(), "in", os.getcwd())
     if "stubborn" in options:
         signal.signal(signal.SIGTERM, lambda *_: print("ignores SIGTERM"))
-    HTTPServer(("", 80), Ledger).serve_forever()
+    server = HTTPServer(("", 80), Ledger)
+    if "once" in options and os.path.exists("ledger"):
+        time.sleep(1000)
+    server.serve_forever()
 
 
 def pay():

@@ -913,6 +913,26 @@ def file_copies_in_the_kernel():
 
 
 @probe
+def sendfile_needs_a_file():
+    """Go's `io.Copy` between two connections relies on this error."""
+    server = socket.create_server((LOOPBACK, 0))
+    client = socket.create_connection(server.getsockname())
+    return outcome(os.sendfile, client.fileno(), server.accept()[0].detach(), None, 1)
+
+
+@probe
+def write_with_flags():
+    file = new_file(b"abc")
+    counts = [os.pwritev(file, [b"X", b"Y"], 1, os.RWF_DSYNC), os.pwritev(file, [b"Z"], 0, os.RWF_APPEND)]
+    return counts, os.pread(file, 9, 0)
+
+
+@probe
+def sync_needs_more_than_a_path():
+    return outcome(os.fsync, os.open(".", os.O_PATH))
+
+
+@probe
 def flock_waits():
     first, second = new_file(), os.open("file", os.O_RDWR)
     fcntl.flock(first, fcntl.LOCK_EX)

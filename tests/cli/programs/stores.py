@@ -9,6 +9,7 @@ import os
 import sqlite3
 import sys
 import zlib
+from pathlib import Path
 
 CREATE = os.O_RDWR | os.O_CREAT
 RECORD = 16
@@ -128,8 +129,41 @@ def preallocated():
     return file
 
 
-def mapped(syncs):
-    memory = mmap.mmap(preallocated(), 0)
+def protected():
+    """It maps the file to read it, and allows writing later."""
+    libc = ctypes.CDLL(None)
+    libc.mmap.restype = ctypes.c_void_p
+    address = libc.mmap(None, 1 << 14, mmap.PROT_READ, mmap.MAP_SHARED, preallocated(), ctypes.c_long(0))
+    libc.mprotect(ctypes.c_void_p(address), 1 << 14, mmap.PROT_READ | mmap.PROT_WRITE)
+    return (ctypes.c_char * (1 << 14)).from_address(address)
+
+
+def log_with_flag():
+    numbers, file = open_log()
+    return numbers, lambda number: os.pwritev(file, [record(number)], -1, os.RWF_DSYNC)
+
+
+def compacted(orders_names):
+    """A file for each number. Each tenth replaces them with a snapshot."""
+    numbers, add_file = file_for_each("data")
+    numbers += whole_records(read("state"))
+
+    def add(number):
+        add_file(number)
+        if len(os.listdir("data")) >= 10:
+            Path("new").write_bytes(b"".join(map(record, [*numbers, number])))
+            sync_path("new")
+            os.rename("new", "state")
+            if orders_names:
+                sync_path(".")
+            for name in sorted(os.listdir("data")):
+                os.unlink(f"data/{name}")
+            sync_path(".")
+    return numbers, add
+
+
+def mapped(syncs, memory=None):
+    memory = memory or mmap.mmap(preallocated(), 0)
     numbers = whole_records(memory[:])
 
     def add(number):
@@ -178,6 +212,8 @@ WRONG = {
     "mkdir-without-parent-sync": lambda: file_for_each("data", syncs_parent=False),
     "link-without-file-sync": lambda: linked(False),
     "mapping-without-msync": lambda: mapped(False),
+    "mapping-after-mprotect": lambda: mapped(False, protected()),
+    "compact-without-folder-sync": lambda: compacted(False),
     "count-and-record-in-one-sync": lambda: counted(False),
     "sqlite-without-syncs": lambda: database("DELETE", "OFF"),
 }
@@ -185,11 +221,13 @@ RIGHT = {
     "fsync": lambda: log(after=os.fsync),
     "fdatasync": lambda: log(after=os.fdatasync),
     "o-dsync": lambda: log(flags=os.O_DSYNC),
+    "rwf-dsync": log_with_flag,
     "sync": lambda: log(after=lambda _: os.sync()),
     "rename": snapshot,
     "create": lambda: file_for_each("data"),
     "link": lambda: linked(True),
     "msync": lambda: mapped(True),
+    "compact": lambda: compacted(True),
     "record-and-then-count": lambda: counted(True),
     "sqlite-journal": lambda: database("DELETE", "EXTRA"),
     "sqlite-wal": lambda: database("WAL", "FULL"),

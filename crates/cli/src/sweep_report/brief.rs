@@ -15,18 +15,41 @@ use std::fmt::Write as _;
 /// So many properties are shown with an example; of the others the names.
 const EXAMPLES: usize = 4;
 
+/// The faults that matter most to an application.
+const OF_PRODUCTION: [&str; 10] = [
+    "kill",
+    "terminate",
+    "reset",
+    "pause",
+    "partition",
+    "crash",
+    "disk_full",
+    "disk_error",
+    "corrupt_file",
+    "clock_step",
+];
+
+fn not_tried(Shown { tally, explanation, .. }: &Shown<'_>) -> String {
+    let mut kinds: Vec<&str> = tally.never_injected().chain(tally.never_drawn()).collect();
+    if explanation.is_application {
+        let others = kinds.iter().filter(|kind| !OF_PRODUCTION.contains(kind)).count();
+        kinds = OF_PRODUCTION.into_iter().filter(|kind| !tally.has_injected(kind)).collect();
+        return format!("{} and {others} rarer kinds", kinds.join(", ")).trim_start_matches(" and ").into();
+    }
+    kinds.join(", ")
+}
+
 pub(super) fn text(shown: &Shown<'_>) -> String {
     let tally = shown.tally;
     let mut out = head(shown, "") + "\n";
     broken(&mut out, shown);
     unknown(&mut out, shown);
     out.push('\n');
-    let not_tried: Vec<&str> = tally.never_injected().chain(tally.never_drawn()).collect();
     let indented = |text: &str| wrapped(text, FACT);
     out.push_str(&fact("Seeds", &indented(&classes(tally))));
     out.push_str(&fact("Varied", &indented(&shown.explanation.varied_in_words(tally.verdicts().seeds))));
     out.push_str(&fact("Median run", &indented(&median(tally))));
-    out.push_str(&fact("Not tried", &indented(&not_tried.join(", "))));
+    out.push_str(&fact("Not tried", &indented(&not_tried(shown))));
     out.extend(shown.warnings().iter().map(|warning| fact("Warning", &indented(warning))));
     if shown.complete {
         let details =

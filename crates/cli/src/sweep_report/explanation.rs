@@ -19,6 +19,7 @@ pub(crate) struct Explanation {
     pub(super) varied: Option<Vec<String>>,
     /// For each property that was unknown: why it was so in the first such seed, and the options of that seed.
     pub(super) doubts: BTreeMap<String, String>,
+    pub(super) is_application: bool,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -43,7 +44,13 @@ impl Explanation {
         let seeds = from..from + tally.verdicts().seeds;
         // A plan that stopped Faultlab could do so again when it is drawn.
         let varied = tally.our_fault().is_none().then(|| varied::settings(scenario, mix, orders, seeds));
-        Self { cards: cards(file, scenario, orders, tally), varied, doubts: doubts(scenario, orders, tally) }
+        let is_application = Scenario::of(scenario).is_some_and(Scenario::is_application);
+        Self {
+            cards: cards(file, scenario, orders, tally),
+            varied,
+            doubts: doubts(scenario, orders, tally),
+            is_application,
+        }
     }
 
     /// The settings that give up a property that broke.

@@ -74,7 +74,7 @@ pub enum Cue {
     Bytes(String),
     /// It changes or syncs a file.
     Disk {
-        /// Only with this system call.
+        /// Only with this system call, or with one of several that are separated by `|`.
         call: Option<String>,
         /// Only a file whose name matches this glob.
         file: Option<String>,

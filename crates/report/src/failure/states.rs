@@ -49,6 +49,7 @@ pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> f
     let open: Vec<String> =
         scene.open.iter().take(OPEN).map(|open| format!("op {} of {}", open.op, open.client)).collect();
     match open.as_slice() {
+        [] if scene.nodes.iter().all(|node| node.role != "client") => Ok(()),
         [] => writeln!(out, "  No operation was under way."),
         open => write!(out, "{}", wrap(&format!("Operations under way: {}", open.join(", ")), "  ", LINES)),
     }

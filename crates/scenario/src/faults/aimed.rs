@@ -38,10 +38,16 @@ pub(crate) fn some_moment(within: Span, messages: &[&'static str], rng: &mut Str
     UponTable { nth: some_number(rng), within: Some(within), ..UponTable::new(kind) }
 }
 
-/// The moment when a real program begins a sync. All that it has written since the last one is then at stake.
+/// The moment when a real program makes such a call on its disk.
 ///
-/// The wait begins at a random time, so a small `nth` reaches each sync of an operation, and seldom waits in vain.
-pub(crate) fn some_sync(within: Span, rng: &mut Stream) -> UponTable {
-    let call = Some("fsync".to_owned());
+/// The wait begins at a random time, so a small `nth` reaches each call of an operation, and seldom waits in vain.
+pub(crate) fn some_call(call: &str, within: Span, rng: &mut Stream) -> UponTable {
+    let call = Some(call.to_owned());
     UponTable { write: false, call, nth: 1 + rng.below(4), within: Some(within), ..UponTable::new(None) }
+}
+
+/// The moment when a real program has sent one of its next few packets.
+pub(crate) fn some_packet(within: Span, rng: &mut Stream) -> UponTable {
+    let sent = Some("tcp_data".to_owned());
+    UponTable { write: false, sent, nth: 1 + rng.below(8), within: Some(within), ..UponTable::new(None) }
 }

@@ -134,13 +134,14 @@ impl NemesisTable {
             if at >= end || faults.len() > MOST_FAULTS || cancellation.is_cancelled() {
                 break;
             }
-            let lasts = self.spread.draw(self.lasts, &mut rng).min(Span::from_nanos(end.as_nanos() - at.as_nanos()));
+            let left = Span::from_nanos(end.as_nanos() - at.as_nanos());
+            let lasts = self.spread.draw(self.lasts, &mut rng).min(left);
             let kinds = self.kinds_at(at);
             if kinds.is_empty() || lasts.is_zero() {
                 continue;
             }
             let kind = kinds[rng.below(kinds.len() as u64) as usize];
-            let lasts = lasts.min(self.allowed(kind, at));
+            let lasts = if kind == Kind::CrashUponRemoval { left } else { lasts }.min(self.allowed(kind, at));
             harm.retain(|harm: &Harm| harm.until > at);
             if harm.len() >= self.at_once as usize {
                 continue;

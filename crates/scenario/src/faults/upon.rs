@@ -25,8 +25,8 @@ pub struct UponTable {
     pub bytes: Option<String>,
     /// A real program changes or syncs a file whose name matches this glob, such as "*.wal".
     pub file: Option<String>,
-    /// A real program makes this call on its disk: "write", "fsync", "rename", "create", "unlink", "truncate", "mkdir" or "link". It
-    /// may stand beside `file`.
+    /// A real program makes this call on its disk: "write", "fsync", "rename", "create", "unlink", "truncate", "mkdir" or "link", or one
+    /// of several as in "rename|unlink". It may stand beside `file`.
     pub call: Option<String>,
     /// The nodes where this counts, chosen at the fault's `at`. Default: all servers.
     #[serde(default = "all_servers", skip_serializing_if = "is_all_servers")]
@@ -135,7 +135,7 @@ impl UponTable {
         if self.message().is_some_and(|(_, kind)| kind.trim().is_empty()) {
             problems.push(("the kind of message is empty".into(), "write such as received = \"vote\""));
         }
-        if let Some(call) = self.call.as_deref().filter(|call| !CALLS.contains(call)) {
+        if let Some(call) = self.call.iter().flat_map(|calls| calls.split('|')).find(|call| !CALLS.contains(call)) {
             let help = "name write, fsync, rename, create, unlink, truncate, mkdir or link";
             problems.push((format!("a fault cannot wait for the call `{call}`"), help));
         }

@@ -252,8 +252,13 @@ impl Tally {
         self.missing(false)
     }
 
+    /// Whether a kind of fault had an effect under some seed.
+    pub fn has_injected(&self, kind: &str) -> bool {
+        self.troubles.contains_key(kind)
+    }
+
     fn missing(&self, drawn: bool) -> impl Iterator<Item = &'static str> {
-        troubles::kinds().filter(move |kind| troubles::is_drawn(kind) == drawn && !self.troubles.contains_key(*kind))
+        troubles::kinds().filter(move |kind| troubles::is_drawn(kind) == drawn && !self.has_injected(kind))
     }
 
     /// The distribution over seeds of a measure: `events`, `latency_p99_ns`, or a counter of the pattern.

@@ -2,9 +2,11 @@
 
 use nix::errno::Errno;
 use nix::libc;
+use nix::sys::prctl;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use rustix::process::{self, WaitOptions, WaitStatus};
+use std::collections::BTreeSet;
 
 /// Threads count too.
 const ALL: WaitOptions = WaitOptions::from_bits_retain(libc::__WALL as u32);
@@ -22,14 +24,31 @@ pub(super) enum Stop {
     Killed(i32),
 }
 
-/// The group is named by its first process.
-pub(super) struct Group(pub(super) Pid);
+/// The group is named by its first process. It remembers the threads whose end it has reported.
+pub(super) struct Group(pub(super) Pid, BTreeSet<Pid>);
 
 impl Group {
+    /// From now on this process adopts orphans. The first process of a container often clears none away, and a sweep leaves thousands.
+    pub(super) fn new(first: Pid) -> Self {
+        let _ = prctl::set_child_subreaper(true);
+        Self(first, BTreeSet::new())
+    }
+
     /// Waits until one of its threads stops or ends.
-    pub(super) fn wait(&self) -> nix::Result<(Pid, Stop)> {
+    pub(super) fn wait(&mut self) -> nix::Result<(Pid, Stop)> {
         let group = process::Pid::from_raw(self.0.as_raw()).ok_or(Errno::ESRCH)?;
-        wait_by(|| process::waitpgid(group, ALL))
+        loop {
+            let (id, stop) = wait_by(|| process::waitpgid(group, ALL))?;
+            if !matches!(stop, Stop::Exited(_) | Stop::Killed(_)) {
+                // Its id may have been that of an earlier thread.
+                self.1.remove(&id);
+                return Ok((id, stop));
+            }
+            // A process that has ended before its parent is reported again when it is adopted.
+            if self.1.insert(id) {
+                return Ok((id, stop));
+            }
+        }
     }
 }
 

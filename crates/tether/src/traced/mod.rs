@@ -51,7 +51,6 @@ use crate::{Clocks, Event, Machine, Program, Step, Trouble};
 use clock::Clock;
 use group::Group;
 use nix::errno::Errno;
-use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng;
@@ -75,6 +74,8 @@ struct Tracer {
     group: Group,
     /// All threads but the running one, in the order in which they were parked.
     threads: Vec<Thread>,
+    /// The stored files that it has mapped only to read them, by their inodes, each with its name.
+    mapped_to_read: BTreeMap<u64, (std::fs::File, String)>,
     /// New threads whose first stop was reported before their parent's.
     newborn: Vec<Pid>,
     /// All threads that the program ever had, in the order of their creation.
@@ -164,7 +165,7 @@ impl Tracer {
                     self.end_sync(number, false);
                 }
                 Event::DiskFull(is_full) => self.is_disk_full = is_full,
-                Event::Terminate => self.send_signal(self.group.0, Signal::SIGTERM),
+                Event::Terminate => self.terminate(),
             }
         }
         Ok(())

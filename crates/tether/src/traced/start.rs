@@ -78,7 +78,7 @@ pub fn simulated_on(
         command.uid(user).gid(group);
     }
     let mut child = command.stdin(reader.try_clone()?).stderr(Stdio::piped()).process_group(0).spawn()?;
-    let group = Group(Pid::from_raw(child.id() as i32));
+    let mut group = Group::new(Pid::from_raw(child.id() as i32));
     if !matches!(group.wait()?, (_, Stop::Signal(_))) {
         let reason = io::read_to_string(child.stderr.take().expect("it is piped"))?;
         return Err(Trouble::NotTraced(reason.trim().into()));
@@ -93,6 +93,7 @@ pub fn simulated_on(
         signalled: Vec::new(),
         stopped: Vec::new(),
         group,
+        mapped_to_read: Default::default(),
         newborn: Vec::new(),
         is_launched: false,
         files_changed: false,

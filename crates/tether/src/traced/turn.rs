@@ -75,7 +75,8 @@ impl Tracer {
     /// Waits until all threads of a dying process have ended. Otherwise real time would decide when others notice it.
     pub(super) fn await_end(&mut self, process: Pid) -> Result<(), Trouble> {
         while self.threads.iter().any(|other| other.process == process) {
-            self.note(self.group.wait()?)?;
+            let news = self.group.wait()?;
+            self.note(news)?;
         }
         Ok(())
     }
@@ -123,7 +124,8 @@ impl Tracer {
     fn on_child(&mut self, parent: &mut Thread, event: i32) -> Result<State, Trouble> {
         let id = Pid::from_raw(ptrace::getevent(parent.id)? as i32);
         while !self.newborn.contains(&id) {
-            self.note(self.group.wait()?)?;
+            let news = self.group.wait()?;
+            self.note(news)?;
         }
         self.newborn.clear();
         self.ids.push(id);

@@ -79,7 +79,7 @@ faultlab_kit::settings! {
         roles: BTreeMap<String, String> = BTreeMap::new();
         /// Whether `fsync` takes time and a crash loses what was not synced, also without a driver.
         simulate_disk: bool = false;
-        /// The rules for what a power failure does to files: "ext4", or "posix", which promises less. Default: "ext4" under odd seeds, and "posix" under even ones.
+        /// The rules for what a power failure does to files: "ext4", or "posix", which promises less. Default: "ext4" under the seeds 1, 5, 9 and so on, and "posix" under the others.
         #[serde(skip_serializing_if = "Option::is_none")]
         file_system: Option<FileSystem> = None;
         /// The share of packets whose bytes reach their reader in two pieces, such as "10%". Default: none, and "10%" in a quarter of an application's plans.

@@ -1,6 +1,6 @@
 //! What a nemesis can do.
 
-use crate::faults::aimed::{late_copy, late_message, some_moment, some_sync};
+use crate::faults::aimed::{late_copy, late_message, some_call, some_moment, some_packet};
 use crate::faults::kinds::clocks::{ClockDriftTable, ClockStepTable};
 use crate::faults::kinds::cuts::OneWayTable;
 use crate::faults::kinds::links::{ClogTable, DegradeTable, ReleaseSetting};
@@ -70,8 +70,12 @@ pub enum Kind {
     KillUpon,
     /// The connections of real programs are reset.
     Reset,
-    /// The machine of a real program loses power while that waits for a sync, and is back after 5 ms.
+    /// The machine of a real program loses power while that waits for a sync, when most is at stake. It is back after 5 ms.
     CrashInSync,
+    /// The same right after it has removed, replaced or cut a file. That may be rare, so the fault waits until all faults end.
+    CrashUponRemoval,
+    /// A real program is paused at the moment when it has sent something, so in the middle of its work.
+    PauseUpon,
 }
 
 /// The longest restart.
@@ -87,7 +91,8 @@ impl Kind {
     }
 
     pub(crate) fn needs_programs(self) -> bool {
-        matches!(self, Self::Terminate | Self::Kill | Self::KillUpon | Self::Reset | Self::CrashInSync)
+        use Kind::*;
+        matches!(self, Terminate | Kill | KillUpon | Reset | CrashInSync | CrashUponRemoval | PauseUpon)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
@@ -158,13 +163,23 @@ impl Kind {
                 // With an end, also a service that has `restart = false` starts again.
                 fault.lasts = Some(QUICK);
             }
-            Self::CrashUpon | Self::CrashInSync => {
-                let moment =
-                    if self == Self::CrashInSync { some_sync(lasts, rng) } else { some_moment(lasts, messages, rng) };
+            Self::PauseUpon => {
+                let within = Span::from_nanos(lasts.as_nanos() / 4);
+                fault.upon = Some(Box::new(UponTable { on: who, ..some_packet(within, rng) }));
+                fault.pause = Some(Selector(Targets::there()));
+                fault.lasts = Some(Span::from_nanos(lasts.as_nanos() - within.as_nanos()));
+            }
+            Self::CrashUpon | Self::CrashInSync | Self::CrashUponRemoval => {
+                let moment = match self {
+                    Self::CrashInSync => some_call("fsync", lasts, rng),
+                    Self::CrashUponRemoval => some_call("unlink|rename|truncate", lasts, rng),
+                    _ => some_moment(lasts, messages, rng),
+                };
                 let upon = UponTable { on: who, ..moment };
                 (fault.upon, fault.lasts) = (Some(Box::new(upon)), Some(QUICK));
                 fault.crash = Some(Selector(Targets::there()));
-                return (fault, lasts + QUICK);
+                // So long a wait must not keep other faults away.
+                return (fault, if self == Self::CrashUponRemoval { QUICK } else { lasts + QUICK });
             }
         }
         (fault, lasts)

@@ -9,7 +9,8 @@ use crate::traced::vdso::PAGE;
 use crate::traced::{Tracer, places};
 use nix::errno::Errno;
 use nix::libc;
-use std::fs::Metadata;
+use std::fs::{File, Metadata};
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -70,9 +71,13 @@ impl Stored {
 pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
     let [position, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
+    let [_, _, _, given, _, options] = thread.arguments();
+    let has = |option: i32| thread.call() == libc::SYS_pwritev2 && options as i32 & option != 0;
+    let syncs = flags as i32 & libc::O_DSYNC != 0 || has(libc::RWF_DSYNC | libc::RWF_SYNC);
     let offset = match thread.call() {
-        _ if flags as i32 & libc::O_APPEND != 0 => metadata.size(),
-        libc::SYS_pwrite64 | libc::SYS_pwritev => thread.arguments()[3],
+        _ if flags as i32 & libc::O_APPEND != 0 && !has(libc::RWF_NOAPPEND) || has(libc::RWF_APPEND) => metadata.size(),
+        libc::SYS_pwrite64 | libc::SYS_pwritev => given,
+        libc::SYS_pwritev2 if given as i64 != -1 => given,
         _ => position,
     };
     let length = files::length(thread)?;
@@ -91,11 +96,17 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         *length = written;
     }
     tracer.record(format!("write {written} bytes at {offset} of {name}"), edit, &[&path])?;
-    if flags as i32 & libc::O_DSYNC == 0 {
+    if !syncs {
         return returns(written as i64);
     }
     let file = lock(&tracer.journal).id(metadata.ino());
     begin_sync(tracer, Scope::Bytes(file, offset..offset + written), &name, written as i64)
+}
+
+/// `pwritev2`. For anything but a stored file the C library makes an older call instead.
+pub(super) fn write_with_flags(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    Stored::file(tracer, thread, thread.descriptor()).ok_or(Errno::ENOSYS)?;
+    write(tracer, thread)
 }
 
 /// `ftruncate` and `fallocate`. Allocating only sets the size, so that a log takes no real space in advance.
@@ -148,6 +159,9 @@ pub(super) fn sync(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_sync | libc::SYS_syncfs => begin_sync(tracer, Scope::Everything, "all files", 0),
         call => match Stored::open(tracer, thread, thread.descriptor()) {
             None => PASS,
+            Some(_) if thread.position_and_flags().is_some_and(|[_, flags]| flags as i32 & libc::O_PATH != 0) => {
+                Err(Errno::EBADF.into())
+            }
             // It promises nothing.
             Some(_) if call == libc::SYS_sync_file_range => returns(0),
             Some(Stored { name, metadata, .. }) => {
@@ -158,13 +172,28 @@ pub(super) fn sync(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
 }
 
-/// A shared mapping. One that is not for writing may become so by `mprotect`, if its file was opened for that.
+/// A shared mapping. Watching is slow, and databases map large files only to read them, so that waits for `mprotect`.
 pub(super) fn map(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let [_, _, protection, _, descriptor, _] = thread.arguments();
-    let file = Stored::file(tracer, thread, descriptor as u32).filter(|_| protection as i32 != libc::PROT_READ);
-    if let Some(Stored { path, name, .. }) = file
-        && !lock(&tracer.journal).watch(&path, name.clone())?
-    {
+    let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, descriptor as u32) else { return PASS };
+    if protection as i32 != libc::PROT_READ {
+        return watch(tracer, &path, name);
+    }
+    // Those that were removed would fill the tracer's table of open files.
+    tracer.mapped_to_read.retain(|_, (file, _)| file.metadata().is_ok_and(|it| it.nlink() > 0));
+    tracer.mapped_to_read.extend(File::open(path).ok().map(|file| (metadata.ino(), (file, name))));
+    PASS
+}
+
+/// An `mprotect` that allows writing.
+pub(super) fn protect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    let place = if tracer.mapped_to_read.is_empty() { None } else { thread.shared_at(thread.arguments()[0]) };
+    let Some((file, name)) = place.and_then(|place| tracer.mapped_to_read.remove(&place.inode)) else { return PASS };
+    watch(tracer, Path::new(&format!("/proc/self/fd/{}", file.as_raw_fd())), name)
+}
+
+fn watch(tracer: &mut Tracer, path: &Path, name: String) -> Answer {
+    if !lock(&tracer.journal).watch(path, name.clone())? {
         tracer.warn(format!(
             "mapped {name} for writing, and a power failure loses nothing behind its first 256 MiB; use a smaller file"
         ));

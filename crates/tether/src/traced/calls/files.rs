@@ -53,7 +53,7 @@ pub(super) fn is_ready(thread: &mut Thread, event: i16) -> nix::Result<bool> {
 pub(super) fn buffers(thread: &Thread) -> nix::Result<Vec<[u64; 2]>> {
     let [_, address, count, ..] = thread.arguments();
     let [list, count] = match thread.call() {
-        libc::SYS_readv | libc::SYS_writev | libc::SYS_pwritev => [address, count],
+        libc::SYS_readv | libc::SYS_writev | libc::SYS_pwritev | libc::SYS_pwritev2 => [address, count],
         libc::SYS_recvmsg | libc::SYS_sendmsg => thread.read_words(address + 16)?,
         _ => return Ok(vec![[address, count]]),
     };

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 #[rustfmt::skip]
 pub(super) const HARMLESS: &[i64] = &[
     // Memory.
-    SYS_brk, SYS_mprotect, SYS_munmap, SYS_mremap, SYS_mincore, SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall,
+    SYS_brk, SYS_munmap, SYS_mremap, SYS_mincore, SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall,
     SYS_munlockall, SYS_mbind, SYS_set_mempolicy, SYS_get_mempolicy, SYS_membarrier, SYS_memfd_create, SYS_shmdt,
     SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect,
     // Threads and children, which are traced in their turn.
@@ -61,6 +61,7 @@ pub(in crate::traced) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, Back
     rules.insert(SYS_prctl, OPTIONS.iter().map(|option| is(0, *option)).collect::<Result<_, _>>()?);
     rules.insert(SYS_ioctl, REQUESTS.iter().map(|request| is(1, *request as i32)).collect::<Result<_, _>>()?);
     rules.insert(SYS_mmap, vec![bits(3, MAP_SHARED, 0)?, bits(3, MAP_ANONYMOUS, MAP_ANONYMOUS)?]);
+    rules.insert(SYS_mprotect, vec![bits(2, PROT_WRITE, 0)?, bits(2, PROT_EXEC, PROT_EXEC)?]);
     // The C library's `fstat`.
     rules.insert(SYS_newfstatat, vec![bits(3, AT_EMPTY_PATH, AT_EMPTY_PATH)?]);
     // With higher numbers root can take pages of the real machine out of service.

@@ -98,9 +98,11 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_setsockopt], options::set),
     (&[SYS_getsockopt], options::get),
     (&[SYS_pwrite64, SYS_pwritev], disk::write),
+    (&[SYS_pwritev2], disk::write_with_flags),
     (&[SYS_ftruncate, SYS_fallocate], disk::resize),
     (&[SYS_fsync, SYS_fdatasync, SYS_sync, SYS_syncfs, SYS_sync_file_range], disk::sync),
     (&[SYS_mmap], disk::map),
+    (&[SYS_mprotect], disk::protect),
     (&[SYS_msync], disk::sync_mapping),
     (&[SYS_getcwd], paths::current_folder),
     (&[SYS_readlink, SYS_readlinkat], paths::read_link),
@@ -131,10 +133,11 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_sched_setaffinity, SYS_ioprio_set], |_, _| returns(0)),
     (&[SYS_sched_setscheduler, SYS_sched_setparam, SYS_sched_setattr], |_, _| returns(0)),
     // These would bypass the tracer or the journal. Runtimes do without them, as they do on older kernels.
-    (&[SYS_io_uring_setup, SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_splice, SYS_tee, SYS_vmsplice], missing),
-    (&[SYS_sendmmsg, SYS_recvmmsg, SYS_copy_file_range, SYS_preadv2, SYS_pwritev2, SYS_openat2], missing),
+    (&[SYS_io_uring_setup, SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_tee, SYS_vmsplice], missing),
+    (&[SYS_sendmmsg, SYS_recvmmsg, SYS_copy_file_range, SYS_preadv2, SYS_openat2], missing),
     (&[SYS_fchmodat2, SYS_pidfd_send_signal, SYS_seccomp, SYS_landlock_create_ruleset, SYS_mseal], missing),
-    (&[SYS_madvise], |_, _| Err(Errno::EINVAL.into())),
+    // Go copies by itself only if `splice` fails in this way.
+    (&[SYS_madvise, SYS_splice], |_, _| Err(Errno::EINVAL.into())),
 ];
 
 fn missing(_: &mut Tracer, _: &mut Thread) -> Answer {

@@ -48,6 +48,8 @@ fn gather(thread: &mut Thread, written: u64, most: u64) -> Result<Vec<u8>, Failu
 /// The same for `sendfile`, which also moves an offset.
 fn read_file(thread: &mut Thread, most: u64) -> Result<Vec<u8>, Failure> {
     let [_, source, place, count, ..] = thread.arguments();
+    let path = format!("/proc/{}/fd/{}", thread.id, source as u32);
+    let size = std::fs::metadata(&path).ok().filter(|file| file.is_file()).ok_or(Errno::EINVAL)?.len();
     let offset = match place {
         0 => thread.attempt(libc::SYS_lseek, [source, 0, libc::SEEK_CUR as u64, 0, 0, 0])?,
         _ => thread.read_words::<1>(place)?[0],
@@ -55,8 +57,6 @@ fn read_file(thread: &mut Thread, most: u64) -> Result<Vec<u8>, Failure> {
     if (offset as i64) < 0 {
         return Err(Errno::EINVAL.into());
     }
-    let path = format!("/proc/{}/fd/{}", thread.id, source as u32);
-    let size = std::fs::metadata(&path).ok().filter(|file| file.is_file()).ok_or(Errno::EINVAL)?.len();
     let mut bytes = vec![0; count.min(most).min(size.saturating_sub(offset)) as usize];
     File::open(path).and_then(|file| file.read_exact_at(&mut bytes, offset)).map_err(|_| Errno::EINVAL)?;
     let end = offset + bytes.len() as u64;

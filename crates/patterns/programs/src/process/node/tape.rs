@@ -60,7 +60,7 @@ impl Entry {
                 // `write 5 bytes at 0 of FILE`, `rename FILE to FILE`, `truncate FILE to 5 bytes`.
                 let files = if verb == "write" { rest.split_once(" of ").unwrap_or_default().1 } else { rest };
                 let mut files = files.split(" to ").take(if verb == "rename" { 2 } else { 1 });
-                call.as_ref().is_none_or(|call| call == verb)
+                call.as_ref().is_none_or(|calls| calls.split('|').any(|call| call == verb))
                     && file.as_ref().is_none_or(|glob| files.any(|name| damage::matches(glob, name)))
             }),
             _ => false,

@@ -4,8 +4,8 @@ use super::super::application::Test;
 use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
-use super::super::story::{Outcome, Story};
 use super::operations::history;
+use super::requests::Requests;
 use super::seat;
 use super::statements::Statements;
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
@@ -55,29 +55,9 @@ impl Application {
         Self { test: test.clone(), statements: Statements::default(), finished: None, has_lost_test: false }
     }
 
-    /// Why the test proves nothing, if so. It also says what became of the test's requests.
-    fn doubt(&self, world: &World<Msg>, session: &Session, findings: &mut Findings) -> Option<String> {
+    /// Why the test proves nothing, if so.
+    fn doubt(&self, world: &World<Msg>, session: &Session, requests: &Requests) -> Option<String> {
         let (first, remote) = remotes(world, Job::Test).next()?;
-        let story = Story::of(&session.tape);
-        let is_test = |node: NodeId| session.plan.machines.get(node).job == Job::Test;
-        let own = story.requests.iter().filter(|it| is_test(it.client) && !it.is_preamble);
-        let outcomes: Vec<Outcome> =
-            own.map(|request| request.outcome).filter(|outcome| *outcome != Outcome::Open).collect();
-        let [answered, errors] =
-            [Outcome::Answered, Outcome::Error].map(|wanted| outcomes.iter().filter(|it| **it == wanted).count());
-        let unanswered = outcomes.len() - answered - errors;
-        let unconnected = story.unconnected.iter().filter(|client| is_test(**client)).count();
-        let mut text = format!(
-            "{} by the test: {answered} succeeded, {errors} got an error, {unanswered} no answer",
-            outcomes.len()
-        );
-        if unconnected > 0 {
-            text += &format!("; {unconnected} of its attempts to connect failed");
-        }
-        let counts =
-            [("succeeded", answered), ("errors", errors), ("unanswered", unanswered), ("unconnected", unconnected)];
-        findings.remark(Remark::new("Requests", text).with_counts(counts.map(|(name, count)| (name, count as u64))));
-
         let log = session.tape.last_lines(first, session.steps());
         let last = finding(&log).map(|lines| format!(" (its log: {lines})")).unwrap_or_default();
         let has_finished = self.finished.is_some() && !log.is_empty();
@@ -90,15 +70,26 @@ impl Application {
         }
         match remote.life.after.first() {
             Some(awaited) => {
-                Some(format!("the test never began, because {} was not ready; run longer", world.info(*awaited).name))
+                let has_ended = world.actor::<Remote>(*awaited).is_some_and(|service| !service.life.exits.is_empty());
+                let why = if has_ended {
+                    "kept ending; a service must stay in the foreground"
+                } else {
+                    "was not ready; run longer"
+                };
+                Some(format!("the test never began, because {} {why}", world.info(*awaited).name))
             }
-            None if answered == 0 && errors > 0 => {
+            None if requests.succeeded == 0 && requests.errors > 0 => {
                 Some("no request of the test succeeded; story.txt has the errors".into())
             }
-            None if answered == 0 => Some(format!(
+            None if requests.succeeded == 0 => Some(format!(
                 "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
                 address_of_some_service(session)
             )),
+            None if requests.never_recovered && self.test.finally.is_none() && self.finished.is_none() => {
+                Some(format!(
+                    "no request of the test succeeded after the last fault{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
+                ))
+            }
             None if has_check || has_finished => None,
             None => Some(format!(
                 "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
@@ -180,7 +171,9 @@ impl Monitor<Msg> for Application {
         if let Some(stop) = session.stopped() {
             return self.claims().iter().for_each(|claim| findings.unknown(claim.name, &stop.message));
         }
-        if let Some(doubt) = self.doubt(world, session, findings) {
+        let requests = Requests::of(world, session);
+        findings.remark(requests.remark());
+        if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
         }
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {

@@ -2,7 +2,7 @@
 //! properties that programs state themselves.
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost. `application` judges
-//! the test of an application, and the `operations` that it prints.
+//! the test of an application, with its `requests` and the `operations` that it prints.
 
 mod answers;
 mod application;
@@ -11,6 +11,7 @@ mod measures;
 mod operations;
 mod origins;
 mod races;
+mod requests;
 mod statements;
 mod traffic;
 mod wording;

@@ -51,8 +51,16 @@ struct Statement {
 
 /// Whether a line of a log is for this monitor, and says nothing that a reader of the story needs.
 pub(in super::super) fn is_statement(line: &str) -> bool {
-    line.starts_with(ANTITHESIS)
-        || matches!(parse(line), Some(Ok(it)) if it.kind == Kind::Sometimes || it.holds == Some(true))
+    let is_quiet =
+        |found| matches!(found, Ok(Statement { kind: Kind::Sometimes, .. } | Statement { holds: Some(true), .. }));
+    line.starts_with(ANTITHESIS) || statements(line).next().is_some() && statements(line).all(is_quiet)
+}
+
+/// A line has several statements if one lacks its newline, or if threads write at the same time.
+fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
+    let is_from_sdk = line.starts_with(ANTITHESIS);
+    let marked = line.match_indices(MARK).filter(move |_| !is_from_sdk).map(|(start, _)| &line[start..]);
+    marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
 }
 
 /// `None` if the line is no statement, and an error if it only looks like one.
@@ -193,13 +201,14 @@ impl Monitor<Msg> for Statements {
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
             let node = &world.info(NodeId(entry.node)).name;
             for line in &entry.step.log {
-                match parse(line) {
-                    Some(Ok(statement)) => self.take(node, statement, findings),
-                    Some(Err(())) => {
-                        let form = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
-                        unreadable(format!("{node} printed `{}`; {form}", excerpt(line)), findings);
+                for found in statements(line) {
+                    match found {
+                        Ok(statement) => self.take(node, statement, findings),
+                        Err(()) => {
+                            let form = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
+                            unreadable(format!("{node} printed `{}`; {form}", excerpt(line)), findings);
+                        }
                     }
-                    None => {}
                 }
             }
         }

@@ -68,17 +68,15 @@ impl File {
     }
 
     pub(super) fn file_system(&self, seed: u64) -> FileSystem {
-        self.config.file_system.unwrap_or(if seed % 2 == 1 { FileSystem::Ext4 } else { FileSystem::Posix })
+        // POSIX allows all that ext4 does and more, so it gets most seeds of a sweep.
+        self.config.file_system.unwrap_or(if seed % 4 == 1 { FileSystem::Ext4 } else { FileSystem::Posix })
     }
 
     /// Whether a plan may cut the power of a simulated disk.
     pub(super) fn can_lose_power(&self) -> bool {
-        use NemesisKind::{Blackout, Crash, CrashInSync, CrashUpon, Restart};
-        let is_drawn = self
-            .config
-            .tolerated()
-            .iter()
-            .any(|kind| [Crash, Restart, Blackout, CrashUpon, CrashInSync].contains(kind));
+        use NemesisKind::{Blackout, Crash, CrashInSync, CrashUpon, CrashUponRemoval, Restart};
+        let kinds = [Crash, Restart, Blackout, CrashUpon, CrashInSync, CrashUponRemoval];
+        let is_drawn = self.config.tolerated().iter().any(|kind| kinds.contains(kind));
         let is_written = self.list("fault").iter().any(|fault| fault.get("crash").is_some());
         self.config.has_disk() && (is_drawn || is_written || self.document.0.contains_key("nemesis"))
     }

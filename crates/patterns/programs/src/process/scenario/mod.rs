@@ -129,6 +129,11 @@ impl Scenario {
         self.file.config.time == Timing::Real
     }
 
+    #[doc(hidden)]
+    pub fn is_application(&self) -> bool {
+        self.file.config.is_application()
+    }
+
     /// Under which file system its run has failed, if a power failure has lost anything in it.
     #[doc(hidden)]
     pub fn disk(&self) -> Option<&str> {

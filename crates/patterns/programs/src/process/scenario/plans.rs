@@ -11,10 +11,12 @@ use faultlab_scenario::{Class, NemesisKind, Orders};
 use toml::{Table, Value, toml};
 
 /// A fault at a random time seldom comes between two writes or two requests. So these kinds bring others that wait for a moment.
-const AIMED: [(NemesisKind, NemesisKind); 3] = [
+const AIMED: [(NemesisKind, NemesisKind); 5] = [
     (NemesisKind::Crash, NemesisKind::CrashUpon),
     (NemesisKind::Crash, NemesisKind::CrashInSync),
+    (NemesisKind::Crash, NemesisKind::CrashUponRemoval),
     (NemesisKind::Kill, NemesisKind::KillUpon),
+    (NemesisKind::Pause, NemesisKind::PauseUpon),
 ];
 
 pub(super) fn draw(scenario: &Scenario, class: Class, orders: Orders, seed: u64) -> Scenario {

@@ -71,9 +71,9 @@ pub(super) struct Request {
     socket: SocketAddrV4,
     /// Whether it only sets its connection up.
     pub(super) is_preamble: bool,
-    begun: Time,
+    pub(super) begun: Time,
     /// When its server sent the answer, even if that came too late.
-    answered: Option<Time>,
+    pub(super) answered: Option<Time>,
     pub(super) outcome: Outcome,
 }
 
@@ -102,8 +102,8 @@ struct Connection {
 pub(super) struct Story {
     pub(super) lines: Vec<Line>,
     pub(super) requests: Vec<Request>,
-    /// The client of each connection that could not be made.
-    pub(super) unconnected: Vec<NodeId>,
+    /// The client of each connection that could not be made, and when it found that out.
+    pub(super) unconnected: Vec<(NodeId, Time)>,
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
@@ -251,6 +251,9 @@ impl Story {
     /// Marks the last line if it repeats a request that has failed.
     fn mark_retry(&mut self) {
         let Some(line @ &mut Line { kind: Kind::Request(number), .. }) = self.lines.last_mut() else { return };
+        if self.requests[number].is_preamble {
+            return;
+        }
         let earlier = self.asked.insert((self.requests[number].client, line.content.clone()), number);
         if earlier.is_some_and(|earlier| matches!(self.requests[earlier].outcome, Outcome::Error | Outcome::Unanswered))
         {
@@ -321,7 +324,7 @@ impl Story {
             (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
             (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
         };
-        self.unconnected.extend((kind == Kind::Log).then(|| node_of(key.0)));
+        self.unconnected.extend((kind == Kind::Log).then(|| (node_of(key.0), time)));
         self.add(time, Some(node_of(key.0)), kind, String::new(), text);
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// Of a long list so many elements are shown.
-const SHOWN: usize = 12;
+/// Of a long list so many elements are kept. A line shows fewer, but the explanation looks for ids in all of them.
+const SHOWN: usize = 32;
 
 /// A message that is still not whole with so many bytes is not read, and neither is the rest of its connection.
 const LONGEST: usize = 4 << 20;
