@@ -56,6 +56,18 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn shrinking_does_not_make_faults_overlap() {
+    let more = "config.services.ledger.instances = 2
+fault = [{ at = '2050ms', kill = 'ledger-1' }, { at = '2350ms', kill = 'ledger-2' }]";
+    let place = place("APP lose_both", more);
+    place.run(&["shrink", "s.toml", "--out", "small.toml", "--runs", "30"]).exits(PASSED);
+    let small = place.read("small.toml");
+    let times: Vec<&str> = small.lines().filter(|line| line.starts_with("at = ")).collect();
+    assert!(times.len() == 2 && times[0] != times[1], "{small}");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
     let stubborn = "config.services.ledger.command = 'APP serve stubborn'\n";
     for (more, fault, story) in [
@@ -164,6 +176,7 @@ config.services.worker = { command = 'sh -c \"echo I am {name}, $(hostname); sle
 fn a_test_states_what_must_hold_in_four_ways() {
     let unreachable = r#"'{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","message":"No debt","condition":false}}'"#;
     let register = "config.test.model = 'register'";
+    let audit = "config.test.finally = 'APP audit'";
     let read = |answer: &str| format!(r#"APP say '{{"type":"invoke","f":"read"}}' '{answer}' "#);
     for (test, more, code, message) in [
         ("APP say 'faultlab: always paid true'", "", PASSED, "test-succeeds, paid"),
@@ -179,9 +192,20 @@ fn a_test_states_what_must_hold_in_four_ways() {
             VIOLATED,
             "(exit status: 1): 3 are lost",
         ),
-        ("APP check_when_stopped", "config.test.finally = 'true'", VIOLATED, "test failed (exit status: 1): 7 is lost"),
-        ("A=1 APP check_when_stopped", "config.test.finally = 'true'", VIOLATED, "7 is lost"),
+        ("APP check_when_stopped", audit, VIOLATED, "test failed (exit status: 1): 7 is lost"),
+        ("A=1 APP check_when_stopped", audit, VIOLATED, "7 is lost"),
         ("APP say 'faultlab: always a true faultlab: always b false'", "", VIOLATED, "✗ b"),
+        (r#"bash -c 'trap true EXIT; "$@" | cat' bash APP check_when_stopped"#, audit, VIOLATED, "exit status: 1"),
+        ("APP pay", audit, PASSED, "only `finally` has checked anything"),
+        ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
+        ("APP register 1", "", PASSED, "nothing judges them"),
+        (
+            &read(r#"{"type":"fail"}' '{"type":"invoke","f":"write","value":1,"level":"INFO"}' '{"type":"ok"}"#),
+            register,
+            UNKNOWN,
+            "no `read` of the test succeeded",
+        ),
+        (r#"APP say '{"msg":"faultlab: always paid false order 7","worker":2}'"#, "", VIOLATED, "test: order 7 "),
         ("APP register 1", register, PASSED, "History"),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
@@ -189,7 +213,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
         (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
-        ("APP ignore_stop", "config.test.finally = 'true'", UNKNOWN, "test did not end upon SIGTERM"),
+        ("APP ignore_stop", audit, UNKNOWN, "test did not end upon SIGTERM"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

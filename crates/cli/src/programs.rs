@@ -50,7 +50,11 @@ pub(super) fn replay(scenario: &dyn AnyScenario, tape: &Path) -> Result<()> {
     let file = File::open(tape).map_err(|error| files::unreadable(tape, &error))?;
     scenario.replay(&mut BufReader::new(file)).map_err(|error| {
         Failure::input(format!("{} is not a tape: {error}", tape.display()), "name the tape.jsonl that a run wrote")
-    })
+    })?;
+    output::note(
+        "No program starts: the tape has what each did, so changes to a program or to its `env` have no effect.",
+    );
+    Ok(())
 }
 
 /// Does the work of a run, and meanwhile says how far its programs have come.

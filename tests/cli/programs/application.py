@@ -1,4 +1,5 @@
 """The programs of small applications. The first argument names one."""
+import contextlib
 import json
 import os
 import signal
@@ -77,6 +78,13 @@ def hold():
             return urlopen("http://ledger/", timeout=1)
         except OSError:
             time.sleep(0.5)
+
+
+def lose_both():
+    for connection in [socket.create_connection((f"ledger-{number}", 80)) for number in (1, 2)]:
+        with contextlib.suppress(OSError):
+            connection.recv(1)
+    print("faultlab: always reachable false")
 
 
 def say(*lines):

@@ -146,7 +146,7 @@ def log_with_flag():
 def compacted(orders_names):
     """A file for each number. Each tenth replaces them with a snapshot."""
     numbers, add_file = file_for_each("data")
-    numbers += whole_records(read("state"))
+    numbers = sorted({*numbers, *whole_records(read("state"))})
 
     def add(number):
         add_file(number)

@@ -97,7 +97,9 @@ pub(super) fn doubt(report: &RunReport) -> Option<String> {
     if report.verdict != Verdict::Unknown {
         return None;
     }
-    if let Some(property) = report.properties.iter().find(|property| property.status == Status::Unknown) {
+    let unknown = || report.properties.iter().filter(|property| property.status == Status::Unknown);
+    // A fault that affects nothing is often only a consequence.
+    if let Some(property) = unknown().min_by_key(|property| property.judged.claim.name == EVERY_FAULT.name) {
         return Some(format!("{}: {}", property.judged.claim.name, remark(report, property, false)));
     }
     let bound = report.expectations.iter().find(|expectation| expectation.status == Status::Unknown)?;
@@ -118,7 +120,7 @@ fn reason(report: &RunReport) -> String {
         }
         End::Finished if report.verdict == Verdict::Fail => format!(" ({})", first_of(&causes(report))),
         End::Finished => match report.faults.iter().find(|fault| fault.is_idle()) {
-            Some(fault) if report.verdict == Verdict::Unknown => {
+            Some(fault) if doubt(report).is_some_and(|doubt| doubt.starts_with(EVERY_FAULT.name)) => {
                 format!(
                     ": the fault `{}` at {} affected no node, link or message, so its effect is unknown",
                     fault.name, fault.at

@@ -141,7 +141,7 @@ impl NemesisTable {
                 continue;
             }
             let kind = kinds[rng.below(kinds.len() as u64) as usize];
-            let lasts = if kind == Kind::CrashUponRemoval { left } else { lasts }.min(self.allowed(kind, at));
+            let lasts = if kind == Kind::UnlinkCrash { left } else { lasts }.min(self.allowed(kind, at));
             harm.retain(|harm: &Harm| harm.until > at);
             if harm.len() >= self.at_once as usize {
                 continue;

@@ -74,6 +74,11 @@ struct Tracer {
     group: Group,
     /// All threads but the running one, in the order in which they were parked.
     threads: Vec<Thread>,
+    /// The processes with whose end the program ends: the first, or those that have taken its place since it got `SIGTERM`.
+    leaders: Vec<Pid>,
+    is_terminating: bool,
+    /// How the first of them ended that has failed.
+    failure: Option<String>,
     /// The stored files that it has mapped only to read them, by their inodes, each with its name.
     mapped_to_read: BTreeMap<u64, (std::fs::File, String)>,
     /// New threads whose first stop was reported before their parent's.

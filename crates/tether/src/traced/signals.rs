@@ -38,11 +38,6 @@ pub(super) fn bit(signal: i32) -> u64 {
     1 << (signal - 1)
 }
 
-fn is_shell(process: Pid) -> bool {
-    let program = std::fs::read_link(format!("/proc/{process}/exe")).unwrap_or_default();
-    ["sh", "dash", "bash", "zsh", "ksh", "busybox"].iter().any(|shell| program.ends_with(shell))
-}
-
 impl Tracer {
     /// Sends a signal from outside to a process.
     pub(super) fn send_signal(&mut self, process: Pid, signal: Signal) {
@@ -50,27 +45,24 @@ impl Tracer {
         self.signalled.push(process);
     }
 
-    /// Sends `SIGTERM` to the program. A shell around it would die at once and take it along, so the signal goes to those of the
-    /// shell's children that expect it. If none does, the first process gets it.
     pub(super) fn terminate(&mut self) {
+        self.is_terminating = true;
+        self.leaders.clone().into_iter().for_each(|process| self.send_signal(process, Signal::SIGTERM));
+    }
+
+    /// A process that stood for the program has died of `SIGTERM`, as a shell around it does. Its children take its place and get the
+    /// signal, if they expect it or have children themselves. Others, such as the `tee` of a pipeline, are left to do their work.
+    pub(super) fn pass_termination_on(&mut self, parent: Pid) {
+        let children = |parent| self.processes_where(|child| child.parent == Some(parent) && !child.has_ended);
         let expects = |process: Pid| {
             let own = self.threads.iter().find(|thread| thread.process == process);
             let sets = own.map(|thread| thread.signal_sets(["SigCgt:", "SigBlk:", "SigIgn:"])).unwrap_or_default();
             sets.iter().any(|set| set & bit(libc::SIGTERM) != 0)
         };
-        let mut receivers = Vec::new();
-        let mut left = vec![self.group.0];
-        while let Some(process) = left.pop() {
-            if expects(process) {
-                receivers.push(process);
-            } else if is_shell(process) {
-                left.extend(self.processes_where(|child| child.parent == Some(process)));
-            }
-        }
-        if receivers.is_empty() {
-            receivers.push(self.group.0);
-        }
-        receivers.into_iter().for_each(|process| self.send_signal(process, Signal::SIGTERM));
+        let mut heirs = children(parent);
+        heirs.retain(|child| expects(*child) || !children(*child).is_empty());
+        heirs.iter().for_each(|heir| self.send_signal(*heir, Signal::SIGTERM));
+        self.leaders.extend(heirs);
     }
 
     /// Wakes the threads that have a signal to handle.

@@ -67,9 +67,19 @@ impl Tracer {
             }
         };
         self.threads.retain(|thread| thread.id != id);
+        let is_leader = self.leaders.extract_if(.., |leader| *leader == id).count() > 0;
+        match stop {
+            Stop::Killed(libc::SIGTERM) if is_leader && self.is_terminating => self.pass_termination_on(id),
+            Stop::Exited(1..) if is_leader && self.failure.is_none() => self.failure = Some(how.clone()),
+            _ => {}
+        }
         self.end_process(id);
         self.release(id);
-        if id == self.group.0 { Err(Trouble::Ended(how)) } else { Ok(()) }
+        if is_leader && self.leaders.is_empty() {
+            Err(Trouble::Ended(self.failure.take().unwrap_or(how)))
+        } else {
+            Ok(())
+        }
     }
 
     /// Waits until all threads of a dying process have ended. Otherwise real time would decide when others notice it.

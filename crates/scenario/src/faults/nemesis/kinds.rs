@@ -71,9 +71,9 @@ pub enum Kind {
     /// The connections of real programs are reset.
     Reset,
     /// The machine of a real program loses power while that waits for a sync, when most is at stake. It is back after 5 ms.
-    CrashInSync,
-    /// The same right after it has removed, replaced or cut a file. That may be rare, so the fault waits until all faults end.
-    CrashUponRemoval,
+    SyncCrash,
+    /// Like `sync-crash`, but right after the program has removed, replaced or cut a file. That may be rare, so the fault waits until all faults end.
+    UnlinkCrash,
     /// A real program is paused at the moment when it has sent something, so in the middle of its work.
     PauseUpon,
 }
@@ -92,7 +92,7 @@ impl Kind {
 
     pub(crate) fn needs_programs(self) -> bool {
         use Kind::*;
-        matches!(self, Terminate | Kill | KillUpon | Reset | CrashInSync | CrashUponRemoval | PauseUpon)
+        matches!(self, Terminate | Kill | KillUpon | Reset | SyncCrash | UnlinkCrash | PauseUpon)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
@@ -169,17 +169,17 @@ impl Kind {
                 fault.pause = Some(Selector(Targets::there()));
                 fault.lasts = Some(Span::from_nanos(lasts.as_nanos() - within.as_nanos()));
             }
-            Self::CrashUpon | Self::CrashInSync | Self::CrashUponRemoval => {
+            Self::CrashUpon | Self::SyncCrash | Self::UnlinkCrash => {
                 let moment = match self {
-                    Self::CrashInSync => some_call("fsync", lasts, rng),
-                    Self::CrashUponRemoval => some_call("unlink|rename|truncate", lasts, rng),
+                    Self::SyncCrash => some_call("fsync", lasts, rng),
+                    Self::UnlinkCrash => some_call("unlink|rename|truncate", lasts, rng),
                     _ => some_moment(lasts, messages, rng),
                 };
                 let upon = UponTable { on: who, ..moment };
                 (fault.upon, fault.lasts) = (Some(Box::new(upon)), Some(QUICK));
                 fault.crash = Some(Selector(Targets::there()));
                 // So long a wait must not keep other faults away.
-                return (fault, if self == Self::CrashUponRemoval { QUICK } else { lasts + QUICK });
+                return (fault, if self == Self::UnlinkCrash { QUICK } else { lasts + QUICK });
             }
         }
         (fault, lasts)

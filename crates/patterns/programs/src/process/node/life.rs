@@ -58,6 +58,8 @@ pub(in super::super) struct Life {
     /// Whether it has got `SIGTERM`, and whether it was killed for not ending then.
     is_ending: bool,
     pub(in super::super) is_overdue: bool,
+    /// Whether it has died of that signal.
+    pub(in super::super) was_cut_short: bool,
     /// For the final check: whether a service was not ready at its time, and whether it has waited for that one to settle.
     pub(super) has_waited: bool,
     has_settled: bool,
@@ -229,6 +231,7 @@ impl Remote {
     pub(super) fn on_exit(&mut self, ending: &Trouble, ctx: &mut Context<Msg>) {
         let Trouble::Ended(how) = ending else { return };
         let is_done = self.job == Job::Once && how == SUCCESS && !self.life.is_excused;
+        self.life.was_cut_short = [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
         // A test may check its results when it is told to stop.
         let has_failed =
             self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());

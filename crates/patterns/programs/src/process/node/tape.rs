@@ -89,9 +89,18 @@ pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+fn is_panic(line: &str) -> bool {
+    line.starts_with("panic: ") || line.starts_with("fatal error: ")
+}
+
 /// The last lines of a log.
 pub(in super::super) fn last_of<'a>(log: impl DoubleEndedIterator<Item = &'a String>) -> Vec<String> {
-    let mut last: Vec<String> = log.rev().take(LAST_LINES).map(|line| excerpt(line)).collect();
+    let mut log = log.rev();
+    let mut last: Vec<String> = log.by_ref().take(LAST_LINES).map(|line| excerpt(line)).collect();
+    // Go may print the stacks of many goroutines behind its message.
+    if last.iter().any(|line| line.starts_with("goroutine ")) && !last.iter().any(|line| is_panic(line)) {
+        last.extend(log.find(|line| is_panic(line)).map(|line| excerpt(line)));
+    }
     last.reverse();
     last
 }

@@ -4,6 +4,7 @@ use super::super::application::Test;
 use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
+use super::evidence::never_succeeded;
 use super::operations::history;
 use super::requests::Requests;
 use super::seat;
@@ -12,7 +13,7 @@ use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_history::history::Datum;
-use faultlab_history::judgement::{self, NotJudged};
+use faultlab_history::judgement::{self, Assessment, NotJudged};
 use faultlab_report::words;
 
 pub(super) const SUCCEEDS: Property = Property::always(
@@ -108,8 +109,8 @@ impl Application {
             let form = r#"{"type":"invoke","f":"write","value":1} and then {"type":"ok"}"#;
             return findings.unknown(FITS.name, format!("the test printed no operation; print lines such as {form}"));
         }
-        let judgement = match judgement::assess(&text, None, Some(model), &request) {
-            Ok(assessment) => assessment.judged.judgement,
+        let Assessment { judged, history, .. } = match judgement::assess(&text, None, Some(model), &request) {
+            Ok(assessment) => assessment,
             Err(NotJudged::Bad(bad)) => {
                 let line = (bad.line as usize).checked_sub(1).and_then(|index| text.lines().nth(index)).map(excerpt);
                 let line = line.map(|line| format!(" in {line}")).unwrap_or_default();
@@ -118,8 +119,16 @@ impl Application {
             }
             Err(_) => return findings.unknown(FITS.name, format!("there is no model `{model}`")),
         };
-        let headline = judgement.headline.replace("--initial ", "initial = ");
-        match judgement.verdict {
+        let mut headline = judged.judgement.headline.replace("--initial ", "initial = ");
+        if model.starts_with("bank") && self.test.initial.is_none() {
+            headline += "; the total is taken from most reads, unless `initial` in [config.test] gives it";
+        }
+        let idle = history.as_ref().and_then(never_succeeded).filter(|_| judged.judgement.verdict == Verdict::Pass);
+        if let Some(function) = idle {
+            return findings
+                .unknown(FITS.name, format!("no `{function}` of the test succeeded, so its history shows little"));
+        }
+        match judged.judgement.verdict {
             Verdict::Fail => findings.violated(&FITS, headline),
             Verdict::Pass => findings.remark(Remark::new("History", headline)),
             Verdict::Unknown => findings.unknown(FITS.name, headline),
@@ -186,8 +195,24 @@ impl Monitor<Msg> for Application {
             };
             findings.unknown(FINAL.name, format!("{why}; run longer, or choose an earlier `until` in [config.test]"));
         }
-        if let Some(model) = &self.test.model {
-            self.judge_history(&session.tape, model, findings);
+        if remotes(world, Job::Finally).any(|(_, check)| !check.life.exits.is_empty()) && !requests.has_final_answer {
+            findings.unknown(
+                FINAL.name,
+                "`finally` got no answer from any service, so it checked nothing; see its log in story.txt",
+            );
+        }
+        match &self.test.model {
+            Some(model) => self.judge_history(&session.tape, model, findings),
+            None if history(&session.tape, "").contains(r#""type":"invoke""#) => {
+                let warning = "the test prints operations, and nothing judges them; name a `model` in [config.test]";
+                findings.remark(Remark::warning(&[warning.into()]));
+            }
+            None => {}
+        }
+        let was_cut_short = remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
+        if was_cut_short && self.test.finally.is_some() && self.test.model.is_none() && !self.statements.has_checked() {
+            let text = "it died of SIGTERM and gave no verdict of its own, so only `finally` has checked anything";
+            findings.remark(Remark::new("Test", text));
         }
         let early = self.finished.filter(|at| at.since(Time::ZERO).times(2) < session.plan.until);
         if let Some(at) = early.map(|at| at.since(Time::ZERO)) {

@@ -40,6 +40,10 @@ pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
             } else {
                 waiting.remove(&process);
             }
+            // A structured logger adds fields of its own.
+            event.retain(|key, _| {
+                !["time", "ts", "timestamp", "level", "msg", "message", "error"].contains(&key.as_str())
+            });
             event.insert("type".into(), kind.into());
             event.insert("process".into(), process.into());
             event.insert("t".into(), time.as_nanos().into());

@@ -12,13 +12,17 @@ use faultlab_core::sim::World;
 const PATIENCE: Span = Span::from_millis(500);
 
 pub(super) struct Requests {
+    /// With those whose answer is not decoded, and may be an error.
     pub(super) succeeded: usize,
+    undecoded: usize,
     pub(super) errors: usize,
     unanswered: usize,
     /// Attempts to connect that have failed.
     unconnected: usize,
     /// Whether the test has tried after the last fault, or has still waited then, and nothing has succeeded since.
     pub(super) never_recovered: bool,
+    /// Whether the final check has got any answer.
+    pub(super) has_final_answer: bool,
 }
 
 impl Requests {
@@ -37,23 +41,37 @@ impl Requests {
         });
         Self {
             succeeded: count(&[Outcome::Answered]),
+            undecoded: real().filter(|it| it.outcome == Outcome::Answered && !it.is_decoded).count(),
             errors: count(&[Outcome::Error]),
             unanswered: count(&[Outcome::Unanswered, Outcome::Open]),
             unconnected: unconnected.len(),
             never_recovered,
+            has_final_answer: story
+                .requests
+                .iter()
+                .any(|it| session.plan.machines.get(it.client).job == Job::Finally && it.answered.is_some()),
         }
     }
 
     pub(super) fn remark(&self) -> Remark {
-        let Self { succeeded, errors, unanswered, unconnected, .. } = *self;
+        let Self { succeeded, undecoded, errors, unanswered, unconnected, .. } = *self;
         let all = succeeded + errors + unanswered;
+        let succeeded = succeeded - undecoded;
         let mut text =
             format!("{all} by the test: {succeeded} succeeded, {errors} got an error, {unanswered} no answer");
+        if undecoded > 0 {
+            text += &format!(", {undecoded} an answer that is not decoded and may be an error");
+        }
         if unconnected > 0 {
             text += &format!("; {unconnected} of its attempts to connect failed");
         }
-        let counts =
-            [("succeeded", succeeded), ("errors", errors), ("unanswered", unanswered), ("unconnected", unconnected)];
+        let counts = [
+            ("succeeded", succeeded),
+            ("errors", errors),
+            ("unanswered", unanswered),
+            ("undecoded", undecoded),
+            ("unconnected", unconnected),
+        ];
         Remark::new("Requests", text).with_counts(counts.map(|(name, count)| (name, count as u64)))
     }
 }

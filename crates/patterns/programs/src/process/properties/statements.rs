@@ -59,7 +59,12 @@ pub(in super::super) fn is_statement(line: &str) -> bool {
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
 fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     let is_from_sdk = line.starts_with(ANTITHESIS);
-    let marked = line.match_indices(MARK).filter(move |_| !is_from_sdk).map(|(start, _)| &line[start..]);
+    let marked = line.match_indices(MARK).filter(move |_| !is_from_sdk).map(|(start, _)| {
+        // A structured logger has put it in quotes, and its other fields follow.
+        let is_end = |(index, _): &(usize, &str)| *index > start && !line[..*index].ends_with('\\');
+        let end = line.match_indices('"').find(is_end).filter(|_| line[..start].ends_with('"'));
+        &line[start..end.map_or(line.len(), |(index, _)| index)]
+    });
     marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
 }
 

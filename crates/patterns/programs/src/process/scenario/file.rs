@@ -30,7 +30,7 @@ pub(super) struct File {
     pub(super) duration: Span,
 }
 
-fn span(table: &Value, key: &str) -> Option<Span> {
+pub(super) fn span(table: &Value, key: &str) -> Option<Span> {
     table.get(key)?.as_str()?.parse().ok()
 }
 
@@ -74,8 +74,8 @@ impl File {
 
     /// Whether a plan may cut the power of a simulated disk.
     pub(super) fn can_lose_power(&self) -> bool {
-        use NemesisKind::{Blackout, Crash, CrashInSync, CrashUpon, CrashUponRemoval, Restart};
-        let kinds = [Crash, Restart, Blackout, CrashUpon, CrashInSync, CrashUponRemoval];
+        use NemesisKind::{Blackout, Crash, CrashUpon, Restart, SyncCrash, UnlinkCrash};
+        let kinds = [Crash, Restart, Blackout, CrashUpon, SyncCrash, UnlinkCrash];
         let is_drawn = self.config.tolerated().iter().any(|kind| kinds.contains(kind));
         let is_written = self.list("fault").iter().any(|fault| fault.get("crash").is_some());
         self.config.has_disk() && (is_drawn || is_written || self.document.0.contains_key("nemesis"))

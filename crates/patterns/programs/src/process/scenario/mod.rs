@@ -9,6 +9,7 @@
 mod crash_points;
 mod explanation;
 mod file;
+mod overlaps;
 mod pattern;
 mod plans;
 mod refusals;
@@ -243,7 +244,7 @@ impl AnyScenario for Scenario {
     }
 
     fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
-        Some(Box::new(pattern::Candidates(&self.file)))
+        Some(Box::new(pattern::Candidates(&self.file, overlaps::of(&self.explicit(&[])))))
     }
 
     /// A run that is cut off leaves a part of a tape, so it gets a tape of its own.

@@ -4,6 +4,7 @@ use super::super::Nodes;
 use super::super::properties::{Answers, Application};
 use super::explanation::kind_of_finding;
 use super::file::File;
+use super::overlaps::{self, Overlaps};
 use super::{Scenario, refusals};
 use faultlab_check::Property;
 use faultlab_scenario::study::Study;
@@ -62,7 +63,7 @@ fn load(name: &str, text: &str) -> Result<Scenario, ScenarioError> {
 
 /// Reads only scenarios that ask no more of the same program than this file does. With another environment, a stricter isolation
 /// level or no time to converge, a correct program would fail too.
-pub(super) struct Candidates<'a>(pub(super) &'a File);
+pub(super) struct Candidates<'a>(pub(super) &'a File, pub(super) Overlaps);
 
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
@@ -74,7 +75,9 @@ impl AnyPattern for Candidates<'_> {
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         let scenario = load(name, text)?;
-        if scenario.file.is_as_fair_as(self.0) {
+        let has_new_overlap =
+            self.0.config.is_application() && !overlaps::of(&scenario.file.document).is_subset(&self.1);
+        if scenario.file.is_as_fair_as(self.0) && !has_new_overlap {
             return Ok(Box::new(scenario));
         }
         Err(ScenarioError::new(name, text, vec![Problem::new(0..0, "the candidate asks more of the program", None)]))

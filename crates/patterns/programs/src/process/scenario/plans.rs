@@ -13,8 +13,8 @@ use toml::{Table, Value, toml};
 /// A fault at a random time seldom comes between two writes or two requests. So these kinds bring others that wait for a moment.
 const AIMED: [(NemesisKind, NemesisKind); 5] = [
     (NemesisKind::Crash, NemesisKind::CrashUpon),
-    (NemesisKind::Crash, NemesisKind::CrashInSync),
-    (NemesisKind::Crash, NemesisKind::CrashUponRemoval),
+    (NemesisKind::Crash, NemesisKind::SyncCrash),
+    (NemesisKind::Crash, NemesisKind::UnlinkCrash),
     (NemesisKind::Kill, NemesisKind::KillUpon),
     (NemesisKind::Pause, NemesisKind::PauseUpon),
 ];

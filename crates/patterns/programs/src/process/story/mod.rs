@@ -71,6 +71,7 @@ pub(super) struct Request {
     socket: SocketAddrV4,
     /// Whether it only sets its connection up.
     pub(super) is_preamble: bool,
+    pub(super) is_decoded: bool,
     pub(super) begun: Time,
     /// When its server sent the answer, even if that came too late.
     pub(super) answered: Option<Time>,
@@ -231,6 +232,7 @@ impl Story {
             server,
             socket: packet.from,
             is_preamble: connection.decoder.is_preamble(text),
+            is_decoded: connection.decoder.understands(),
             begun: time,
             answered: None,
             outcome: Outcome::Open,

@@ -59,6 +59,11 @@ pub(in super::super) fn summarise(bytes: &[u8]) -> String {
 }
 
 impl Decoder {
+    /// Whether it knows the protocol, and so can tell a success from an error.
+    pub(super) fn understands(&self) -> bool {
+        self.protocol != Some(Protocol::Other)
+    }
+
     /// Whether an answer belongs to one request, and not to all that have none yet.
     pub(super) fn answers_each(&self) -> bool {
         matches!(self.protocol, Some(Protocol::Http | Protocol::Resp))
@@ -128,7 +133,12 @@ impl Decoder {
     fn postgres(&mut self, is_request: bool, rest: &mut &[u8]) -> Option<Message> {
         if is_request && rest.first() == Some(&0) {
             let body = whole(rest, |rest| take_counted(rest))?;
-            return Some(String::from(if body.starts_with(&[0, 3]) { "logs in" } else { "asks for TLS" }).into());
+            let text = match body {
+                [0, 3, ..] => "logs in",
+                [4, 210, 22, 46, ..] => "asks to cancel a statement",
+                _ => "asks for TLS",
+            };
+            return Some(String::from(text).into());
         }
         if !is_request && matches!(*rest, b"N" | b"S") {
             let has_tls = std::mem::take(rest) == b"S";
@@ -283,7 +293,8 @@ fn http(bytes: &mut &[u8], answers_head: bool) -> Option<Message> {
             let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
             let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
             body.extend(take(bytes, size)?);
-            take_until(bytes, b"\r\n")?;
+            // Trailers may follow the last chunk.
+            while !take_until(bytes, b"\r\n")?.is_empty() {}
             if size == 0 {
                 break;
             }
@@ -349,6 +360,7 @@ mod tests {
                     "POST /a [Idempotency-Key: k] {}",
                 ),
                 (false, b"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n", "error 503 Busy"),
+                (false, b"HTTP/1.1 500 No\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nA: 1\r\n\r\n", "error 500 No"),
                 (true, b"HEAD / HTTP/1.1\r\n\r\n", "HEAD /"),
                 (false, b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n", "200 OK"),
                 (false, b"HTTP/1.1 304 Same\r\nContent-Length: 2\r\n\r\n", "304 Same"),
