@@ -148,6 +148,12 @@ fn files_are_damaged_and_disk_errors_reach_the_program() {
     );
     run(&full).exits(PASSED);
     tells(&full, "s/story.txt", &["gets ENOSPC for ledger", "No space left on device", "(a retry)"]);
+    let failed = place(
+        "APP say done",
+        "config.services.log.command = 'APP append'\nfault = [{ at = '1s', for = '300ms', disk_error = 'log' }]",
+    );
+    run(&failed).exits(PASSED);
+    tells(&failed, "s/story.txt", &["fails at 4", "fails at 4"]);
     let more = "config.services.log = { command = 'while true; do echo a >> log; sleep 0.3; done', restart = false }
 fault = [{ at = '1s', for = '300ms', disk_full = 'log' }]";
     let ended = place("APP say done", more);
@@ -195,7 +201,10 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP check_when_stopped", audit, VIOLATED, "test failed (exit status: 1): 7 is lost"),
         ("A=1 APP check_when_stopped", audit, VIOLATED, "7 is lost"),
         ("APP say 'faultlab: always a true faultlab: always b false'", "", VIOLATED, "✗ b"),
-        (r#"bash -c 'trap true EXIT; "$@" | cat' bash APP check_when_stopped"#, audit, VIOLATED, "exit status: 1"),
+        (r#"bash -c 'trap true EXIT; "$@"; exit $?' bash APP check_when_stopped"#, audit, VIOLATED, "exit status: 1"),
+        ("APP state_when_stopped | cat", audit, VIOLATED, "7 is lost"),
+        (r#"bash -c 'exec > >(cat); exec "$@"' bash APP say 'faultlab: always paid false' "#, "", VIOLATED, "✗ paid"),
+        ("APP check_when_stopped || true", audit, PASSED, "test-succeeds"),
         ("APP pay", audit, PASSED, "only `finally` has checked anything"),
         ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
         ("APP register 1", "", PASSED, "nothing judges them"),
@@ -248,7 +257,13 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
         ("echo done", String::new(), UNKNOWN, "no request of the test succeeded"),
         ("APP absent", String::new(), VIOLATED, "test failed (exit status: 1): KeyError: 'absent'"),
         ("yes", "config.max_log = '1MB'".into(), UNKNOWN, "log less, or raise `max_log`"),
-        ("APP pay", stuck.into(), UNKNOWN, "no request of the test succeeded after the last fault"),
+        ("APP pay", stuck.into(), UNKNOWN, "the test still tried in vain"),
+        (
+            "APP pay",
+            "config.services.ledger.command = 'APP serve tires'".into(),
+            UNKNOWN,
+            "the test still tried in vain",
+        ),
         ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "w kept ending"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {

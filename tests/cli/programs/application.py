@@ -40,6 +40,9 @@ def serve(*options):
     server = HTTPServer(("", 80), Ledger)
     if "once" in options and os.path.exists("ledger"):
         time.sleep(1000)
+    if "tires" in options:
+        server.handle_request()
+        time.sleep(1000)
     server.serve_forever()
 
 
@@ -99,6 +102,24 @@ def check_when_stopped():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("7 is lost"))
     urlopen("http://ledger/")
     time.sleep(1000)
+
+
+def state_when_stopped():
+    signal.signal(signal.SIGTERM, lambda *_: (print("faultlab: always kept false 7 is lost"), os._exit(0)))
+    urlopen("http://ledger/")
+    time.sleep(1000)
+
+
+def append():
+    file = os.open("log", os.O_CREAT | os.O_WRONLY | os.O_DSYNC)
+    os.write(file, b"head")
+    time.sleep(1)
+    while True:
+        try:
+            os.write(file, b"body")
+        except OSError:
+            print("fails at", os.lseek(file, 0, os.SEEK_CUR))
+        time.sleep(0.1)
 
 
 def ignore_stop():

@@ -10,6 +10,7 @@
 //! | `start` | from the launcher to the program's first instruction |
 //! | `turn` | one thread's turn: its stops, children, signals and end |
 //! | `group`, `process`, `signals` | the real processes, what the program sees of them, and how signals reach them |
+//! | `termination` | which of them get `SIGTERM` |
 //! | `calls/` | the answers to system calls |
 //! | `thread` | a thread's state, registers and memory |
 //! | `descriptors`, `input` | what its descriptors point to, and its standard input |
@@ -35,6 +36,7 @@ mod private;
 mod process;
 mod signals;
 mod start;
+mod termination;
 mod thread;
 mod turn;
 mod vdso;
@@ -67,6 +69,9 @@ pub const CAN_SIMULATE: bool = true;
 /// Waits that end within so many nanoseconds belong to the same step. Runtimes sleep that briefly when they hand over work.
 const SLACK: u64 = 100_000;
 
+/// The processes that outlive the first one get at most so many turns.
+const LAST_TURNS: u32 = 16;
+
 /// A program that tries one address or path after the other would get a warning for each.
 const MOST_WARNINGS: usize = 16;
 
@@ -74,11 +79,10 @@ struct Tracer {
     group: Group,
     /// All threads but the running one, in the order in which they were parked.
     threads: Vec<Thread>,
-    /// The processes with whose end the program ends: the first, or those that have taken its place since it got `SIGTERM`.
-    leaders: Vec<Pid>,
-    is_terminating: bool,
-    /// How the first of them ended that has failed.
-    failure: Option<String>,
+    /// The processes that have got `SIGTERM` because they expect it.
+    terminated: Vec<Pid>,
+    /// How the first process has ended, and how many turns the others have had since.
+    ending: Option<(Trouble, u32)>,
     /// The stored files that it has mapped only to read them, by their inodes, each with its name.
     mapped_to_read: BTreeMap<u64, (std::fs::File, String)>,
     /// New threads whose first stop was reported before their parent's.
@@ -182,6 +186,9 @@ impl Tracer {
             if let State::Parked(Wait::Sync { number, result }) = thread.state
                 && number == ended
             {
+                if !succeeds {
+                    calls::take_back_offset(thread, result);
+                }
                 thread.state = State::Ready(if succeeds { Resume::Return(result) } else { Resume::error(Errno::EIO) });
             }
         }
@@ -205,7 +212,15 @@ impl Tracer {
                 self.wake(usize::MAX, Resume::Continue, |_, wait| wait == Wait::Kernel);
             }
             self.threads.iter_mut().for_each(|thread| thread.expire(now));
-            if let Some(thread) = self.choose() {
+            let next = self.choose();
+            // A `tee` may have yet to pass on the last lines of a program that has ended.
+            if let Some((ending, turns)) = &mut self.ending {
+                *turns += 1;
+                if next.is_none() || *turns > LAST_TURNS {
+                    return Err(ending.clone());
+                }
+            }
+            if let Some(thread) = next {
                 self.turn(thread)?;
                 continue;
             }

@@ -60,7 +60,7 @@ impl Places {
                 open.extend(fs::read_dir(&path).into_iter().flatten().flatten().map(|entry| entry.path()));
             }
             // The root is a little younger than the first folders in it.
-            if !file.is_symlink() && file.modified().is_ok_and(|time| time + Duration::from_secs(60) >= created) {
+            if file.modified().is_ok_and(|time| time + Duration::from_secs(60) >= created) {
                 set_times(&path, EPOCH);
             }
         }
@@ -81,7 +81,9 @@ impl Places {
 /// Gives a file these nanoseconds since 1970 as its time of change. Web servers send that time to their clients.
 pub(super) fn set_times(path: &Path, time: u64) {
     let time = Timespec { tv_sec: (time / SECOND) as i64, tv_nsec: (time % SECOND) as i64 };
-    let _ = utimensat(CWD, path, &Timestamps { last_access: time, last_modification: time }, AtFlags::empty());
+    // A descriptor in `/proc` is a link to the file that is meant.
+    let flags = if path.starts_with("/proc") { AtFlags::empty() } else { AtFlags::SYMLINK_NOFOLLOW };
+    let _ = utimensat(CWD, path, &Timestamps { last_access: time, last_modification: time }, flags);
 }
 
 /// Whether a name in the real `/tmp` may be a program or its files. The sockets and lock files of real servers are not.

@@ -45,26 +45,6 @@ impl Tracer {
         self.signalled.push(process);
     }
 
-    pub(super) fn terminate(&mut self) {
-        self.is_terminating = true;
-        self.leaders.clone().into_iter().for_each(|process| self.send_signal(process, Signal::SIGTERM));
-    }
-
-    /// A process that stood for the program has died of `SIGTERM`, as a shell around it does. Its children take its place and get the
-    /// signal, if they expect it or have children themselves. Others, such as the `tee` of a pipeline, are left to do their work.
-    pub(super) fn pass_termination_on(&mut self, parent: Pid) {
-        let children = |parent| self.processes_where(|child| child.parent == Some(parent) && !child.has_ended);
-        let expects = |process: Pid| {
-            let own = self.threads.iter().find(|thread| thread.process == process);
-            let sets = own.map(|thread| thread.signal_sets(["SigCgt:", "SigBlk:", "SigIgn:"])).unwrap_or_default();
-            sets.iter().any(|set| set & bit(libc::SIGTERM) != 0)
-        };
-        let mut heirs = children(parent);
-        heirs.retain(|child| expects(*child) || !children(*child).is_empty());
-        heirs.iter().for_each(|heir| self.send_signal(*heir, Signal::SIGTERM));
-        self.leaders.extend(heirs);
-    }
-
     /// Wakes the threads that have a signal to handle.
     pub(super) fn wake_signalled(&mut self) {
         for process in std::mem::take(&mut self.signalled) {

@@ -52,33 +52,23 @@ impl Tracer {
             if id == thread.id || stop == Stop::Event(libc::PTRACE_EVENT_EXEC) {
                 return Ok(stop);
             }
-            self.note((id, stop))?;
+            self.note((id, stop));
         }
     }
 
     /// Notes that a thread has begun or ended.
-    fn note(&mut self, (id, stop): (Pid, Stop)) -> Result<(), Trouble> {
+    fn note(&mut self, (id, stop): (Pid, Stop)) {
         let how = match stop {
             Stop::Exited(code) => format!("exit status: {code}"),
             Stop::Killed(signal) => format!("signal: {}", Signal::try_from(signal).map_or("real-time", Signal::as_str)),
-            _ => {
-                self.newborn.push(id);
-                return Ok(());
-            }
+            _ => return self.newborn.push(id),
         };
         self.threads.retain(|thread| thread.id != id);
-        let is_leader = self.leaders.extract_if(.., |leader| *leader == id).count() > 0;
-        match stop {
-            Stop::Killed(libc::SIGTERM) if is_leader && self.is_terminating => self.pass_termination_on(id),
-            Stop::Exited(1..) if is_leader && self.failure.is_none() => self.failure = Some(how.clone()),
-            _ => {}
-        }
+        self.end_shell_with(id, stop);
         self.end_process(id);
         self.release(id);
-        if is_leader && self.leaders.is_empty() {
-            Err(Trouble::Ended(self.failure.take().unwrap_or(how)))
-        } else {
-            Ok(())
+        if id == self.group.0 {
+            self.ending = Some((Trouble::Ended(how), 0));
         }
     }
 
@@ -86,7 +76,7 @@ impl Tracer {
     pub(super) fn await_end(&mut self, process: Pid) -> Result<(), Trouble> {
         while self.threads.iter().any(|other| other.process == process) {
             let news = self.group.wait()?;
-            self.note(news)?;
+            self.note(news);
         }
         Ok(())
     }
@@ -100,7 +90,7 @@ impl Tracer {
     }
 
     fn on_end(&mut self, thread: &Thread, stop: Stop) -> Result<(), Trouble> {
-        self.note((thread.id, stop))?;
+        self.note((thread.id, stop));
         if thread.call() != libc::SYS_exit {
             self.await_end(thread.process)?;
         }
@@ -135,7 +125,7 @@ impl Tracer {
         let id = Pid::from_raw(ptrace::getevent(parent.id)? as i32);
         while !self.newborn.contains(&id) {
             let news = self.group.wait()?;
-            self.note(news)?;
+            self.note(news);
         }
         self.newborn.clear();
         self.ids.push(id);

@@ -103,6 +103,15 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     begin_sync(tracer, Scope::Bytes(file, offset..offset + written), &name, written as i64)
 }
 
+/// A synchronous write that fails leaves the offset of its file where it was.
+pub(in crate::traced) fn take_back_offset(thread: &mut Thread, written: i64) {
+    let [descriptor, _, _, given, ..] = thread.arguments();
+    let call = thread.call();
+    if [libc::SYS_write, libc::SYS_writev].contains(&call) || call == libc::SYS_pwritev2 && given as i64 == -1 {
+        let _ = thread.probe(libc::SYS_lseek, [descriptor, -written as u64, libc::SEEK_CUR as u64, 0, 0, 0]);
+    }
+}
+
 /// `pwritev2`. For anything but a stored file the C library makes an older call instead.
 pub(super) fn write_with_flags(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     Stored::file(tracer, thread, thread.descriptor()).ok_or(Errno::ENOSYS)?;

@@ -23,6 +23,7 @@ mod transfer;
 mod translate;
 mod unix;
 
+pub(super) use disk::take_back_offset;
 pub(super) use filter::rules;
 pub(super) use limits::{LIMITS, Limits, fix_limits, raise_own_file_limit};
 pub(super) use segments::Segment;

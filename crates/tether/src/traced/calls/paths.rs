@@ -200,8 +200,8 @@ pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb
     }
     let entries = vec![journal.entry(path, None)?];
     drop(journal);
-    // A link leads to an older file, which may lie outside.
-    let is_new = verb != "link" && !path.is_symlink();
+    // A hard link is an older file, which may lie outside.
+    let is_new = verb != "link" || path.is_symlink();
     let changed: Vec<&Path> = path.ancestors().take(2).skip(usize::from(!is_new)).collect();
     tracer.record(format!("{verb} {name}"), Edit::Names { entries, kept: None }, &changed)?;
     returns(result as i64)

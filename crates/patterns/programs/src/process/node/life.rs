@@ -22,6 +22,9 @@ const LONGEST_BACKOFF: Span = Span::from_secs(2);
 /// How a program ends that has succeeded.
 pub(super) const SUCCESS: &str = "exit status: 0";
 
+/// The note of a reset whose choice of connections may be misspelt.
+pub(super) const NO_CONNECTION: &str = "has no connection with that `peer` and `port` to reset";
+
 /// How shells and Java end upon `SIGTERM`.
 const TERMINATED: &str = "exit status: 143";
 
@@ -330,7 +333,9 @@ impl Remote {
                 };
                 let resets = self.transport.reset(&is_meant, ctx);
                 if resets.is_empty() {
-                    self.seat.note(self.node, clocks(ctx), &|_| "has no connection to reset".into());
+                    let note =
+                        if peer.is_some() || port.is_some() { NO_CONNECTION } else { "has no connection to reset" };
+                    self.seat.note(self.node, clocks(ctx), &|_| note.into());
                 }
                 self.deliver_packets(resets, ctx);
             }

@@ -5,6 +5,7 @@
 use super::super::message::excerpt;
 use super::super::story;
 use super::damage;
+use super::life::NO_CONNECTION;
 use super::session::Plan;
 use super::stop::Stop;
 use faultlab_core::actor::Cue;
@@ -199,9 +200,8 @@ impl Tape {
         let mut known = Vec::new();
         let mut found = Vec::new();
         for (place, entry) in entries.iter().enumerate() {
-            for warning in
-                entry.step.warnings.iter().chain(entry.step.notes.iter().filter(|it| it.starts_with(damage::NO_FILE)))
-            {
+            let is_miss = |note: &&String| note.starts_with(damage::NO_FILE) || *note == NO_CONNECTION;
+            for warning in entry.step.warnings.iter().chain(entry.step.notes.iter().filter(is_miss)) {
                 if known.contains(&warning) {
                     continue;
                 }

@@ -86,11 +86,9 @@ impl Application {
                 "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
                 address_of_some_service(session)
             )),
-            None if requests.never_recovered && self.test.finally.is_none() && self.finished.is_none() => {
-                Some(format!(
-                    "no request of the test succeeded after the last fault{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
-                ))
-            }
+            None if requests.is_stuck && self.test.finally.is_none() && self.finished.is_none() => Some(format!(
+                "the test still tried in vain when the faults were over{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
+            )),
             None if has_check || has_finished => None,
             None => Some(format!(
                 "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
@@ -158,7 +156,7 @@ impl Monitor<Msg> for Application {
             };
             if let Some((_, how)) = remote.life.failures().next() {
                 let lines = finding(&session.tape.last_lines(*node, session.steps()))
-                    .unwrap_or_else(|| "it printed nothing".into());
+                    .unwrap_or_else(|| "it gave no reason".into());
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
                 findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
             }

@@ -11,6 +11,9 @@ use faultlab_core::sim::World;
 /// A request that has waited for less when the run ends was only cut off, and does not count.
 const PATIENCE: Span = Span::from_millis(500);
 
+/// A test may expect a few errors, such as 404.
+const MANY_ERRORS: usize = 3;
+
 pub(super) struct Requests {
     /// With those whose answer is not decoded, and may be an error.
     pub(super) succeeded: usize,
@@ -19,8 +22,8 @@ pub(super) struct Requests {
     unanswered: usize,
     /// Attempts to connect that have failed.
     unconnected: usize,
-    /// Whether the test has tried after the last fault, or has still waited then, and nothing has succeeded since.
-    pub(super) never_recovered: bool,
+    /// Whether the test has only tried in vain since the last fault, or for a long time before the end.
+    pub(super) is_stuck: bool,
     /// Whether the final check has got any answer.
     pub(super) has_final_answer: bool,
 }
@@ -34,18 +37,22 @@ impl Requests {
         let unconnected: Vec<Time> = story.unconnected.iter().filter(|it| is_test(it.0)).map(|it| it.1).collect();
         let real = || own.iter().filter(|it| !it.is_preamble);
         let count = |outcomes: &[Outcome]| real().filter(|it| outcomes.contains(&it.outcome)).count();
-        let never_recovered = world.fault_free_since().is_some_and(|calm| {
-            let has_tried = unconnected.last() >= Some(&calm)
-                || own.iter().any(|it| it.begun >= calm || it.outcome == Outcome::Open);
-            has_tried && !real().any(|it| it.outcome == Outcome::Answered && it.answered >= Some(calm))
-        });
+        let success = real().filter(|it| it.outcome == Outcome::Answered).filter_map(|it| it.answered).max();
+        let later = || own.iter().filter(|it| Some(it.begun) >= success && it.outcome != Outcome::Answered);
+        let tries_in_vain = unconnected.last().is_some_and(|time| Some(*time) >= success)
+            || later().any(|it| it.outcome != Outcome::Error)
+            || later().count() >= MANY_ERRORS;
+        // Half of the time that is free of random faults.
+        let tail = Span::from_nanos(world.now().as_nanos().saturating_sub(session.plan.until.as_nanos()) / 2);
+        let is_long_ago = |calm: Time| success.is_none_or(|time| time < calm || time + tail <= world.now());
+        let is_stuck = tries_in_vain && world.fault_free_since().is_some_and(is_long_ago);
         Self {
             succeeded: count(&[Outcome::Answered]),
             undecoded: real().filter(|it| it.outcome == Outcome::Answered && !it.is_decoded).count(),
             errors: count(&[Outcome::Error]),
             unanswered: count(&[Outcome::Unanswered, Outcome::Open]),
             unconnected: unconnected.len(),
-            never_recovered,
+            is_stuck,
             has_final_answer: story
                 .requests
                 .iter()

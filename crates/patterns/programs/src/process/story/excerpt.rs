@@ -38,14 +38,19 @@ impl Story {
     /// The lines for a finding that was made at this time. The first says how they were chosen.
     pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
-        let (mut chosen, rule) = match self.subject(finding, past) {
+        let subject = self.subject(finding, past);
+        let (mut chosen, mut rule) = match subject {
             Some(word) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
             None => (
                 around_end(past, self.is_from_check(finding)),
                 "no request has an id from the finding, so these are the last lines".into(),
             ),
         };
-        thin_out(&mut chosen, past);
+        let all = chosen.len();
+        thin_out(&mut chosen, past, subject);
+        if chosen.len() < all {
+            rule += &format!(", without {} of them", all - chosen.len());
+        }
         let mut told = vec![format!("({rule}; the run's story.txt has all)")];
         told.extend(chosen.into_iter().map(|index| self.tell(&past[index])));
         told
@@ -149,16 +154,17 @@ fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line]) {
 }
 
 /// Of too many lines the most telling kinds stay, and of one kind those nearest to a request without an answer or to a fault.
-fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line], subject: Option<&str>) {
     if chosen.len() > MOST_LINES {
         drop_polls(chosen, past);
     }
     let is_trouble = |line: &Line| matches!(line.kind, Kind::NoAnswer(_)) || line.is_fault();
     let rank = |line: &Line| match line.kind {
         _ if is_trouble(line) || line.content.starts_with(LOST) => 0,
-        Kind::Request(_) | Kind::Log => 1,
-        Kind::Answer(_) => 2,
-        _ => 3,
+        Kind::Request(_) if words(&line.content).any(|word| Some(word) == subject) => 1,
+        Kind::Request(_) | Kind::Log => 2,
+        Kind::Answer(_) => 3,
+        _ => 4,
     };
     let all: Vec<usize> = chosen.iter().copied().collect();
     let anchors: Vec<usize> = (0..all.len()).filter(|at| is_trouble(&past[all[*at]]) || at + 1 == all.len()).collect();
