@@ -205,6 +205,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP state_when_stopped | cat", audit, VIOLATED, "7 is lost"),
         (r#"bash -c 'exec > >(cat); exec "$@"' bash APP say 'faultlab: always paid false' "#, "", VIOLATED, "✗ paid"),
         ("APP check_when_stopped || true", audit, PASSED, "test-succeeds"),
+        ("APP like_npm APP check_when_stopped", audit, VIOLATED, "7 is lost"),
+        ("APP sold_out", "", PASSED, "1 succeeded"),
         ("APP pay", audit, PASSED, "only `finally` has checked anything"),
         ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
         ("APP register 1", "", PASSED, "nothing judges them"),

@@ -4,11 +4,12 @@ import json
 import os
 import signal
 import socket
+import subprocess
 import sys
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
-from urllib.request import urlopen
+from urllib.request import Request, urlopen
 
 
 class Ledger(BaseHTTPRequestHandler):
@@ -28,6 +29,9 @@ class Ledger(BaseHTTPRequestHandler):
         self.answer()
 
     do_GET = answer
+
+    def do_PUT(self):
+        self.send_error(409)
 
     def log_message(self, *_):
         pass
@@ -120,6 +124,20 @@ def append():
         except OSError:
             print("fails at", os.lseek(file, 0, os.SEEK_CUR))
         time.sleep(0.1)
+
+
+def like_npm(*command):
+    shell = subprocess.Popen(["sh", "-c", '"$@"; exit $?', "sh", *command])
+    signal.signal(signal.SIGTERM, lambda *_: shell.terminate())
+    sys.exit(shell.wait())
+
+
+def sold_out():
+    say("faultlab: always sold-once true")
+    while True:
+        with contextlib.suppress(OSError):
+            urlopen(Request("http://ledger/", method="PUT"))
+        time.sleep(0.5)
 
 
 def ignore_stop():

@@ -75,7 +75,9 @@ fn causes(report: &RunReport) -> Vec<String> {
     let broken = report.properties.iter().filter(|p| p.status == Status::Unmet).map(|p| p.judged.claim.name);
     let unmet = report.expectations.iter().filter(|e| e.status == Status::Unmet).map(|e| e.name.as_str());
     let mut why: Vec<String> = broken.chain(unmet).map(str::to_string).collect();
-    let mut idle = report.faults.iter().filter(|fault| fault.is_idle());
+    let may_miss =
+        report.properties.iter().any(|p| p.judged.claim.name == EVERY_FAULT.name && p.status == Status::Ignored);
+    let mut idle = report.faults.iter().filter(|fault| fault.is_idle() && !may_miss);
     if let Some(first) = idle.next() {
         let others = match idle.count() {
             0 => String::new(),

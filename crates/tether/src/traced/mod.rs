@@ -79,8 +79,8 @@ struct Tracer {
     group: Group,
     /// All threads but the running one, in the order in which they were parked.
     threads: Vec<Thread>,
-    /// The processes that have got `SIGTERM` because they expect it.
-    terminated: Vec<Pid>,
+    /// The processes that have got `SIGTERM` from outside, each with the process for which it was meant.
+    terminated: Vec<(Pid, Pid)>,
     /// How the first process has ended, and how many turns the others have had since.
     ending: Option<(Trouble, u32)>,
     /// The stored files that it has mapped only to read them, by their inodes, each with its name.

@@ -2,6 +2,7 @@
 
 use super::{Answer, Failure, PASS, returns};
 use crate::traced::Tracer;
+use crate::traced::termination::is_shell;
 use crate::traced::thread::Thread;
 use nix::errno::Errno;
 use nix::libc::*;
@@ -113,6 +114,10 @@ pub(super) fn signal(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 /// Makes the call of a thread for one process, and returns its result.
 fn send(tracer: &mut Tracer, thread: &mut Thread, to: Pid, signal: i32, arguments: [u64; 6]) -> Result<i64, Failure> {
+    if signal == SIGTERM && to != thread.process && tracer.is_terminated(thread.process) && is_shell(to) {
+        tracer.terminate_from(to);
+        return Ok(0);
+    }
     // The watchdog needs the real `SIGSTOP`.
     let result = if signal == SIGSTOP { 0 } else { thread.probe(thread.call(), arguments)? };
     match signal {

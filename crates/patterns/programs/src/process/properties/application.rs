@@ -92,7 +92,7 @@ impl Application {
             None if has_check || has_finished => None,
             None => Some(format!(
                 "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
-                if log.is_empty() { "printed nothing" } else { "was still running at the end" }
+                if self.finished.is_some() { "printed nothing" } else { "was still running at the end" }
             )),
         }
     }

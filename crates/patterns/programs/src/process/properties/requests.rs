@@ -11,7 +11,7 @@ use faultlab_core::sim::World;
 /// A request that has waited for less when the run ends was only cut off, and does not count.
 const PATIENCE: Span = Span::from_millis(500);
 
-/// A test may expect a few errors, such as 404.
+/// A test may expect a few errors, such as that of a duplicate key.
 const MANY_ERRORS: usize = 3;
 
 pub(super) struct Requests {
@@ -37,19 +37,21 @@ impl Requests {
         let unconnected: Vec<Time> = story.unconnected.iter().filter(|it| is_test(it.0)).map(|it| it.1).collect();
         let real = || own.iter().filter(|it| !it.is_preamble);
         let count = |outcomes: &[Outcome]| real().filter(|it| outcomes.contains(&it.outcome)).count();
-        let success = real().filter(|it| it.outcome == Outcome::Answered).filter_map(|it| it.answered).max();
-        let later = || own.iter().filter(|it| Some(it.begun) >= success && it.outcome != Outcome::Answered);
+        let works = |it: &Request| matches!(it.outcome, Outcome::Answered | Outcome::Refused);
+        let success = real().filter(|it| works(it)).filter_map(|it| it.answered).max();
+        let later = || own.iter().filter(|it| Some(it.begun) >= success && !works(it));
         let tries_in_vain = unconnected.last().is_some_and(|time| Some(*time) >= success)
             || later().any(|it| it.outcome != Outcome::Error)
             || later().count() >= MANY_ERRORS;
         // Half of the time that is free of random faults.
         let tail = Span::from_nanos(world.now().as_nanos().saturating_sub(session.plan.until.as_nanos()) / 2);
         let is_long_ago = |calm: Time| success.is_none_or(|time| time < calm || time + tail <= world.now());
-        let is_stuck = tries_in_vain && world.fault_free_since().is_some_and(is_long_ago);
+        let is_stuck =
+            tries_in_vain && !session.plan.has_endless_fault && world.fault_free_since().is_some_and(is_long_ago);
         Self {
             succeeded: count(&[Outcome::Answered]),
             undecoded: real().filter(|it| it.outcome == Outcome::Answered && !it.is_decoded).count(),
-            errors: count(&[Outcome::Error]),
+            errors: count(&[Outcome::Refused, Outcome::Error]),
             unanswered: count(&[Outcome::Unanswered, Outcome::Open]),
             unconnected: unconnected.len(),
             is_stuck,

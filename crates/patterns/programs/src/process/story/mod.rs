@@ -59,8 +59,20 @@ impl Line {
 pub(super) enum Outcome {
     Open,
     Answered,
+    /// An error of HTTP that is the client's own, such as 404 or 409. The server works.
+    Refused,
     Error,
     Unanswered,
+}
+
+impl Outcome {
+    fn of(is_error: bool, answer: &str) -> Self {
+        match is_error {
+            false => Self::Answered,
+            true if answer.starts_with('4') => Self::Refused,
+            true => Self::Error,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -257,8 +269,7 @@ impl Story {
             return;
         }
         let earlier = self.asked.insert((self.requests[number].client, line.content.clone()), number);
-        if earlier.is_some_and(|earlier| matches!(self.requests[earlier].outcome, Outcome::Error | Outcome::Unanswered))
-        {
+        if earlier.is_some_and(|earlier| !matches!(self.requests[earlier].outcome, Outcome::Open | Outcome::Answered)) {
             line.remark += " (a retry)";
         }
     }
@@ -290,7 +301,7 @@ impl Story {
                 line.remark += " (too late)";
             }
             for number in connection.awaited.extract_if(.., |number| *number <= last) {
-                self.requests[number].outcome = if is_error { Outcome::Error } else { Outcome::Answered };
+                self.requests[number].outcome = Outcome::of(is_error, &line.content);
             }
         }
     }
@@ -310,7 +321,7 @@ impl Story {
         if let Some((number, head)) =
             first.zip(connection.decoder.unfinished_answer()).filter(|_| how.is_none() && has_read_all)
         {
-            self.requests[number].outcome = if head.is_error { Outcome::Error } else { Outcome::Answered };
+            self.requests[number].outcome = Outcome::of(head.is_error, &head.text);
             let text = format!("stops reading the answer of {server}: {}", head.text);
             return self.add(time, Some(node_of(key.0)), Kind::Answer(number), String::new(), text);
         }
