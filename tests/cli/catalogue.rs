@@ -263,7 +263,8 @@ fn explain_tells_of_every_fault_with_a_scenario_to_run() {
     let all = explain("faults");
     for fault in faultlab::scenario::faults() {
         let own = explain(&fault.name);
-        assert!(own.contains("faultlab run scenarios/"), "{own}");
+        let is_for_programs = own.contains("`process`") && own.contains("faultlab show process/");
+        assert!(own.contains("faultlab run scenarios/") || is_for_programs, "{own}");
         assert!(all.contains(&format!("\n{}\n", fault.name)) || all.starts_with(&fault.name), "{}", fault.name);
     }
 }

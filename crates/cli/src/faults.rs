@@ -1,9 +1,10 @@
 //! `faultlab explain faults`: what a `[[fault]]` can be, from the types that read it, each with a scenario to run.
 
+use super::files::carried;
 use super::layout::wrapped;
 use super::list::{self, ScenarioRow};
 use super::output::{BOLD, DIM, styled};
-use super::text::replay;
+use super::text::{command, replay};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{FaultInfo, FaultSetting};
 use std::fmt::Write as _;
@@ -60,17 +61,12 @@ fn section((name, about, choices): (&str, &str, &str), (own, kinds): Info, mark:
     }
     let with = |row: &&ScenarioRow| std::fs::read_to_string(&row.file).is_ok_and(|text| text.contains(mark));
     for row in list::known(scenarios).iter().filter(with) {
-        let _ = writeln!(
-            out,
-            "  {}\n      {}",
-            replay(Path::new(&row.file), ""),
-            styled(DIM, &wrapped(&row.title, "      "))
-        );
+        example(&mut out, row);
     }
     out
 }
 
-fn one(out: &mut String, fault: &FaultInfo, examples: &[&ScenarioRow]) {
+fn one(out: &mut String, fault: &FaultInfo, examples: &[ScenarioRow]) {
     let _ = writeln!(out, "{}\n  {}", styled(BOLD, &fault.name), wrapped(&fault.about, "  "));
     if !fault.written.is_empty() {
         let _ = writeln!(out, "  {}", styled(DIM, &wrapped(&fault.written, "  ")));
@@ -81,14 +77,15 @@ fn one(out: &mut String, fault: &FaultInfo, examples: &[&ScenarioRow]) {
         settings(out, &fault.beside);
     }
     for row in examples {
-        let _ = writeln!(
-            out,
-            "  {}\n      {}",
-            replay(Path::new(&row.file), ""),
-            styled(DIM, &wrapped(&row.title, "      "))
-        );
+        example(out, row);
     }
     let _ = writeln!(out);
+}
+
+fn example(out: &mut String, row: &ScenarioRow) {
+    let file = Path::new(&row.file);
+    let command = if carried::starts_programs(file) { command("show", file, "") } else { replay(file, "") };
+    let _ = writeln!(out, "  {command}\n      {}", styled(DIM, &wrapped(&row.title, "      ")));
 }
 
 fn settings(out: &mut String, settings: &[FaultSetting]) {
@@ -100,8 +97,12 @@ fn settings(out: &mut String, settings: &[FaultSetting]) {
 }
 
 /// Scenarios that show the fault, those with the fewest others first.
-fn examples<'a>(fault: &FaultInfo, known: &'a [ScenarioRow], most: usize) -> Vec<&'a ScenarioRow> {
-    let mut rows: Vec<_> = known.iter().filter(|row| row.faults.contains(&fault.name.as_str())).collect();
+fn examples(fault: &FaultInfo, known: &[ScenarioRow], most: usize) -> Vec<ScenarioRow> {
+    let mut rows: Vec<_> = known.iter().filter(|row| row.faults.contains(&fault.name.as_str())).cloned().collect();
+    if rows.is_empty() {
+        // Some faults exist only for real programs. The text is searched, since a variant may have the fault.
+        rows = list::with_programs(|text| text.contains(&format!("{} =", fault.name)));
+    }
     rows.order_by_key(|row| row.faults.len());
     rows.truncate(most);
     rows
@@ -111,7 +112,7 @@ fn examples<'a>(fault: &FaultInfo, known: &'a [ScenarioRow], most: usize) -> Vec
 pub(super) fn json(faults: &[FaultInfo], scenarios: &Path) -> String {
     let known = list::known(scenarios);
     let value = |fault: &FaultInfo| {
-        let files: Vec<&str> = examples(fault, &known, usize::MAX).iter().map(|row| row.file.as_str()).collect();
+        let files: Vec<String> = examples(fault, &known, usize::MAX).into_iter().map(|row| row.file).collect();
         serde_json::json!({ "fault": fault, "scenarios": files })
     };
     let all = serde_json::json!({

@@ -35,7 +35,7 @@ struct PatternRow {
     summary: &'static str,
 }
 
-#[derive(serde::Serialize)]
+#[derive(Clone, serde::Serialize)]
 pub(super) struct ScenarioRow {
     pub(super) file: String,
     pub(super) pattern: &'static str,
@@ -63,8 +63,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     };
     // The built-in folder `scenarios` leaves these out, since it also names what `run` can run.
     if arguments.path.is_none() && !path.exists() {
-        let programs = files::carried::below(Path::new(files::carried::PROGRAMS));
-        scenarios.extend(programs.iter().flat_map(|name| self::scenarios(name)).flat_map(|(rows, _)| rows));
+        scenarios.extend(with_programs(|_| true));
     }
     match arguments.json {
         true => {
@@ -74,6 +73,13 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         false => output::result(&text(arguments, &rows, &scenarios))?,
     }
     Ok(if broken == 0 { Exit::Passed } else { Exit::BadInput })
+}
+
+/// The built-in scenarios that start programs, as far as their text is wanted.
+pub(super) fn with_programs(is_wanted: impl Fn(&str) -> bool) -> Vec<ScenarioRow> {
+    let names = files::carried::below(Path::new(files::carried::PROGRAMS));
+    let wanted = names.iter().filter(|name| files::carried::text(name).is_some_and(&is_wanted));
+    wanted.flat_map(|name| scenarios(name)).flat_map(|(rows, _)| rows).collect()
 }
 
 /// Whether there is a folder, on disk or in the program.
