@@ -130,6 +130,22 @@ fn a_power_failure_leaves_a_job_done_and_a_process_out_of_reach() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_program_that_starts_again_has_a_new_process_id_and_new_uuids() {
+    let more = "config.services.w.command = '''
+if [ -e pid ] && kill -0 $(cat pid); then exit 1; fi
+echo $$ >pid
+for _ in 1 2; do echo id $(cut -c1-8 /proc/sys/kernel/random/uuid); done
+sleep 99'''
+fault = [{ at = '1s', kill = 'w' }]";
+    let place = place("APP say done", more);
+    run(&place).exits(PASSED);
+    let story = place.read("out/process/s/story.txt");
+    let ids: std::collections::BTreeSet<_> = story.lines().filter_map(|line| line.split("logs: id ").nth(1)).collect();
+    assert_eq!(ids.len(), 4, "{story}");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn what_a_killed_program_has_sent_still_arrives() {
     let kill = "fault = [{ at = '0s', kill = 'there', upon = { bytes = '200 OK', on = 'ledger' } }]";
     place("APP say done", kill).run(&["sweep", "s.toml", "--seeds", "8", "--mix", "written"]).exits(PASSED);
@@ -266,6 +282,8 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
             UNKNOWN,
             "the test still tried in vain",
         ),
+        ("APP half_works DELETE ledger", String::new(), UNKNOWN, "its DELETE requests to ledger failed"),
+        ("APP half_works GET w", "config.services.w.command = 'sleep 99'".into(), UNKNOWN, "its requests to w failed"),
         ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "w kept ending"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {

@@ -24,6 +24,8 @@ pub struct Machine {
     pub yields_after_logs: bool,
     /// In how many of a million cases a reader gets the bytes of a packet in two pieces.
     pub splits_per_million: u32,
+    /// How many process ids count as used. The program gets the next ones.
+    pub used_ids: u64,
 }
 
 impl Machine {
@@ -41,6 +43,7 @@ impl Default for Machine {
             logs_output: false,
             yields_after_logs: false,
             splits_per_million: 0,
+            used_ids: 0,
         }
     }
 }

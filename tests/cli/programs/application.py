@@ -33,6 +33,9 @@ class Ledger(BaseHTTPRequestHandler):
     def do_PUT(self):
         self.send_error(409)
 
+    def do_DELETE(self):
+        self.send_error(503)
+
     def log_message(self, *_):
         pass
 
@@ -137,6 +140,14 @@ def sold_out():
     while True:
         with contextlib.suppress(OSError):
             urlopen(Request("http://ledger/", method="PUT"))
+        time.sleep(0.5)
+
+
+def half_works(method, host):
+    while True:
+        say("faultlab: always sold-once true")
+        with contextlib.suppress(OSError):
+            urlopen(Request(f"http://{host}/", method=method))
         time.sleep(0.5)
 
 

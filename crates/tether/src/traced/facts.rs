@@ -7,6 +7,7 @@ use super::clock::SECOND;
 use super::thread::Thread;
 use nix::libc::{CLOCK_MONOTONIC, SYS_openat};
 use nix::unistd::Pid;
+use rand_chacha::rand_core::Rng;
 use std::path::{Path, PathBuf};
 
 /// The bytes of memory of a machine. Half of them are free.
@@ -74,8 +75,10 @@ impl Tracer {
             "/etc/hostname" | "/proc/sys/kernel/hostname" => format!("{}\n", self.machine.name),
             "/proc/uptime" => format!("{}.00 0.00\n", self.clock.read(CLOCK_MONOTONIC) / SECOND),
             "/proc/sys/kernel/random/uuid" => {
-                let time = self.clock.read(CLOCK_MONOTONIC);
-                format!("{:08x}-0000-4000-8000-{:012x}\n", self.machine.address.to_bits(), time % (1 << 48))
+                let mut random = self.entropy.clone();
+                random.set_stream(self.clock.read(CLOCK_MONOTONIC));
+                let hex = format!("{:016x}{:016x}", random.next_u64(), random.next_u64());
+                format!("{}-{}-4{}-8{}-{}\n", &hex[..8], &hex[8..12], &hex[13..16], &hex[17..20], &hex[20..])
             }
             "/proc/meminfo" => {
                 let sizes = [("MemTotal", MEMORY), ("MemFree", MEMORY / 2), ("MemAvailable", MEMORY / 2)];

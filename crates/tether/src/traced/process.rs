@@ -6,6 +6,7 @@
 use super::Tracer;
 use super::calls::{LIMITS, Limits};
 use super::thread::Thread;
+use crate::Machine;
 use nix::errno::Errno;
 use nix::unistd::{Pid, getpgid};
 
@@ -25,14 +26,21 @@ pub(super) struct Process {
 }
 
 impl Process {
-    pub(super) const FIRST: Self =
-        Self { parent: None, group: FIRST_ID, session: FIRST_ID, nice: 0, limits: LIMITS, has_ended: false };
+    pub(super) fn first(machine: &Machine) -> Self {
+        let id = first_id(machine);
+        Self { parent: None, group: id, session: id, nice: 0, limits: LIMITS, has_ended: false }
+    }
+}
+
+fn first_id(machine: &Machine) -> i64 {
+    // An id must fit into 31 bits.
+    FIRST_ID + (machine.used_ids % (1 << 30)) as i64
 }
 
 impl Tracer {
     /// The id that the program knows for a real one. Processes outside it have 0, as those outside a container do.
     pub(super) fn shown_id(&self, id: Pid) -> i64 {
-        self.ids.iter().rposition(|known| *known == id).map_or(0, |index| FIRST_ID + index as i64)
+        self.ids.iter().rposition(|known| *known == id).map_or(0, |index| first_id(&self.machine) + index as i64)
     }
 
     /// Replaces the real id at an address of a thread with the one that the program knows.
@@ -46,7 +54,7 @@ impl Tracer {
 
     /// The real id for one that the program knows. It may have been given to a stranger since.
     pub(super) fn real_id(&self, id: u64) -> Pid {
-        let index = usize::try_from(i64::from(id as i32) - FIRST_ID).ok();
+        let index = usize::try_from(i64::from(id as i32) - first_id(&self.machine)).ok();
         index.and_then(|index| self.ids.get(index).copied()).unwrap_or(Pid::from_raw(id as i32))
     }
 

@@ -89,7 +89,7 @@ pub fn simulated_on(
     let mut tracer = Tracer {
         threads: vec![Thread::new(group.0, group.0)?],
         ids: vec![group.0],
-        processes: [(group.0, Process::FIRST)].into(),
+        processes: [(group.0, Process::first(machine))].into(),
         signalled: Vec::new(),
         stopped: Vec::new(),
         terminated: Vec::new(),

@@ -105,10 +105,14 @@ impl Session {
     }
 
     /// Starts the program of a node. `lost` hears of the changes that a power failure has taken back.
-    fn start(&self, node: NodeId, seed: u64, boot: Boot, lost: &mut Vec<String>) -> Started {
+    fn start(&self, node: NodeId, clocks: Clocks, seed: u64, boot: Boot, lost: &mut Vec<String>) -> Started {
         let plan = &self.plan;
         let mut start = plan.machines.start_of(node, &plan.config);
         start.machine.yields_after_logs = plan.awaits_logs;
+        if boot == Boot::Again {
+            // A kernel that has stayed up gives the new process another id, and lock files rely on that.
+            start.machine.used_ids = clocks.steady / Span::from_millis(1).as_nanos();
+        }
         let mut folders = lock(&self.folders);
         let folder = match folders.remove(&node).filter(|_| boot != Boot::New) {
             Some(folder) => folder,
@@ -166,7 +170,7 @@ impl Seat {
         let session = self.session();
         let mut lost = Vec::new();
         if session.is_recording && session.stopped().is_none() {
-            self.program = Some(Arc::new(Mutex::new(session.start(node, seed, boot, &mut lost))));
+            self.program = Some(Arc::new(Mutex::new(session.start(node, clocks, seed, boot, &mut lost))));
         }
         let describe = |_: Option<&Folder>| match &lost[lost.len().saturating_sub(NAMED)..] {
             [] => STARTS_AGAIN.into(),

@@ -86,9 +86,12 @@ impl Application {
                 "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
                 address_of_some_service(session)
             )),
-            None if requests.is_stuck && self.test.finally.is_none() && self.finished.is_none() => Some(format!(
-                "the test still tried in vain when the faults were over{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
-            )),
+            None if requests.in_vain.is_some() && self.test.finally.is_none() && self.finished.is_none() => {
+                Some(format!(
+                    "the test still tried in vain when the faults were over: its {} failed{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer",
+                    requests.in_vain.as_ref()?
+                ))
+            }
             None if has_check || has_finished => None,
             None => Some(format!(
                 "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",

@@ -78,7 +78,9 @@ impl Outcome {
 #[derive(Clone, Debug)]
 pub(super) struct Request {
     pub(super) client: NodeId,
-    server: NodeId,
+    pub(super) server: NodeId,
+    /// If it is one of HTTP.
+    pub(super) method: Option<&'static str>,
     /// The client's end of its connection.
     socket: SocketAddrV4,
     /// Whether it only sets its connection up.
@@ -115,8 +117,8 @@ struct Connection {
 pub(super) struct Story {
     pub(super) lines: Vec<Line>,
     pub(super) requests: Vec<Request>,
-    /// The client of each connection that could not be made, and when it found that out.
-    pub(super) unconnected: Vec<(NodeId, Time)>,
+    /// The client and the server of each connection that could not be made, and when the client found that out.
+    pub(super) unconnected: Vec<(NodeId, NodeId, Time)>,
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
@@ -242,6 +244,7 @@ impl Story {
         self.requests.push(Request {
             client,
             server,
+            method: connection.decoder.method(text),
             socket: packet.from,
             is_preamble: connection.decoder.is_preamble(text),
             is_decoded: connection.decoder.understands(),
@@ -337,7 +340,7 @@ impl Story {
             (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
             (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
         };
-        self.unconnected.extend((kind == Kind::Log).then(|| (node_of(key.0), time)));
+        self.unconnected.extend((kind == Kind::Log).then(|| (node_of(key.0), node_of(key.1), time)));
         self.add(time, Some(node_of(key.0)), kind, String::new(), text);
     }
 }

@@ -69,6 +69,12 @@ impl Decoder {
         matches!(self.protocol, Some(Protocol::Http | Protocol::Resp))
     }
 
+    /// The method of a request of HTTP.
+    pub(super) fn method(&self, request: &str) -> Option<&'static str> {
+        let method = METHODS.into_iter().find(|method| request.starts_with(method))?;
+        (self.protocol == Some(Protocol::Http)).then(|| method.trim_end())
+    }
+
     /// Whether a request only sets its connection or a transaction up. Client libraries make these by themselves.
     pub(super) fn is_preamble(&self, request: &str) -> bool {
         let first = request.split([' ', ';']).next().unwrap_or_default().to_lowercase();
