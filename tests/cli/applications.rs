@@ -282,12 +282,44 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
             UNKNOWN,
             "the test still tried in vain",
         ),
-        ("APP half_works DELETE ledger", String::new(), UNKNOWN, "its DELETE requests to ledger failed"),
-        ("APP half_works GET w", "config.services.w.command = 'sleep 99'".into(), UNKNOWN, "its requests to w failed"),
         ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "w kept ending"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {
         says(&run(&place(test, &more)).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_test_whose_requests_no_longer_work_does_not_pass() {
+    let stall = |header: &str| format!("config.services.ledger.command = 'APP stall {header}'");
+    let silent = "config.services.w.command = 'sleep 99'";
+    let store = "config.services.store = { command = 'APP listen', port = 6379 }";
+    for (test, more, code, message) in [
+        ("APP half_works DELETE ledger", "", UNKNOWN, "its DELETE requests to ledger failed"),
+        ("APP half_works PATCH ledger", "", UNKNOWN, "its PATCH requests to ledger failed"),
+        ("APP half_works GET w", silent, UNKNOWN, "its requests to w failed"),
+        (
+            "APP half_works GET w",
+            &format!("{silent}\nconfig.test.finally = 'APP audit'"),
+            PASSED,
+            "all of the test's requests to w failed",
+        ),
+        ("APP fetch 9", &stall("Content-Length:9"), UNKNOWN, "still tried in vain"),
+        ("APP fetch 9", &stall("Transfer-Encoding:chunked"), UNKNOWN, "still tried in vain"),
+        ("APP fetch 9", &stall(""), UNKNOWN, "still tried in vain"),
+        ("APP fetch 9", &stall("Content-Type:text/event-stream"), PASSED, "0 no answer"),
+        ("APP fetch 0", &stall("Content-Length:9"), PASSED, "0 no answer"),
+        ("APP wait_for_job", store, PASSED, "1 no answer"),
+        ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),
+        (
+            "APP fetch 0",
+            "fault = [{ at = '0s', partition = [['ledger'], ['test']] }]",
+            UNKNOWN,
+            "story.txt has its attempts",
+        ),
+    ] {
+        says(&run(&place(test, more)).exits(code), message);
     }
 }
 

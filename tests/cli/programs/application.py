@@ -36,6 +36,9 @@ class Ledger(BaseHTTPRequestHandler):
     def do_DELETE(self):
         self.send_error(503)
 
+    def do_PATCH(self):
+        self.send_error(429)
+
     def log_message(self, *_):
         pass
 
@@ -51,6 +54,39 @@ def serve(*options):
         server.handle_request()
         time.sleep(1000)
     server.serve_forever()
+
+
+def stall(*headers):
+    """Answers the first request whole. Of the others it sends only the head."""
+    server = socket.create_server(("", 80))
+    connections = []
+    while True:
+        connections.append(server.accept()[0])
+        connections[-1].recv(999)
+        head = ["Content-Length: 0"] if len(connections) == 1 else headers
+        connections[-1].sendall("\r\n".join(["HTTP/1.1 200 OK", *head, "", ""]).encode())
+
+
+def fetch(size):
+    while True:
+        with contextlib.suppress(OSError), urlopen("http://ledger/", timeout=0.3) as answer:
+            answer.read(int(size))
+            print("faultlab: always sold-once true")
+        time.sleep(0.1)
+
+
+def wait_for_job(*then):
+    say("faultlab: always sold-once true")
+    store = socket.create_connection(("store", 6379))
+    store.sendall(b"*3\r\n$5\r\nBLPOP\r\n$1\r\nx\r\n$1\r\n0\r\n")
+    if then:
+        store.recv(1)
+    fetch(0)
+
+
+def listen():
+    with socket.create_server(("", 6379)):
+        time.sleep(1000)
 
 
 def pay():

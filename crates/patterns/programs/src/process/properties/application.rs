@@ -69,35 +69,35 @@ impl Application {
                 world.info(node).name
             ));
         }
-        match remote.life.after.first() {
-            Some(awaited) => {
-                let has_ended = world.actor::<Remote>(*awaited).is_some_and(|service| !service.life.exits.is_empty());
-                let why = if has_ended {
-                    "kept ending; a service must stay in the foreground"
-                } else {
-                    "was not ready; run longer"
-                };
-                Some(format!("the test never began, because {} {why}", world.info(*awaited).name))
-            }
-            None if requests.succeeded == 0 && requests.errors > 0 => {
-                Some("no request of the test succeeded; story.txt has the errors".into())
-            }
-            None if requests.succeeded == 0 => Some(format!(
-                "no request of the test succeeded{last}; let it ask a service by its name and port, such as {}",
-                address_of_some_service(session)
-            )),
-            None if requests.in_vain.is_some() && self.test.finally.is_none() && self.finished.is_none() => {
-                Some(format!(
-                    "the test still tried in vain when the faults were over: its {} failed{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer",
-                    requests.in_vain.as_ref()?
-                ))
-            }
-            None if has_check || has_finished => None,
-            None => Some(format!(
+        if let Some(awaited) = remote.life.after.first() {
+            let has_ended = world.actor::<Remote>(*awaited).is_some_and(|service| !service.life.exits.is_empty());
+            let why = if has_ended {
+                "kept ending; a service must stay in the foreground"
+            } else {
+                "was not ready; run longer"
+            };
+            return Some(format!("the test never began, because {} {why}", world.info(*awaited).name));
+        }
+        if !requests.has_success() {
+            let address = address_of_some_service(session);
+            let cure = match requests.is_empty() {
+                true => format!("let it ask a service by its name and port, such as {address}"),
+                false => "story.txt has its attempts and their errors".into(),
+            };
+            return Some(format!("no request of the test succeeded{last}; {cure}"));
+        }
+        let still_runs = self.test.finally.is_none() && self.finished.is_none();
+        if let Some(failed) = still_runs.then(|| requests.in_vain(world, session)).flatten() {
+            return Some(format!(
+                "the test still tried in vain when the faults were over: its {failed} failed{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
+            ));
+        }
+        (!has_check && !has_finished).then(|| {
+            format!(
                 "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
                 if self.finished.is_some() { "printed nothing" } else { "was still running at the end" }
-            )),
-        }
+            )
+        })
     }
 
     fn judge_history(&self, tape: &Tape, model: &str, findings: &mut Findings) {
@@ -185,6 +185,10 @@ impl Monitor<Msg> for Application {
         findings.remark(requests.remark());
         if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
+        } else if let Some(failed) = requests.never_worked(session) {
+            findings.remark(Remark::warning(&[format!(
+                "all of the test's {failed} failed, so the run shows little about them"
+            )]));
         }
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
             let why = match check.life.after.first() {

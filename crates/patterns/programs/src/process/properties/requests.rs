@@ -3,7 +3,7 @@
 use super::super::machines::Job;
 use super::super::message::Msg;
 use super::super::node::Session;
-use super::super::story::{Outcome, Request, Story};
+use super::super::story::{Outcome, Request, Story, Unconnected};
 use faultlab_check::Remark;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -16,47 +16,51 @@ const PATIENCE: Span = Span::from_millis(500);
 const MANY_ERRORS: usize = 3;
 
 pub(super) struct Requests {
-    /// With those whose answer is not decoded, and may be an error.
-    pub(super) succeeded: usize,
-    undecoded: usize,
-    pub(super) errors: usize,
-    unanswered: usize,
-    /// Attempts to connect that have failed.
-    unconnected: usize,
-    /// What the test has only tried in vain since the last fault, or for a long time before the end.
-    pub(super) in_vain: Option<String>,
+    own: Vec<Request>,
+    unconnected: Vec<Unconnected>,
     /// Whether the final check has got any answer.
     pub(super) has_final_answer: bool,
 }
 
+/// Some of the test's requests. Answers of one service must not hide that another is stuck, nor reads that writes are.
+struct Part<'a> {
+    name: String,
+    requests: Vec<&'a Request>,
+    last_unconnected: Option<Time>,
+}
+
 impl Requests {
     pub(super) fn of(world: &World<Msg>, session: &Session) -> Self {
-        let story = Story::of(&session.tape);
-        let is_test = |node: NodeId| session.plan.machines.get(node).job == Job::Test;
-        let counts = |it: &&Request| it.outcome != Outcome::Open || it.begun + PATIENCE <= world.now();
-        let own: Vec<&Request> = story.requests.iter().filter(|it| is_test(it.client)).filter(counts).collect();
-        let unconnected = story.unconnected.iter().filter(|it| is_test(it.0));
-        let unconnected: Vec<(NodeId, Time)> = unconnected.map(|(_, server, time)| (*server, *time)).collect();
-        let real = || own.iter().filter(|it| !it.is_preamble);
-        let count = |outcomes: &[Outcome]| real().filter(|it| outcomes.contains(&it.outcome)).count();
-        Self {
-            succeeded: count(&[Outcome::Answered]),
-            undecoded: real().filter(|it| it.outcome == Outcome::Answered && !it.is_decoded).count(),
-            errors: count(&[Outcome::Refused, Outcome::Error]),
-            unanswered: count(&[Outcome::Unanswered, Outcome::Open]),
-            unconnected: unconnected.len(),
-            in_vain: in_vain(world, session, &own, &unconnected),
-            has_final_answer: story
-                .requests
-                .iter()
-                .any(|it| session.plan.machines.get(it.client).job == Job::Finally && it.answered.is_some()),
-        }
+        let Story { requests: mut own, mut unconnected, .. } = Story::of(&session.tape);
+        let job = |node: NodeId| session.plan.machines.get(node).job;
+        let has_final_answer = own.iter().any(|it| job(it.client) == Job::Finally && it.answered.is_some());
+        let is_cut_off = |it: &Request| it.outcome == Outcome::Open && it.begun + PATIENCE > world.now();
+        own.retain(|it| job(it.client) == Job::Test && !is_cut_off(it));
+        unconnected.retain(|it| job(it.client) == Job::Test);
+        Self { own, unconnected, has_final_answer }
+    }
+
+    fn count(&self, is_meant: impl Fn(&Request) -> bool) -> usize {
+        self.own.iter().filter(|it| !it.is_preamble && is_meant(it)).count()
+    }
+
+    /// An answer that is not decoded counts, although it may be an error.
+    pub(super) fn has_success(&self) -> bool {
+        self.count(|it| it.outcome == Outcome::Answered) > 0
+    }
+
+    /// Whether the test has not even tried to ask a service.
+    pub(super) fn is_empty(&self) -> bool {
+        self.own.is_empty() && self.unconnected.is_empty()
     }
 
     pub(super) fn remark(&self) -> Remark {
-        let Self { succeeded, undecoded, errors, unanswered, unconnected, .. } = *self;
-        let all = succeeded + errors + unanswered;
-        let succeeded = succeeded - undecoded;
+        let succeeded = self.count(|it| it.outcome == Outcome::Answered && it.is_decoded);
+        let undecoded = self.count(|it| it.outcome == Outcome::Answered && !it.is_decoded);
+        let errors = self.count(|it| matches!(it.outcome, Outcome::Refused | Outcome::Error));
+        let unanswered = self.count(|it| matches!(it.outcome, Outcome::Unanswered | Outcome::Open));
+        let unconnected = self.unconnected.len();
+        let all = succeeded + undecoded + errors + unanswered;
         let mut text =
             format!("{all} by the test: {succeeded} succeeded, {errors} got an error, {unanswered} no answer");
         if undecoded > 0 {
@@ -74,37 +78,67 @@ impl Requests {
         ];
         Remark::new("Requests", text).with_counts(counts.map(|(name, count)| (name, count as u64)))
     }
+
+    /// The requests to each service, and those of each method of HTTP. Those that rightly still wait are left out.
+    fn parts(&self, session: &Session) -> Vec<Part<'_>> {
+        let service = |node: NodeId| session.plan.machines.get(node).service.as_str();
+        let own = || self.own.iter().filter(|it| !it.is_blocking || it.outcome != Outcome::Open);
+        let asked = own().flat_map(|it| [None, it.method].map(|method| (service(it.server), method)));
+        let keys: BTreeSet<_> = asked.chain(self.unconnected.iter().map(|it| (service(it.server), None))).collect();
+        let part = |(name, method): (&str, Option<&str>)| {
+            let is_meant = |it: &&Request| service(it.server) == name && (method.is_none() || it.method == method);
+            let unconnected = self.unconnected.iter().rfind(|it| service(it.server) == name && method.is_none());
+            Part {
+                name: method.map_or(format!("requests to {name}"), |method| format!("{method} requests to {name}")),
+                requests: own().filter(is_meant).collect(),
+                last_unconnected: unconnected.map(|it| it.time),
+            }
+        };
+        keys.into_iter().map(part).collect()
+    }
+
+    /// The requests of which none has worked in the whole run.
+    pub(super) fn never_worked(&self, session: &Session) -> Option<String> {
+        let mut parts = self.parts(session).into_iter();
+        parts.find(|part| part.last_success().is_none() && part.fails_at_last(Time::ZERO)).map(|part| part.name)
+    }
+
+    /// The requests that have not worked since the last fault, or for a long time before the end.
+    pub(super) fn in_vain(&self, world: &World<Msg>, session: &Session) -> Option<String> {
+        let calm = world.fault_free_since().filter(|_| !session.plan.has_endless_fault)?;
+        let until = Time::ZERO + session.plan.until;
+        // Half of the time that is free of random faults.
+        let tail = Span::from_nanos(world.now().as_nanos().saturating_sub(until.as_nanos()) / 2);
+        let is_stuck = |part: &Part, since: Time| {
+            part.fails_at_last(since) && part.last_success().is_none_or(|it| it < calm || it + tail <= world.now())
+        };
+        // A test may have finished with one part of the application, so only its attempts after `until` count there.
+        let part = self.parts(session).into_iter().find(|part| is_stuck(part, calm.max(until)));
+        let all = Part {
+            name: "requests".into(),
+            requests: self.own.iter().collect(),
+            last_unconnected: self.unconnected.last().map(|it| it.time),
+        };
+        part.or(Some(all).filter(|all| is_stuck(all, Time::ZERO))).map(|part| part.name)
+    }
 }
 
-/// The requests that no longer work. Answers of one service must not hide that another is stuck, nor reads that writes are.
-fn in_vain(world: &World<Msg>, session: &Session, own: &[&Request], unconnected: &[(NodeId, Time)]) -> Option<String> {
-    let calm = world.fault_free_since().filter(|_| !session.plan.has_endless_fault)?;
-    // Half of the time that is free of random faults.
-    let tail = Span::from_nanos(world.now().as_nanos().saturating_sub(session.plan.until.as_nanos()) / 2);
-    // Failures before `since` do not count, unless the test still waits.
-    let is_stuck = |requests: Vec<&Request>, last_unconnected: Option<Time>, since: Time| {
-        let works = |it: &Request| matches!(it.outcome, Outcome::Answered | Outcome::Refused);
-        let success = requests.iter().filter(|it| !it.is_preamble && works(it)).filter_map(|it| it.answered).max();
+fn works(request: &Request) -> bool {
+    matches!(request.outcome, Outcome::Answered | Outcome::Refused)
+}
+
+impl Part<'_> {
+    fn last_success(&self) -> Option<Time> {
+        self.requests.iter().filter(|it| !it.is_preamble && works(it)).filter_map(|it| it.answered).max()
+    }
+
+    /// Whether attempts have failed after the last success. Those before `since` do not count, unless the test still waits.
+    fn fails_at_last(&self, since: Time) -> bool {
+        let success = self.last_success();
         let counts = |it: &Request| Some(it.begun) >= success && (it.begun >= since || it.outcome == Outcome::Open);
-        let later = || requests.iter().filter(|it| counts(it) && !works(it));
-        let tries = last_unconnected.is_some_and(|time| Some(time) >= success && time >= since)
-            || later().any(|it| it.outcome != Outcome::Error)
-            || later().count() >= MANY_ERRORS;
-        tries && success.is_none_or(|time| time < calm || time + tail <= world.now())
-    };
-    let service = |node: NodeId| session.plan.machines.get(node).service.as_str();
-    let asked = own.iter().flat_map(|it| [None, it.method].map(|method| (service(it.server), method)));
-    let parts: BTreeSet<_> = asked.chain(unconnected.iter().map(|(server, _)| (service(*server), None))).collect();
-    // A test may have finished with one part of the application, so only its attempts after `until` count.
-    let since = calm.max(Time::ZERO + session.plan.until);
-    let part = parts.into_iter().find(|(name, method)| {
-        let is_meant = |it: &&Request| service(it.server) == *name && (method.is_none() || it.method == *method);
-        let refused = unconnected.iter().rfind(|(server, _)| service(*server) == *name && method.is_none());
-        is_stuck(own.iter().copied().filter(is_meant).collect(), refused.map(|it| it.1), since)
-    });
-    match part {
-        Some((name, Some(method))) => Some(format!("{method} requests to {name}")),
-        Some((name, None)) => Some(format!("requests to {name}")),
-        None => is_stuck(own.to_vec(), unconnected.last().map(|it| it.1), Time::ZERO).then(|| "requests".into()),
+        let failures = || self.requests.iter().filter(|it| counts(it) && !works(it));
+        self.last_unconnected.is_some_and(|time| Some(time) >= success && time >= since)
+            || failures().any(|it| it.outcome != Outcome::Error)
+            || failures().count() >= MANY_ERRORS
     }
 }

@@ -98,6 +98,9 @@ impl Scenario {
         if let Some(stop) = self.tape.stop().filter(|_| failure.property == RUNNING.name) {
             facts.push(("Help", stop.help.to_owned()));
         }
+        if let Some(share) = self.file.config.split_writes.filter(|share| share.as_ppm() > 0) {
+            facts.push(("Reads", format!("{share} of the writes to a socket arrive in two pieces, as TCP allows; a program must read on until it has a whole message")));
+        }
         facts.extend(self.disk.get().map(|disk| (DISK, disk.clone())));
         failure.card_with(&facts, replay)
     }

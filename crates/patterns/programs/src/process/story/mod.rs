@@ -59,7 +59,7 @@ impl Line {
 pub(super) enum Outcome {
     Open,
     Answered,
-    /// An error of HTTP that is the client's own, such as 404 or 409. The server works.
+    /// An error of HTTP that is the client's own, such as 404 or 409, and unlike 408 and 429. The server works.
     Refused,
     Error,
     Unanswered,
@@ -69,7 +69,9 @@ impl Outcome {
     fn of(is_error: bool, answer: &str) -> Self {
         match is_error {
             false => Self::Answered,
-            true if answer.starts_with('4') => Self::Refused,
+            true if answer.starts_with('4') && !answer.starts_with("408") && !answer.starts_with("429") => {
+                Self::Refused
+            }
             true => Self::Error,
         }
     }
@@ -85,6 +87,8 @@ pub(super) struct Request {
     socket: SocketAddrV4,
     /// Whether it only sets its connection up.
     pub(super) is_preamble: bool,
+    /// Whether it may wait for its answer for ever, although its server works.
+    pub(super) is_blocking: bool,
     pub(super) is_decoded: bool,
     pub(super) begun: Time,
     /// When its server sent the answer, even if that came too late.
@@ -92,11 +96,20 @@ pub(super) struct Request {
     pub(super) outcome: Outcome,
 }
 
+/// An attempt to connect that has failed.
+pub(super) struct Unconnected {
+    pub(super) client: NodeId,
+    pub(super) server: NodeId,
+    /// When the client found that out.
+    pub(super) time: Time,
+}
+
 /// The bytes of one direction of a connection.
 #[derive(Default)]
 struct Flow {
     sent: usize,
     received: usize,
+    last_received: Option<Time>,
     /// The messages that have not arrived: where each ends, its line, and whether it is an error.
     in_flight: VecDeque<(usize, usize, bool)>,
 }
@@ -117,8 +130,7 @@ struct Connection {
 pub(super) struct Story {
     pub(super) lines: Vec<Line>,
     pub(super) requests: Vec<Request>,
-    /// The client and the server of each connection that could not be made, and when the client found that out.
-    pub(super) unconnected: Vec<(NodeId, NodeId, Time)>,
+    pub(super) unconnected: Vec<Unconnected>,
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
@@ -216,26 +228,31 @@ impl Story {
     fn leave(&mut self, time: Time, packet: &Packet) {
         let (key, is_from_client) = self.connection_of(packet);
         match &packet.content {
-            Content::Open => drop(self.connections.insert(key, Connection::default())),
-            Content::Data(bytes) | Content::Datagram(bytes) => {
-                let mut connection = self.connections.remove(&key).unwrap_or_default();
-                connection.flows[usize::from(is_from_client)].sent += bytes.len();
-                for message in connection.decoder.read(is_from_client, bytes) {
-                    let kind = match is_from_client {
-                        true => self.begin_request(time, packet, &message.text, &mut connection),
-                        false => self.answer(time, &mut connection),
-                    };
-                    let flow = &mut connection.flows[usize::from(is_from_client)];
-                    flow.in_flight.push_back((flow.sent, self.lines.len(), message.is_error));
-                    let lead = format!("→ {}: ", self.name(Some(node_of(packet.to))));
-                    self.add(time, Some(node_of(packet.from)), kind, lead, message.text);
-                    self.mark_retry();
-                }
-                self.connections.insert(key, connection);
-            }
-            Content::Close | Content::Reset if is_from_client => self.end(time, key, None),
-            _ => {}
+            Content::Open => return drop(self.connections.insert(key, Connection::default())),
+            Content::Close | Content::Reset if is_from_client => return self.end(time, key, None),
+            Content::Data(_) | Content::Datagram(_) | Content::Close => {}
+            _ => return,
         }
+        let mut connection = self.connections.remove(&key).unwrap_or_default();
+        let messages = match &packet.content {
+            Content::Data(bytes) | Content::Datagram(bytes) => {
+                connection.flows[usize::from(is_from_client)].sent += bytes.len();
+                connection.decoder.read(is_from_client, bytes)
+            }
+            _ => Vec::from_iter(connection.decoder.close()),
+        };
+        for message in messages {
+            let kind = match is_from_client {
+                true => self.begin_request(time, packet, &message.text, &mut connection),
+                false => self.answer(time, &mut connection),
+            };
+            let flow = &mut connection.flows[usize::from(is_from_client)];
+            flow.in_flight.push_back((flow.sent, self.lines.len(), message.is_error));
+            let lead = format!("→ {}: ", self.name(Some(node_of(packet.to))));
+            self.add(time, Some(node_of(packet.from)), kind, lead, message.text);
+            self.mark_retry();
+        }
+        self.connections.insert(key, connection);
     }
 
     fn begin_request(&mut self, time: Time, packet: &Packet, text: &str, connection: &mut Connection) -> Kind {
@@ -247,6 +264,7 @@ impl Story {
             method: connection.decoder.method(text),
             socket: packet.from,
             is_preamble: connection.decoder.is_preamble(text),
+            is_blocking: connection.decoder.is_blocking(text),
             is_decoded: connection.decoder.understands(),
             begun: time,
             answered: None,
@@ -281,18 +299,28 @@ impl Story {
     fn arrive(&mut self, time: Time, packet: &Packet) {
         let (key, is_from_client) = self.connection_of(packet);
         let Some(connection) = self.connections.get_mut(&key) else { return };
-        let bytes = match &packet.content {
-            Content::Data(bytes) | Content::Datagram(bytes) => bytes,
-            _ if is_from_client => return,
-            Content::Accept => return connection.is_open = true,
-            Content::Close => return self.end(time, key, Some("is closed")),
-            Content::Reset if connection.is_open => return self.end(time, key, Some("is reset")),
-            Content::Reset => return self.end(time, key, Some("is refused")),
-            Content::Timeout => return self.end(time, key, Some("times out")),
-            _ => return,
-        };
+        match &packet.content {
+            Content::Data(bytes) | Content::Datagram(bytes) => self.receive(time, key, is_from_client, bytes.len()),
+            _ if is_from_client => {}
+            Content::Accept => connection.is_open = true,
+            Content::Close => {
+                // An answer of HTTP may end with its connection.
+                self.receive(time, key, false, 0);
+                self.end(time, key, Some("is closed"));
+            }
+            Content::Reset if connection.is_open => self.end(time, key, Some("is reset")),
+            Content::Reset => self.end(time, key, Some("is refused")),
+            Content::Timeout => self.end(time, key, Some("times out")),
+            _ => {}
+        }
+    }
+
+    /// Counts bytes that have arrived, and notes the messages that they complete.
+    fn receive(&mut self, time: Time, key: (SocketAddrV4, SocketAddrV4), is_from_client: bool, length: usize) {
+        let Some(connection) = self.connections.get_mut(&key) else { return };
         let flow = &mut connection.flows[usize::from(is_from_client)];
-        flow.received += bytes.len();
+        flow.received += length;
+        flow.last_received = Some(time);
         while let Some(&(_, line, is_error)) = flow.in_flight.front().filter(|(end, ..)| *end <= flow.received) {
             flow.in_flight.pop_front();
             let line = &mut self.lines[line];
@@ -320,27 +348,40 @@ impl Story {
             return;
         }
         connection.has_ended = true;
-        let has_read_all = connection.flows[0].received == connection.flows[0].sent;
-        if let Some((number, head)) =
-            first.zip(connection.decoder.unfinished_answer()).filter(|_| how.is_none() && has_read_all)
-        {
-            self.requests[number].outcome = Outcome::of(head.is_error, &head.text);
-            let text = format!("stops reading the answer of {server}: {}", head.text);
-            return self.add(time, Some(node_of(key.0)), Kind::Answer(number), String::new(), text);
+        // A client that wants only the status closes as soon as it has that. One that closes later has waited in vain for the rest.
+        let flow = &connection.flows[0];
+        let is_content =
+            |number: &usize| how.is_none() && flow.last_received == Some(time) && self.requests[*number].begun < time;
+        if let Some(number) = first.filter(is_content) {
+            if let Some(&(_, line, is_error)) = flow.in_flight.front() {
+                connection.awaited.remove(0);
+                connection.flows[0].in_flight.pop_front();
+                return self.requests[number].outcome = Outcome::of(is_error, &self.lines[line].content);
+            }
+            if let Some(head) = connection.decoder.unfinished_answer() {
+                connection.awaited.remove(0);
+                self.requests[number].outcome = Outcome::of(head.is_error, &head.text);
+                self.requests[number].answered = Some(time);
+                let text = format!("stops reading the answer of {server}: {}", head.text);
+                return self.add(time, Some(node_of(key.0)), Kind::Answer(number), String::new(), text);
+            }
         }
+        let missing = if connection.decoder.unfinished_answer().is_some() { "no whole answer" } else { "no answer" };
         connection.awaited.drain(..).for_each(|number| self.requests[number].outcome = Outcome::Unanswered);
         let (kind, text) = match (first.zip(waited), how) {
             (Some((number, waited)), None) => {
-                (Kind::NoAnswer(number), format!("gives up: no answer from {server} after {}", words::short(waited)))
+                (Kind::NoAnswer(number), format!("gives up: {missing} from {server} after {}", words::short(waited)))
             }
             (Some((number, _)), Some(how)) => {
-                (Kind::NoAnswer(number), format!("gets no answer: its connection to {server} {how}"))
+                (Kind::NoAnswer(number), format!("gets {missing}: its connection to {server} {how}"))
             }
             _ if connection.is_open || connection.flows[1].sent > 0 => return,
             (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
             (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
         };
-        self.unconnected.extend((kind == Kind::Log).then(|| (node_of(key.0), node_of(key.1), time)));
+        if kind == Kind::Log {
+            self.unconnected.push(Unconnected { client: node_of(key.0), server: node_of(key.1), time });
+        }
         self.add(time, Some(node_of(key.0)), kind, String::new(), text);
     }
 }

@@ -10,6 +10,9 @@ const LONGEST: usize = 4 << 20;
 
 const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD ", "OPTIONS ", "HTTP/1."];
 
+/// The commands of Redis that wait for an element.
+const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"];
+
 /// What follows the length in a first message to PostgreSQL: version 3, or the request for TLS or GSS.
 const POSTGRES_OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
 
@@ -54,7 +57,8 @@ pub(in super::super) fn summarise(bytes: &[u8]) -> String {
     let is_typed = bytes.len() >= 5 && bytes[0].is_ascii_alphanumeric() && bytes[1] == 0;
     let is_resp = bytes.ends_with(b"\r\n") && b"+-:$".contains(&bytes[0]);
     decoder.protocol = is_typed.then_some(Protocol::Postgres).or(is_resp.then_some(Protocol::Resp));
-    let texts: Vec<String> = decoder.read(is_request, bytes).into_iter().map(|message| message.text).collect();
+    let messages = decoder.read(is_request, bytes).into_iter().chain(decoder.close());
+    let texts: Vec<String> = messages.map(|message| message.text).collect();
     if texts.is_empty() { plain(bytes) } else { texts.join("; ") }
 }
 
@@ -88,12 +92,26 @@ impl Decoder {
         words.contains(&first.as_str()) && !request.contains("; ")
     }
 
-    /// The head of an answer of HTTP whose body has not ended, as that of a stream of events.
+    /// Whether a request asks its server to wait until there is something to tell.
+    pub(super) fn is_blocking(&self, request: &str) -> bool {
+        let request = request.to_lowercase();
+        let command = request.split(' ').next().unwrap_or_default();
+        let reads_stream = command.starts_with("xread") && request.contains(" block ");
+        self.protocol == Some(Protocol::Resp) && (BLOCKING.contains(&command) || reads_stream)
+    }
+
+    /// The server has closed the connection. That completes an answer of HTTP which has not announced its length.
+    pub(super) fn close(&mut self) -> Option<Message> {
+        let mut rest = Some(&self.partial[0][..]).filter(|_| self.protocol == Some(Protocol::Http))?;
+        let message = http(&mut rest, Body::UntilClose)?;
+        self.partial[0].clear();
+        Some(message)
+    }
+
+    /// The head of an answer of HTTP whose body has not ended.
     pub(super) fn unfinished_answer(&self) -> Option<Message> {
-        let head =
-            take_until(&mut &self.partial[0][..], b"\r\n\r\n").filter(|_| self.protocol == Some(Protocol::Http))?;
-        let status = plain(head.strip_prefix(b"HTTP/1.")?.get(2..)?.split(|byte| *byte == b'\r').next()?);
-        Some(Message { is_error: status.starts_with(['4', '5']), text: status })
+        let mut rest = Some(&self.partial[0][..]).filter(|_| self.protocol == Some(Protocol::Http))?;
+        http(&mut rest, Body::None)
     }
 
     fn http(&mut self, bytes: &mut &[u8]) -> Option<Message> {
@@ -102,13 +120,17 @@ impl Decoder {
             take_until(bytes, b"\r\n\r\n")?;
         }
         let is_answer = bytes.starts_with(b"HTTP/");
-        let message = http(bytes, is_answer && self.heads.front() == Some(&true))?;
+        let head = bytes[..find(bytes, b"\r\n\r\n")?].to_ascii_lowercase();
+        // The body of a stream need never end. Its events are shown as they come.
+        let is_stream = is_answer && find(&head, b"text/event-stream").is_some();
+        let has_no_body = is_stream || is_answer && self.heads.front() == Some(&true);
+        let message = http(bytes, if has_no_body { Body::None } else { Body::Announced })?;
         if is_answer {
             self.heads.pop_front();
         } else {
             self.heads.push_back(message.text.starts_with("HEAD "));
         }
-        if message.text.starts_with("101") {
+        if is_stream || message.text.starts_with("101") {
             self.protocol = Some(Protocol::Other);
         }
         Some(message)
@@ -127,7 +149,7 @@ impl Decoder {
             Protocol::Postgres => messages.extend(self.postgres(is_request, &mut rest)),
             Protocol::Other => messages.push(plain(std::mem::take(&mut rest)).into()),
         }
-        if rest.len() > LONGEST {
+        if rest.len() > LONGEST || !rest.is_empty() && !self.understands() {
             self.protocol = Some(Protocol::Other);
             messages.push(plain(std::mem::take(&mut rest)).into());
         }
@@ -285,14 +307,25 @@ fn values(body: &mut &[u8]) -> Option<Vec<String>> {
     Some(values)
 }
 
-fn http(bytes: &mut &[u8], answers_head: bool) -> Option<Message> {
+/// Where the body of a message of HTTP ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Body {
+    /// Only the head is read.
+    None,
+    /// Where the head says. An answer whose head says nothing is not whole yet.
+    Announced,
+    /// Where the head says, or else with the last byte, since the connection is closed.
+    UntilClose,
+}
+
+fn http(bytes: &mut &[u8], extent: Body) -> Option<Message> {
     let head = String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?);
     let (first, headers) = head.split_once("\r\n").unwrap_or((&head, ""));
     let headers = || headers.lines().filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()));
     let header = |wanted: &str| headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
     let status = first.strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default());
     let mut body = Vec::new();
-    if answers_head || status.is_some_and(|code| ["101", "204", "304"].iter().any(|it| code.starts_with(it))) {
+    if extent == Body::None || status.is_some_and(|code| ["101", "204", "304"].iter().any(|it| code.starts_with(it))) {
         // These have no body, whatever their headers say.
     } else if header("transfer-encoding").is_some() {
         loop {
@@ -308,8 +341,7 @@ fn http(bytes: &mut &[u8], answers_head: bool) -> Option<Message> {
     } else if let Some(length) = header("content-length").and_then(|length| length.parse().ok()) {
         body.extend(take(bytes, length)?);
     } else if status.is_some() && !bytes.starts_with(b"HTTP/") {
-        // Such an answer ends with its connection. What has come with its head is shown.
-        body.extend(std::mem::take(bytes));
+        body.extend((extent == Body::UntilClose).then(|| std::mem::take(bytes))?);
     }
     let mut parts =
         vec![status.unwrap_or_else(|| first.rsplit_once(' ').map_or(first, |(request, _)| request)).to_owned()];
