@@ -195,6 +195,22 @@ config.services.worker = { command = 'sh -c \"echo I am {name}, $(hostname); sle
 
 #[test]
 #[ignore = "needs Python 3"]
+fn setups_lie_in_the_past_and_draw_random_bytes_of_their_own() {
+    let service = |name: &str, pause: u32| {
+        format!(
+            "config.services.{name}.setup = 'sleep {pause}; date +%s%N >made; cat /proc/sys/kernel/random/uuid >id'
+config.services.{name}.command = 'test $(cat made) -lt $(date +%s%N); echo id $(cat id); sleep 99'\n"
+        )
+    };
+    let place = place("APP say done", &[service("a", 0), service("b", 0), service("c", 30)].concat());
+    run(&place).exits(PASSED);
+    let story = place.read("out/process/s/story.txt");
+    let ids: std::collections::BTreeSet<_> = story.lines().filter_map(|line| line.split("logs: id ").nth(1)).collect();
+    assert_eq!(ids.len(), 3, "{story}");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_test_states_what_must_hold_in_four_ways() {
     let unreachable = r#"'{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","message":"No debt","condition":false}}'"#;
     let register = "config.test.model = 'register'";
@@ -312,12 +328,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP fetch 0", &stall("Content-Length:9"), PASSED, "0 no answer"),
         ("APP wait_for_job", store, PASSED, "1 no answer"),
         ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),
-        (
-            "APP fetch 0",
-            "fault = [{ at = '0s', partition = [['ledger'], ['test']] }]",
-            UNKNOWN,
-            "story.txt has its attempts",
-        ),
+        ("APP fetch 0 w", silent, UNKNOWN, "story.txt has its attempts"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

@@ -67,9 +67,9 @@ def stall(*headers):
         connections[-1].sendall("\r\n".join(["HTTP/1.1 200 OK", *head, "", ""]).encode())
 
 
-def fetch(size):
+def fetch(size, host="ledger"):
     while True:
-        with contextlib.suppress(OSError), urlopen("http://ledger/", timeout=0.3) as answer:
+        with contextlib.suppress(OSError), urlopen(f"http://{host}/", timeout=0.3) as answer:
             answer.read(int(size))
             print("faultlab: always sold-once true")
         time.sleep(0.1)

@@ -306,7 +306,10 @@ impl Actor<Msg> for Remote {
         if let Some((_, how)) = exits.last() {
             sheet.line("last exit", exits.len(), |words| words.text(how));
         }
-        if let counts @ (open @ 1.., stalled) = self.transport.counts() {
+        // The kernel may still be closing those of a program that has ended.
+        if let counts @ (open @ 1.., stalled) = self.transport.counts()
+            && *phase != Phase::Over
+        {
             sheet.line("connections", counts, |words| words.shown(&open).text(", ").shown(&stalled).text(" stalled"));
         }
         for (label, line) in LOG_LABELS.into_iter().zip(&self.log) {

@@ -59,6 +59,8 @@ pub(in super::super) struct Session {
     steps: AtomicUsize,
     folders: Mutex<OrderedMap<NodeId, Folder>>,
     stopped: OnceLock<Stop>,
+    /// See [`setup::longest`].
+    setups_took: OnceLock<u64>,
 }
 
 impl Session {
@@ -71,6 +73,7 @@ impl Session {
             steps: Default::default(),
             folders: Default::default(),
             stopped: Default::default(),
+            setups_took: Default::default(),
         }
     }
 
@@ -116,7 +119,7 @@ impl Session {
         let mut folders = lock(&self.folders);
         let folder = match folders.remove(&node).filter(|_| boot != Boot::New) {
             Some(folder) => folder,
-            None => setup::new_folder(plan, &start)?,
+            None => setup::new_folder(plan, node)?,
         };
         let folder = folders.entry(node).or_insert(folder);
         if boot == Boot::AfterPowerFailure {
@@ -199,7 +202,9 @@ impl Seat {
         {
             Ok(program) => {
                 entry.events.iter().for_each(|event| program.notify(event));
-                program.step(clocks, entry.input.as_deref())
+                let Session { plan, setups_took, .. } = self.session();
+                let wall = clocks.wall.wrapping_add(*setups_took.get_or_init(|| setup::longest(plan)));
+                program.step(Clocks { wall, ..clocks }, entry.input.as_deref())
             }
             Err(failure) => (**failure).clone(),
         };

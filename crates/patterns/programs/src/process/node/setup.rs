@@ -6,11 +6,14 @@ use super::super::consent;
 use super::super::machines::Start;
 use super::session::Plan;
 use super::tape::lock;
+use faultlab_core::engine::NodeId;
 use std::sync::Mutex;
 use tether::{Clocks, DiskRequest, Event, Folder, Launch, Step, Trouble};
 
+const SECOND: u64 = 1_000_000_000;
+
 /// A setup that needs more nanoseconds of simulated time is waiting for something that never comes.
-const LONGEST: u64 = 600_000_000_000;
+const LONGEST: u64 = 600 * SECOND;
 
 /// Why such a setup fails.
 pub(in super::super) const ENDLESS: &str = "it does not end";
@@ -18,28 +21,64 @@ pub(in super::super) const ENDLESS: &str = "it does not end";
 /// A setup may take so many times as much real time as a step.
 const PATIENCE: u32 = 12;
 
-/// All on which the result of a setup depends. The files in its command count by when they were changed.
+/// All on which the result of a setup depends: its seed, command, user and files. Those in its command count by when they were changed.
 #[allow(clippy::disallowed_types, reason = "the time of a file only decides whether a setup runs again")]
-type Recipe = (Launch, Option<String>, Vec<(String, String)>, Vec<Option<std::time::SystemTime>>);
+type Recipe = (u64, Launch, Option<String>, Vec<(String, String)>, Vec<Option<std::time::SystemTime>>);
 
-static DONE: Mutex<Vec<(Recipe, Result<Folder, Step>)>> = Mutex::new(Vec::new());
+/// What a setup has left.
+struct Prepared {
+    folder: Folder,
+    /// In nanoseconds of simulated time.
+    took: u64,
+}
+
+static DONE: Mutex<Vec<(Recipe, Result<Prepared, Box<Step>>)>> = Mutex::new(Vec::new());
+
+fn fail(trouble: Trouble) -> Box<Step> {
+    Box::new(trouble.into())
+}
 
 /// A new folder for a node. If its setup fails, the error has the trouble and the log.
-pub(in super::super) fn new_folder(plan: &Plan, start: &Start) -> Result<Folder, Box<Step>> {
-    let fail = |trouble| Box::new(Step::from(trouble));
-    let Some(setup) = &start.setup else { return with_files(start).map_err(fail) };
+pub(in super::super) fn new_folder(plan: &Plan, node: NodeId) -> Result<Folder, Box<Step>> {
+    let copy = prepared(plan, node, |it| it.folder.copy())?;
+    copy.unwrap_or_else(|| with_files(&plan.machines.start_of(node, &plan.config))).map_err(fail)
+}
+
+/// The nanoseconds by which all wall clocks begin later, so that nothing which a setup has stored lies in the future.
+///
+/// They are whole seconds, so that a reader can match the times in a log with those of the run.
+pub(super) fn longest(plan: &Plan) -> u64 {
+    let times = plan.machines.iter().filter_map(|(node, _)| prepared(plan, node, |it| it.took).ok()?);
+    times.max().map_or(0, |took| (took / SECOND + 1) * SECOND)
+}
+
+/// Looks at the result of a node's setup, if it has one.
+fn prepared<T>(plan: &Plan, node: NodeId, look: impl FnOnce(&Prepared) -> T) -> Result<Option<T>, Box<Step>> {
+    let start = plan.machines.start_of(node, &plan.config);
+    let Some(setup) = &start.setup else { return Ok(None) };
     if !consent::is_given(&plan.origin, &plan.config) {
         return Err(fail(Trouble::NotAllowed));
     }
+    let seed = seed(plan, node, &start);
     let changed = setup.command.iter().map(|word| std::fs::metadata(word).and_then(|file| file.modified()).ok());
-    let recipe = (setup.clone(), start.user.clone(), start.files.clone(), changed.collect());
+    let recipe = (seed, setup.clone(), start.user.clone(), start.files.clone(), changed.collect());
     // The other threads of a sweep need the same folder, so they may as well wait.
     let mut done = lock(&DONE);
     let index = done.iter().position(|(known, _)| *known == recipe).unwrap_or_else(|| {
-        done.push((recipe, run(plan, start, setup).map_err(|step| *step)));
+        done.push((recipe, run(plan, &start, setup, seed)));
         done.len() - 1
     });
-    done[index].1.as_ref().map_err(|step| Box::new(step.clone()))?.copy().map_err(fail)
+    done[index].1.as_ref().map(look).map(Some).map_err(Clone::clone)
+}
+
+/// The instances of a service share a setup, unless a placeholder tells them apart. All other setups draw other random bytes.
+fn seed(plan: &Plan, node: NodeId, start: &Start) -> u64 {
+    let is_alike = |other: &NodeId| {
+        let Start { setup, files, .. } = plan.machines.start_of(*other, &plan.config);
+        setup == start.setup && files == start.files
+    };
+    let instances = plan.machines.iter().filter(|(_, it)| it.service == plan.machines.get(node).service);
+    instances.map(|(other, _)| other).find(is_alike).unwrap_or(node).0.into()
 }
 
 fn with_files(start: &Start) -> Result<Folder, Trouble> {
@@ -48,8 +87,7 @@ fn with_files(start: &Start) -> Result<Folder, Trouble> {
     Ok(folder)
 }
 
-fn run(plan: &Plan, start: &Start, setup: &Launch) -> Result<Folder, Box<Step>> {
-    let fail = |trouble| Box::new(Step::from(trouble));
+fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Result<Prepared, Box<Step>> {
     let folder = with_files(start).map_err(fail)?;
     let mut launch = setup.clone();
     launch.limits.time *= PATIENCE;
@@ -57,7 +95,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch) -> Result<Folder, Box<Step>> 
     let mut machine = tether::Machine::default();
     machine.has_disk = true;
     machine.logs_output = true;
-    let mut program = consent::start(plan, &launch, &machine, &folder, 0).map_err(fail)?;
+    let mut program = consent::start(plan, &launch, &machine, &folder, seed).map_err(fail)?;
     let mut all = Step::default();
     let mut now = 0;
     let trouble = loop {
@@ -79,7 +117,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch) -> Result<Folder, Box<Step>> 
     };
     drop(program);
     if trouble == Trouble::Ended(super::life::SUCCESS.into()) {
-        return Ok(folder);
+        return Ok(Prepared { folder, took: now });
     }
     all.trouble = Some(trouble);
     Err(Box::new(all))

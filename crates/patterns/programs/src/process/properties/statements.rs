@@ -25,7 +25,8 @@ pub(in super::super) const STATED: &str = "A program of the scenario has stated 
 const ALWAYS: &str = "A program checks this, and never finds it false";
 const SOMETIMES: &str = "It happens at least once";
 
-const MARK: &str = "faultlab: ";
+/// Its case and the spaces behind it do not matter.
+const MARK: &str = "faultlab:";
 const ANTITHESIS: &str = "{\"antithesis_";
 
 /// A program that puts an id into each name would state a new property with each line.
@@ -59,7 +60,7 @@ pub(in super::super) fn is_statement(line: &str) -> bool {
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
 fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     let is_from_sdk = line.starts_with(ANTITHESIS);
-    let marked = line.match_indices(MARK).filter(move |_| !is_from_sdk).map(|(start, _)| {
+    let marked = marks(line).filter(move |_| !is_from_sdk).map(|start| {
         // A structured logger has put it in quotes, and its other fields follow.
         let is_end = |(index, _): &(usize, &str)| *index > start && !line[..*index].ends_with('\\');
         let end = line.match_indices('"').find(is_end).filter(|_| line[..start].ends_with('"'));
@@ -68,19 +69,25 @@ fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
 }
 
+/// Where the marks in a line begin.
+fn marks(line: &str) -> impl Iterator<Item = usize> {
+    let starts = line.match_indices(':').filter_map(|(colon, _)| (colon + 1).checked_sub(MARK.len()));
+    starts.filter(|start| line.as_bytes()[*start..][..MARK.len()].eq_ignore_ascii_case(MARK.as_bytes()))
+}
+
 /// `None` if the line is no statement, and an error if it only looks like one.
 fn parse(line: &str) -> Option<Result<Statement, ()>> {
     if line.starts_with("{\"antithesis_assert\"") {
         return Some(antithesis(line).ok_or(()));
     }
-    let mut rest = line.split_once(MARK)?.1;
+    let mut rest = &line[marks(line).next()? + MARK.len()..];
     let mut word = || {
         let (word, behind) = rest.trim_start().split_once(char::is_whitespace).unwrap_or((rest.trim_start(), ""));
         rest = behind;
         // A logger may put quotes or braces behind its message.
         word.split(['"', '\\']).next().unwrap_or_default()
     };
-    let kind = match word() {
+    let kind = match word().to_lowercase().as_str() {
         "always" => Kind::Always,
         "sometimes" => Kind::Sometimes,
         _ => return None,
@@ -250,6 +257,7 @@ mod tests {
             ("faultlab: always paid False order 7", "always paid Some(false) order 7"),
             ("2025/01/01 00:00:01 faultlab: always paid true", "always paid Some(true) "),
             (r#"{"level":"info","msg":"faultlab: sometimes retried"}"#, "sometimes retried Some(true) "),
+            ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
             ("faultlab: sometimes retried false", "sometimes retried Some(false) "),
             (
                 r#"{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","display_type":"Unreachable","message":"No refund","condition":false,"id":"x","location":{"file":"a/main.go","begin_line":9},"details":{"order":7}}}"#,
