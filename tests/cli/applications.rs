@@ -321,6 +321,8 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
             PASSED,
             "all of the test's requests to w failed",
         ),
+        ("APP fetch 0", "config.services.ledger.command = 'APP serve hangs-late'", UNKNOWN, "still tried in vain"),
+        ("APP half_works GET ledger", "config.services.ledger.command = 'APP serve slow'", PASSED, "1 no answer"),
         ("APP fetch 9", &stall("Content-Length:9"), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall("Transfer-Encoding:chunked"), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall(""), UNKNOWN, "still tried in vain"),

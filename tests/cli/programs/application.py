@@ -53,6 +53,11 @@ def serve(*options):
     if "tires" in options:
         server.handle_request()
         time.sleep(1000)
+    if "hangs-late" in options:
+        signal.signal(signal.SIGALRM, lambda *_: time.sleep(1000))
+        signal.alarm(5)
+    if "slow" in options:
+        server.verify_request = lambda *_: time.sleep(1.9) or True
     server.serve_forever()
 
 

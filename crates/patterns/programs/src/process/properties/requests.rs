@@ -9,7 +9,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use std::collections::BTreeSet;
 
-/// A request that has waited for less when the run ends was only cut off, and does not count.
+/// A request that has waited for less when the run ends was only cut off. Nor do failures count that have not gone on for so long.
 const PATIENCE: Span = Span::from_millis(500);
 
 /// A test may expect a few errors, such as that of a duplicate key.
@@ -26,7 +26,8 @@ pub(super) struct Requests {
 struct Part<'a> {
     name: String,
     requests: Vec<&'a Request>,
-    last_unconnected: Option<Time>,
+    /// When attempts to connect have failed.
+    unconnected: Vec<Time>,
 }
 
 impl Requests {
@@ -87,11 +88,11 @@ impl Requests {
         let keys: BTreeSet<_> = asked.chain(self.unconnected.iter().map(|it| (service(it.server), None))).collect();
         let part = |(name, method): (&str, Option<&str>)| {
             let is_meant = |it: &&Request| service(it.server) == name && (method.is_none() || it.method == method);
-            let unconnected = self.unconnected.iter().rfind(|it| service(it.server) == name && method.is_none());
+            let unconnected = self.unconnected.iter().filter(|it| service(it.server) == name && method.is_none());
             Part {
                 name: method.map_or(format!("requests to {name}"), |method| format!("{method} requests to {name}")),
                 requests: own().filter(is_meant).collect(),
-                last_unconnected: unconnected.map(|it| it.time),
+                unconnected: unconnected.map(|it| it.time).collect(),
             }
         };
         keys.into_iter().map(part).collect()
@@ -100,24 +101,25 @@ impl Requests {
     /// The requests of which none has worked in the whole run.
     pub(super) fn never_worked(&self, session: &Session) -> Option<String> {
         let mut parts = self.parts(session).into_iter();
-        parts.find(|part| part.last_success().is_none() && part.fails_at_last(Time::ZERO)).map(|part| part.name)
+        parts
+            .find(|part| part.last_success().is_none() && part.failing_since(Time::ZERO).is_some())
+            .map(|part| part.name)
     }
 
-    /// The requests that have not worked since the last fault, or for a long time before the end.
+    /// The requests that have not worked since the last fault, or no longer work at the end.
     pub(super) fn in_vain(&self, world: &World<Msg>, session: &Session) -> Option<String> {
         let calm = world.fault_free_since().filter(|_| !session.plan.has_endless_fault)?;
         let until = Time::ZERO + session.plan.until;
-        // Half of the time that is free of random faults.
-        let tail = Span::from_nanos(world.now().as_nanos().saturating_sub(until.as_nanos()) / 2);
         let is_stuck = |part: &Part, since: Time| {
-            part.fails_at_last(since) && part.last_success().is_none_or(|it| it < calm || it + tail <= world.now())
+            let has_recovered = part.last_success() >= Some(calm);
+            part.failing_since(since).is_some_and(|time| !has_recovered || time + part.patience(calm) <= world.now())
         };
         // A test may have finished with one part of the application, so only its attempts after `until` count there.
         let part = self.parts(session).into_iter().find(|part| is_stuck(part, calm.max(until)));
         let all = Part {
             name: "requests".into(),
             requests: self.own.iter().collect(),
-            last_unconnected: self.unconnected.last().map(|it| it.time),
+            unconnected: self.unconnected.iter().map(|it| it.time).collect(),
         };
         part.or(Some(all).filter(|all| is_stuck(all, Time::ZERO))).map(|part| part.name)
     }
@@ -132,13 +134,20 @@ impl Part<'_> {
         self.requests.iter().filter(|it| !it.is_preamble && works(it)).filter_map(|it| it.answered).max()
     }
 
-    /// Whether attempts have failed after the last success. Those before `since` do not count, unless the test still waits.
-    fn fails_at_last(&self, since: Time) -> bool {
+    /// For how long it may fail at the end. A slow service gets twice as long as it has ever needed since the faults.
+    fn patience(&self, calm: Time) -> Span {
+        let healthy = self.requests.iter().filter(|it| it.begun >= calm && works(it));
+        healthy.filter_map(|it| Some(it.answered?.since(it.begun).times(2))).fold(PATIENCE, Span::max)
+    }
+
+    /// The first of the attempts that have failed after the last success. Those before `since` do not count, unless the test still waits.
+    fn failing_since(&self, since: Time) -> Option<Time> {
         let success = self.last_success();
         let counts = |it: &Request| Some(it.begun) >= success && (it.begun >= since || it.outcome == Outcome::Open);
         let failures = || self.requests.iter().filter(|it| counts(it) && !works(it));
-        self.last_unconnected.is_some_and(|time| Some(time) >= success && time >= since)
-            || failures().any(|it| it.outcome != Outcome::Error)
-            || failures().count() >= MANY_ERRORS
+        let has_many = failures().count() >= MANY_ERRORS;
+        let requests = failures().filter(|it| has_many || it.outcome != Outcome::Error).map(|it| it.begun);
+        let unconnected = self.unconnected.iter().copied().filter(|time| Some(*time) >= success && *time >= since);
+        requests.chain(unconnected).min()
     }
 }
