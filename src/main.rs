@@ -33,6 +33,8 @@ fn files(prefix: &str, deflated: &[u8]) -> Vec<(String, &'static str)> {
 }
 
 fn main() -> ExitCode {
+    // Each real program is started through this executable, and need not wait until the files are inflated.
+    faultlab::patterns::programs::init();
     faultlab::cli::carry([files("", SCENARIOS), files("process/", SERVERS)].concat());
     faultlab::cli::main_with_book(
         || [files("", CATALOGUE), files("challenges/", CHALLENGES)].concat(),

@@ -6,7 +6,9 @@
 use super::thread::Thread;
 use nix::unistd::Pid;
 use rustix::fs::{FileType, Stat, major, minor, stat};
+use rustix::process::{self, PidfdFlags, PidfdGetfdFlags, pidfd_getfd, pidfd_open};
 use std::collections::BTreeMap;
+use std::os::fd::OwnedFd;
 
 /// What a descriptor points to.
 #[derive(Clone, Copy)]
@@ -42,11 +44,19 @@ pub(super) struct Descriptors {
     special: BTreeMap<(u64, u64), Target>,
     targets: BTreeMap<(Pid, u32), Target>,
     flags: BTreeMap<(Pid, u32), i32>,
+    /// The tracer's copies of the descriptors of `epoll` sets.
+    sets: BTreeMap<(Pid, u32), Option<OwnedFd>>,
 }
 
 /// The file behind a descriptor of a thread.
 pub(super) fn file(thread: &Thread, descriptor: u32) -> Option<Stat> {
     stat(format!("/proc/{}/fd/{descriptor}", thread.id)).ok()
+}
+
+/// Whether the first argument of a thread's call is such a file of the kernel, as `signalfd`.
+fn is_anonymous(thread: &Thread, kind: &str) -> bool {
+    let name = std::fs::read_link(format!("/proc/{}/fd/{}", thread.id, thread.descriptor()));
+    name.is_ok_and(|name| name.ends_with(format!("anon_inode:[{kind}]")))
 }
 
 impl Descriptors {
@@ -68,11 +78,8 @@ impl Descriptors {
             }
             (_, FileType::Fifo) => Target::Channel(Channel::Pipe),
             (_, FileType::Socket) => Target::Channel(Channel::Unix),
-            (_, FileType::Unknown) => {
-                let name = std::fs::read_link(format!("/proc/{}/fd/{}", thread.id, thread.descriptor()));
-                let is_signals = name.is_ok_and(|name| name.ends_with("anon_inode:[signalfd]"));
-                Target::Channel(if is_signals { Channel::Signals } else { Channel::Other })
-            }
+            (_, FileType::Unknown) if is_anonymous(thread, "signalfd") => Target::Channel(Channel::Signals),
+            (_, FileType::Unknown) => Target::Channel(Channel::Other),
             _ => Target::File,
         };
         self.targets.insert(key, target);
@@ -87,6 +94,17 @@ impl Descriptors {
             .or_insert_with(|| thread.position_and_flags().map_or(nix::libc::O_NONBLOCK, |[_, flags]| flags as i32))
     }
 
+    /// A copy of that descriptor, if it is an `epoll` set. Old kernels and some containers give none.
+    pub(super) fn epoll_set(&mut self, thread: &Thread) -> Option<&OwnedFd> {
+        let copy = || {
+            let owner =
+                process::Pid::from_raw(thread.process.as_raw()).filter(|_| is_anonymous(thread, "eventpoll"))?;
+            let owner = pidfd_open(owner, PidfdFlags::empty()).ok()?;
+            pidfd_getfd(owner, thread.descriptor() as i32, PidfdGetfdFlags::empty()).ok()
+        };
+        self.sets.entry((thread.process, thread.descriptor())).or_insert_with(copy).as_ref()
+    }
+
     /// The flags of a file change, and other descriptors may share them.
     pub(super) fn forget_flags(&mut self) {
         self.flags.clear();
@@ -97,8 +115,10 @@ impl Descriptors {
         if let Some(descriptor) = descriptor {
             self.targets.remove(&(process, descriptor));
             self.flags.remove(&(process, descriptor));
+            self.sets.remove(&(process, descriptor));
         } else {
             self.targets.retain(|(owner, _), _| *owner != process);
+            self.sets.retain(|(owner, _), _| *owner != process);
             self.forget_flags();
         }
     }

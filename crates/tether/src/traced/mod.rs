@@ -112,6 +112,8 @@ struct Tracer {
     abstract_names: Vec<Vec<u8>>,
     /// Whether it has given one of them a timeout.
     has_unix_timeouts: bool,
+    /// Whether it has asked for `SIGIO`, which the kernel sends without the tracer's knowledge.
+    has_file_owners: bool,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

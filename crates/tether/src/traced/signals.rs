@@ -55,6 +55,7 @@ impl Tracer {
             threads.sort_by_key(|thread| thread.id != process);
             let mut taken = 0;
             for thread in threads {
+                thread.may_have_signal = true;
                 let [own, shared, blocked] = thread.signal_sets(["SigPnd:", "ShdPnd:", "SigBlk:"]);
                 let pending = (own | shared & !taken) & !blocked;
                 match thread.state {

@@ -109,6 +109,7 @@ pub fn simulated_on(
         unix_names: Vec::new(),
         abstract_names: Vec::new(),
         has_unix_timeouts: false,
+        has_file_owners: false,
         segments: Vec::new(),
         timers: Vec::new(),
         places,

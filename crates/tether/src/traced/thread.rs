@@ -102,6 +102,8 @@ pub(super) struct Thread {
     pub(super) first_turns: u32,
     /// The signal whose handler it is about to enter.
     pub(super) delivery: Option<Delivery>,
+    /// Whether a signal may have come since the tracer last found none pending.
+    pub(super) may_have_signal: bool,
     /// The id of its new child, which its call must return in place of the real one.
     pub(super) child: Option<i64>,
     /// Whether a probe has used up the system call before which it stood.
@@ -127,6 +129,7 @@ impl Thread {
             is_repeating: false,
             first_turns: 0,
             delivery: None,
+            may_have_signal: true,
             child: None,
             has_probed: false,
             postponed: Vec::new(),
@@ -146,6 +149,11 @@ impl Thread {
     /// The first argument of a call that is about a file.
     pub(super) fn descriptor(&self) -> u32 {
         self.registers.rdi as u32
+    }
+
+    /// Whether it still stands where its call has stopped it, with no signal that a probe has held back.
+    pub(super) fn is_before_call(&self) -> bool {
+        !self.has_probed && self.postponed.is_empty()
     }
 
     /// Its registers with other arguments.

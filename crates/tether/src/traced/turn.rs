@@ -2,7 +2,7 @@
 
 use super::group::Stop;
 use super::thread::{Resume, State, Thread, Wait};
-use super::{Tracer, watchdog};
+use super::{Tracer, calls, watchdog};
 use crate::Trouble;
 use nix::libc;
 use nix::sys::ptrace;
@@ -29,6 +29,11 @@ impl Tracer {
             let State::Ready(resume) = thread.state else { break };
             if std::mem::take(&mut self.must_switch) || self.must_yield || self.signalled.contains(&thread.process) {
                 break;
+            }
+            if resume == Resume::Repeat && calls::can_answer_again(self, &mut thread) {
+                thread.streak = thread.streak.saturating_add(1);
+                thread.state = State::Ready(Resume::Answer);
+                continue;
             }
             // This fails if the thread was killed, which the next event reports.
             let _ = thread.resume(resume);

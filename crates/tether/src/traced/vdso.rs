@@ -1,4 +1,4 @@
-//! A shared library with one function, `__vdso_clock_gettime`, which reads the simulated clock.
+//! A shared library whose functions read the simulated clock: `clock_gettime`, `gettimeofday` and `time`.
 //!
 //! Linux gives each program such a library, the vDSO, so that reading the time needs no system call. This one takes its place.
 //! Without it most stops of a traced program would be readings of the clock. Runtimes make system calls for the functions that it
@@ -32,38 +32,71 @@ const SEGMENTS: u64 = 0x40;
 const DYNAMIC: u64 = 0x100;
 const HASH: u64 = 0x200;
 const SYMBOLS: u64 = 0x240;
-const SYMBOL_VERSIONS: u64 = 0x280;
+const SYMBOL_VERSIONS: u64 = 0x2a0;
 const VERSIONS: u64 = 0x2c0;
 const STRINGS: u64 = 0x300;
-const FUNCTION: u64 = 0x400;
+const FUNCTIONS: [u64; 3] = [0x400, 0x450, 0x4a0];
 
-const NAMES: &[u8] = b"\0LINUX_2.6\0__vdso_clock_gettime\0linux-vdso.so.1\0";
+const NAMES: &[u8] = b"\0LINUX_2.6\0linux-vdso.so.1\0__vdso_clock_gettime\0__vdso_gettimeofday\0__vdso_time\0";
 const VERSION_NAME: u64 = 1;
-const FUNCTION_NAME: u64 = 11;
-const LIBRARY_NAME: u64 = 32;
+const LIBRARY_NAME: u64 = 11;
+const FUNCTION_NAMES: [u64; 3] = [27, 48, 68];
 
 /// The ELF hash of `LINUX_2.6`.
 const VERSION_HASH: u64 = 0x03ae_75f6;
 
-/// `clock_gettime(edi: clock, rsi: *timespec)`.
+/// The beginning of the function at this place. It leaves the seconds in `rax` and the nanoseconds in `rdx`.
 #[rustfmt::skip]
-fn function() -> Vec<u8> {
-    let to_data = (PAGE - FUNCTION - 7) as u32;
+fn reading(place: u64, add_offset: &[u8]) -> Vec<u8> {
+    let to_data = (PAGE - place - 7) as u32;
     [
         &[0x48, 0x8d, 0x0d][..], &to_data.to_le_bytes(), // lea rcx, [DATA]
         &[0x48, 0x81, 0x01], &READING.to_le_bytes(),     // add qword [rcx], READING
         &[0x48, 0x8b, 0x01],                             // mov rax, [rcx]
-        &[0x83, 0xe7, CLOCKS as u8 - 1],                 // and edi, CLOCKS - 1
-        &[0x48, 0x03, 0x44, 0xf9, 0x08],                 // add rax, [rcx + 8 * rdi + 8]
+        add_offset,
         &[0x31, 0xd2],                                   // xor edx, edx
         &[0xb9], &1_000_000_000_u32.to_le_bytes(),       // mov ecx, 1000000000
         &[0x48, 0xf7, 0xf1],                             // div rcx
+    ]
+    .concat()
+}
+
+/// `clock_gettime(edi: clock, rsi: *timespec)`, `gettimeofday(rdi: *timeval, rsi: *timezone)` and `time(rdi: *time_t)`.
+#[rustfmt::skip]
+fn functions() -> [Vec<u8>; 3] {
+    let any_clock = [
+        0x83, 0xe7, CLOCKS as u8 - 1,                    // and edi, CLOCKS - 1
+        0x48, 0x03, 0x44, 0xf9, 0x08,                    // add rax, [rcx + 8 * rdi + 8]
+    ];
+    let wall_clock = [0x48, 0x03, 0x41, 0x08];           // add rax, [rcx + 8]
+    let clock_gettime = [
+        &reading(FUNCTIONS[0], &any_clock)[..],
         &[0x48, 0x89, 0x06],                             // mov [rsi], rax
         &[0x48, 0x89, 0x56, 0x08],                       // mov [rsi + 8], rdx
         &[0x31, 0xc0],                                   // xor eax, eax
         &[0xc3],                                         // ret
-    ]
-    .concat()
+    ];
+    let gettimeofday = [
+        &reading(FUNCTIONS[1], &wall_clock)[..],
+        &[0x48, 0x85, 0xff, 0x74, 18],                   // if rdi != 0:
+        &[0x48, 0x89, 0x07],                             //   mov [rdi], rax
+        &[0x89, 0xd0],                                   //   mov eax, edx
+        &[0x31, 0xd2],                                   //   xor edx, edx
+        &[0xb9], &1_000_u32.to_le_bytes(),               //   mov ecx, 1000
+        &[0xf7, 0xf1],                                   //   div ecx
+        &[0x48, 0x89, 0x47, 0x08],                       //   mov [rdi + 8], rax
+        &[0x31, 0xc0],                                   // xor eax, eax
+        &[0x48, 0x85, 0xf6, 0x74, 3],                    // if rsi != 0:
+        &[0x48, 0x89, 0x06],                             //   mov [rsi], rax
+        &[0xc3],                                         // ret
+    ];
+    let time = [
+        &reading(FUNCTIONS[2], &wall_clock)[..],
+        &[0x48, 0x85, 0xff, 0x74, 3],                    // if rdi != 0:
+        &[0x48, 0x89, 0x07],                             //   mov [rdi], rax
+        &[0xc3],                                         // ret
+    ];
+    [clock_gettime.concat(), gettimeofday.concat(), time.concat()]
 }
 
 /// A struct whose fields have these sizes in bytes and these values.
@@ -89,7 +122,11 @@ fn dynamic_section() -> Vec<u8> {
 
 /// The library as a file.
 pub(super) fn image() -> Vec<u8> {
-    let (function, dynamic) = (function(), dynamic_section());
+    let (functions, dynamic) = (functions(), dynamic_section());
+    let symbol = |index: usize| {
+        let size = functions[index].len() as u64;
+        record([4, 1, 1, 2, 8, 8], [FUNCTION_NAMES[index], 0x12, 0, 1, FUNCTIONS[index], size])
+    };
     let segment =
         |kind, access, at, size, align| record([4, 4, 8, 8, 8, 8, 8, 8], [kind, access, at, at, at, size, size, align]);
     let parts = [
@@ -99,18 +136,17 @@ pub(super) fn image() -> Vec<u8> {
         // PT_LOAD to read and execute, PT_DYNAMIC to read.
         (SEGMENTS, [segment(1, 5, 0, PAGE, PAGE), segment(2, 4, DYNAMIC, dynamic.len() as u64, 8)].concat()),
         (DYNAMIC, dynamic),
-        // One bucket and two symbols. The bucket leads to symbol 1.
-        (HASH, record([4; 3], [1, 2, 1])),
-        // Symbol 0 is empty. Symbol 1 is a global function of version 2, which is defined next.
-        (SYMBOLS + 24, record([4, 1, 1, 2, 8, 8], [FUNCTION_NAME, 0x12, 0, 1, FUNCTION, function.len() as u64])),
-        (SYMBOL_VERSIONS, record([2, 2], [0, 2])),
+        // One bucket and four symbols. The bucket leads to symbol 1, and each symbol to the next.
+        (HASH, record([4; 7], [1, 4, 1, 0, 2, 3, 0])),
+        // Symbol 0 is empty. The others are global functions of version 2, which is defined next.
+        (SYMBOLS + 24, [0, 1, 2].map(symbol).concat()),
+        (SYMBOL_VERSIONS, record([2; 4], [0, 2, 2, 2])),
         (VERSIONS, record([2, 2, 2, 2, 4, 4, 4, 4], [1, 0, 2, 1, VERSION_HASH, 20, 0, VERSION_NAME])),
         (STRINGS, NAMES.to_vec()),
-        (FUNCTION, function),
-        (SYSTEM_CALL - CODE, super::thread::SYSCALL.to_vec()),
     ];
+    let code = FUNCTIONS.into_iter().zip(functions).chain([(SYSTEM_CALL - CODE, super::thread::SYSCALL.to_vec())]);
     let mut image = Vec::new();
-    for (place, bytes) in parts {
+    for (place, bytes) in parts.into_iter().chain(code) {
         image.resize(place as usize, 0);
         image.extend(bytes);
     }

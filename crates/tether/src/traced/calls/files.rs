@@ -152,6 +152,7 @@ pub(super) fn fcntl(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
             return locks::lock(tracer, thread);
         }
         libc::F_SETOWN => {
+            tracer.has_file_owners = true;
             return returns(thread.probe(thread.call(), [file, command, tracer.own_id(thread, owner)?, 0, 0, 0])?);
         }
         libc::F_GETOWN => {

@@ -3,6 +3,7 @@
 mod addresses;
 mod channels;
 mod disk;
+mod epoll;
 mod files;
 mod filter;
 mod futex;
@@ -24,6 +25,7 @@ mod translate;
 mod unix;
 
 pub(super) use disk::take_back_offset;
+pub(super) use epoll::can_answer_again;
 pub(super) use filter::rules;
 pub(super) use limits::{LIMITS, Limits, fix_limits, raise_own_file_limit};
 pub(super) use segments::Segment;

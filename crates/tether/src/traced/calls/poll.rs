@@ -1,7 +1,7 @@
 //! Calls that wait for files, children or signals. Each is tried without waiting. If it finds nothing, the thread is parked.
 
 use super::time::{timespec, timeval};
-use super::{Answer, PASS, files, returns, system};
+use super::{Answer, PASS, epoll, files, returns, system};
 use crate::traced::clock::SECOND;
 use crate::traced::thread::{Resume, State, Thread, Wait};
 use crate::traced::{Tracer, vdso};
@@ -50,6 +50,12 @@ pub(super) fn poll(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         Some(0) => Some(BUSY_TIMEOUT),
         other => other,
     };
+    match epoll::has_events(tracer, thread) {
+        Some(true) => return PASS,
+        Some(false) if has_timed_out(tracer, thread, timeout) => return returns(0),
+        Some(false) => return PARK,
+        None => {}
+    }
     // Without a timeout these would not look for the signals that their mask lets through.
     if let (libc::SYS_epoll_pwait | libc::SYS_epoll_pwait2, [.., mask @ (1..), _]) = (thread.call(), arguments)
         && is_pending(thread, !thread.read_words::<1>(mask)?[0])
