@@ -313,6 +313,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
     let store = "config.services.store = { command = 'APP listen', port = 6379 }";
     for (test, more, code, message) in [
         ("APP half_works DELETE ledger", "", UNKNOWN, "its DELETE requests to ledger failed"),
+        ("APP upload DELETE 5000000", "", UNKNOWN, "its DELETE requests to ledger failed"),
         ("APP half_works PATCH ledger", "", UNKNOWN, "its PATCH requests to ledger failed"),
         ("APP half_works GET w", silent, UNKNOWN, "its requests to w failed"),
         (
@@ -334,6 +335,15 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn requests_that_only_look_alike_are_no_retries() {
+    let place = place("APP upload PUT 9", "");
+    run(&place).exits(PASSED);
+    let story = place.read("out/process/s/story.txt");
+    assert!(story.matches("PUT / 9 bytes").count() > 1 && !story.contains("a retry"), "{story}");
 }
 
 /// Sweeps one of the ways of `stores.py`.

@@ -192,6 +192,15 @@ def half_works(method, host):
         time.sleep(0.5)
 
 
+def upload(method, size):
+    """Sends documents that are not text, each of them once."""
+    for number in range(128, 256):
+        say("faultlab: always sold-once true")
+        with contextlib.suppress(OSError):
+            urlopen(Request("http://ledger/", bytes([number]) * int(size), method=method), timeout=1)
+        time.sleep(0.5)
+
+
 def ignore_stop():
     signal.signal(signal.SIGTERM, signal.SIG_IGN)
     urlopen("http://ledger/")

@@ -15,7 +15,7 @@ use faultlab_report::words;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddrV4;
 use tether::{Content, DiskRequest, Event, Packet, Trouble};
-use wire::Decoder;
+use wire::{Decoder, Message};
 
 /// A message that takes longer than this to reach its reader has a note.
 const LATE: Span = Span::from_millis(100);
@@ -122,6 +122,8 @@ struct Connection {
     /// Requests to which the server has sent no answer, and those for which the client still waits.
     unanswered: VecDeque<usize>,
     awaited: Vec<usize>,
+    /// The line of the request that the client is still sending. A server may answer it early, or never read on.
+    sending: Option<usize>,
     is_open: bool,
     has_ended: bool,
 }
@@ -134,8 +136,8 @@ pub(super) struct Story {
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
-    /// The last request of each client with each text.
-    asked: BTreeMap<(NodeId, String), usize>,
+    /// The last request of each client with each text, and with the bytes that the text hides.
+    asked: BTreeMap<(NodeId, String, Vec<u8>), usize>,
 }
 
 fn node_of(address: SocketAddrV4) -> NodeId {
@@ -242,37 +244,71 @@ impl Story {
             _ => Vec::from_iter(connection.decoder.close()),
         };
         for message in messages {
-            let kind = match is_from_client {
-                true => self.begin_request(time, packet, &message.text, &mut connection),
-                false => self.answer(time, &mut connection),
+            let line = match is_from_client {
+                true => self.finish_request(time, packet, &message, &mut connection),
+                false => {
+                    let kind = self.answer(time, &mut connection);
+                    self.add_message(time, packet, kind, message.text)
+                }
             };
             let flow = &mut connection.flows[usize::from(is_from_client)];
-            flow.in_flight.push_back((flow.sent, self.lines.len(), message.is_error));
-            let lead = format!("→ {}: ", self.name(Some(node_of(packet.to))));
-            self.add(time, Some(node_of(packet.from)), kind, lead, message.text);
-            self.mark_retry();
+            flow.in_flight.push_back((flow.sent, line, message.is_error));
+        }
+        if connection.sending.is_none()
+            && let Some(text) = connection.decoder.unfinished_request()
+        {
+            connection.sending = Some(self.begin_request(time, packet, text, &mut connection));
         }
         self.connections.insert(key, connection);
     }
 
-    fn begin_request(&mut self, time: Time, packet: &Packet, text: &str, connection: &mut Connection) -> Kind {
+    /// Returns the number of the new line.
+    fn add_message(&mut self, time: Time, packet: &Packet, kind: Kind, text: String) -> usize {
+        let lead = format!("→ {}: ", self.name(Some(node_of(packet.to))));
+        self.add(time, Some(node_of(packet.from)), kind, lead, text);
+        self.lines.len() - 1
+    }
+
+    /// Returns the number of its line.
+    fn begin_request(&mut self, time: Time, packet: &Packet, text: String, connection: &mut Connection) -> usize {
         let number = self.requests.len();
         let [client, server] = [packet.from, packet.to].map(node_of);
         self.requests.push(Request {
             client,
             server,
-            method: connection.decoder.method(text),
+            method: connection.decoder.method(&text),
             socket: packet.from,
-            is_preamble: connection.decoder.is_preamble(text),
-            is_blocking: connection.decoder.is_blocking(text),
-            is_decoded: connection.decoder.understands(),
+            is_preamble: false,
+            is_blocking: false,
+            is_decoded: true,
             begun: time,
             answered: None,
             outcome: Outcome::Open,
         });
         connection.unanswered.push_back(number);
         connection.awaited.push(number);
-        Kind::Request(number)
+        self.add_message(time, packet, Kind::Request(number), text)
+    }
+
+    /// A client has sent the last byte of a request. Returns the number of its line.
+    fn finish_request(&mut self, time: Time, packet: &Packet, message: &Message, connection: &mut Connection) -> usize {
+        let Message { text, hidden, .. } = message;
+        let index = connection.sending.take();
+        let index = index.unwrap_or_else(|| self.begin_request(time, packet, text.clone(), connection));
+        let line = &mut self.lines[index];
+        let Kind::Request(number) = line.kind else { return index };
+        line.content.clone_from(text);
+        let request = &mut self.requests[number];
+        request.is_preamble = connection.decoder.is_preamble(text);
+        request.is_blocking = connection.decoder.is_blocking(text);
+        request.is_decoded = connection.decoder.understands();
+        if !request.is_preamble {
+            let earlier = self.asked.insert((request.client, text.clone(), hidden.clone()), number);
+            if earlier.is_some_and(|it| !matches!(self.requests[it].outcome, Outcome::Open | Outcome::Answered)) {
+                line.remark += " (a retry)";
+            }
+        }
+        index
     }
 
     fn answer(&mut self, time: Time, connection: &mut Connection) -> Kind {
@@ -281,18 +317,6 @@ impl Story {
         let last = answered.inspect(|number| self.requests[*number].answered = Some(time)).last();
         // A server may also send what nobody has asked for, such as the messages of a subscription.
         last.map_or(Kind::Log, Kind::Answer)
-    }
-
-    /// Marks the last line if it repeats a request that has failed.
-    fn mark_retry(&mut self) {
-        let Some(line @ &mut Line { kind: Kind::Request(number), .. }) = self.lines.last_mut() else { return };
-        if self.requests[number].is_preamble {
-            return;
-        }
-        let earlier = self.asked.insert((self.requests[number].client, line.content.clone()), number);
-        if earlier.is_some_and(|earlier| !matches!(self.requests[earlier].outcome, Outcome::Open | Outcome::Answered)) {
-            line.remark += " (a retry)";
-        }
     }
 
     /// A program has got a packet.

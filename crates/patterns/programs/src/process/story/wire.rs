@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 /// Of a long list so many elements are kept. A line shows fewer, but the explanation looks for ids in all of them.
 const SHOWN: usize = 32;
 
-/// A message that is still not whole with so many bytes is not read, and neither is the rest of its connection.
+/// A message that is still not whole with so many bytes is not read, and neither is the rest of its connection. A body
+/// of HTTP may be longer.
 const LONGEST: usize = 4 << 20;
 
 const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD ", "OPTIONS ", "HTTP/1."];
@@ -29,11 +30,13 @@ enum Protocol {
 pub(super) struct Message {
     pub(super) text: String,
     pub(super) is_error: bool,
+    /// Its bytes, if it is a request whose text leaves some out.
+    pub(super) hidden: Vec<u8>,
 }
 
 impl From<String> for Message {
     fn from(text: String) -> Self {
-        Self { text, is_error: false }
+        Self { text, is_error: false, hidden: Vec::new() }
     }
 }
 
@@ -114,6 +117,13 @@ impl Decoder {
         http(&mut rest, Body::None)
     }
 
+    /// What can be said of a request that the client has only begun to send.
+    pub(super) fn unfinished_request(&self) -> Option<String> {
+        let mut rest = Some(&self.partial[1][..]).filter(|rest| !rest.is_empty())?;
+        let head = (self.protocol == Some(Protocol::Http)).then(|| http(&mut rest, Body::None)).flatten();
+        Some(head.map_or_else(|| "a request".into(), |head| head.text) + " (not sent whole)")
+    }
+
     fn http(&mut self, bytes: &mut &[u8]) -> Option<Message> {
         // An interim answer, such as `100 Continue`, answers no request.
         while bytes.starts_with(b"HTTP/1.1 10") && !bytes.starts_with(b"HTTP/1.1 101") {
@@ -138,23 +148,35 @@ impl Decoder {
 
     /// Takes the next bytes of the client or of the server. Returns the messages that they complete.
     pub(super) fn read(&mut self, is_request: bool, bytes: &[u8]) -> Vec<Message> {
-        let protocol = *self.protocol.get_or_insert_with(|| sniff(bytes));
+        self.protocol.get_or_insert_with(|| sniff(bytes));
         let mut partial = std::mem::take(&mut self.partial[usize::from(is_request)]);
         partial.extend_from_slice(bytes);
         let mut rest = &partial[..];
         let mut messages = Vec::new();
-        match protocol {
-            Protocol::Http => messages.extend(std::iter::from_fn(|| whole(&mut rest, |rest| self.http(rest)))),
-            Protocol::Resp => messages.extend(std::iter::from_fn(|| whole(&mut rest, |rest| resp(rest, 0)))),
-            Protocol::Postgres => messages.extend(self.postgres(is_request, &mut rest)),
-            Protocol::Other => messages.push(plain(std::mem::take(&mut rest)).into()),
+        while !rest.is_empty() {
+            let begin = rest;
+            let Some(mut message) = self.next(is_request, &mut rest) else { break };
+            if is_request && (message.text.contains(" bytes") || message.text.contains(" more")) {
+                message.hidden = begin[..begin.len() - rest.len()].into();
+            }
+            messages.push(message);
         }
-        if rest.len() > LONGEST || !rest.is_empty() && !self.understands() {
-            self.protocol = Some(Protocol::Other);
-            messages.push(plain(std::mem::take(&mut rest)).into());
-        }
-        self.partial[usize::from(is_request)] = rest.to_vec();
+        partial.drain(..partial.len() - rest.len());
+        self.partial[usize::from(is_request)] = partial;
         messages
+    }
+
+    fn next(&mut self, is_request: bool, rest: &mut &[u8]) -> Option<Message> {
+        let is_http_body = || self.protocol == Some(Protocol::Http) && find(rest, b"\r\n\r\n").is_some();
+        if rest.len() > LONGEST && !is_http_body() {
+            self.protocol = Some(Protocol::Other);
+        }
+        match self.protocol? {
+            Protocol::Http => whole(rest, |rest| self.http(rest)),
+            Protocol::Resp => whole(rest, |rest| resp(rest, 0)),
+            Protocol::Postgres => self.postgres(is_request, rest),
+            Protocol::Other => Some(plain(std::mem::take(rest)).into()),
+        }
     }
 
     /// All that has arrived whole, as one message: a statement and its parameters, or its rows and its outcome.
@@ -200,12 +222,12 @@ impl Decoder {
                 _ => {}
             }
         }
-        let text = match (parts.is_empty(), rows.is_empty()) {
+        let text: String = match (parts.is_empty(), rows.is_empty()) {
             (_, false) => format!("{} {}", parts.join("; "), listed(rows)).trim_start().into(),
             (false, true) => parts.join("; "),
             (true, true) => prepared.or(is_complete.then(|| "ok".into()))?,
         };
-        Some(Message { text, is_error })
+        Some(Message { is_error, ..text.into() })
     }
 
     /// The statement of a `Bind` message, with its parameters.
@@ -331,7 +353,7 @@ fn http(bytes: &mut &[u8], extent: Body) -> Option<Message> {
         loop {
             let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
             let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
-            body.extend(take(bytes, size)?);
+            body.push(take(bytes, size)?);
             // Trailers may follow the last chunk.
             while !take_until(bytes, b"\r\n")?.is_empty() {}
             if size == 0 {
@@ -339,19 +361,20 @@ fn http(bytes: &mut &[u8], extent: Body) -> Option<Message> {
             }
         }
     } else if let Some(length) = header("content-length").and_then(|length| length.parse().ok()) {
-        body.extend(take(bytes, length)?);
+        body.push(take(bytes, length)?);
     } else if status.is_some() && !bytes.starts_with(b"HTTP/") {
-        body.extend((extent == Body::UntilClose).then(|| std::mem::take(bytes))?);
+        body.push((extent == Body::UntilClose).then(|| std::mem::take(bytes))?);
     }
     let mut parts =
         vec![status.unwrap_or_else(|| first.rsplit_once(' ').map_or(first, |(request, _)| request)).to_owned()];
     // These tell a retry from another request.
     let is_key = |name: &str| ["idempoten", "request-id"].iter().any(|part| name.to_lowercase().contains(part));
     parts.extend(headers().filter(|(name, _)| is_key(name)).map(|(name, value)| format!("[{name}: {value}]")));
+    let body = body.concat();
     parts.extend((!body.is_empty()).then(|| plain(&body)));
     Some(Message {
-        text: plain(parts.join(" ").as_bytes()),
         is_error: status.is_some_and(|code| code.starts_with(['4', '5'])),
+        ..plain(parts.join(" ").as_bytes()).into()
     })
 }
 
@@ -374,7 +397,7 @@ fn resp(bytes: &mut &[u8], depth: usize) -> Option<Message> {
         (b'$' | b'*' | b'_', _) => "(nil)".into(),
         _ => plain(line),
     };
-    Some(Message { text, is_error: b"-!".contains(kind) })
+    Some(Message { is_error: b"-!".contains(kind), ..text.into() })
 }
 
 #[cfg(test)]
