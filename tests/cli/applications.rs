@@ -378,7 +378,7 @@ fn crash_points_find_the_one_moment_and_name_the_mildest_file_system() {
 }
 
 #[test]
-#[ignore = "long, and needs Go, PostgreSQL and Redis"]
+#[ignore = "long, and needs Go, Python 3, PostgreSQL and Redis"]
 fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/shop");
     let read = |name| std::fs::read_to_string(format!("{source}/{name}")).unwrap();
@@ -387,6 +387,12 @@ fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
     assert!(build.args(["build", "-o"]).arg(place.path("shop")).current_dir(source).status().unwrap().success());
     let ran = place.run(&["run", "shop.toml#", "--verify", "--no-page"]).exits(PASSED);
     assert!(!ran.out.contains("Warning"), "{}", ran.out);
+    // The tracer then answers `epoll` in another way.
+    let again = place.command(&["run", "shop.toml#", "--no-page", "--out", "again"]);
+    let mut old_kernel = std::process::Command::new(&*PYTHON);
+    old_kernel.arg(format!("{FIXTURES}/old_kernel.py")).arg(again.get_program()).args(again.get_args());
+    Ran::from(old_kernel.current_dir(place.path("")).output().unwrap()).exits(PASSED);
+    assert!(place.read("out/process/shop/trace.jsonl") == place.read("again/process/shop/trace.jsonl"));
     place.run(&["sweep", "shop.toml#no-idempotency-key", "--seeds", "30", "--fail-fast"]).exits(VIOLATED);
     let card = "shop/variants/no-idempotency-key/sweep/failure.txt";
     tells(&place, card, &["was charged", "POST /orders/order-", "(a retry)", "INSERT INTO charges"]);

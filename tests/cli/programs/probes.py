@@ -1230,6 +1230,25 @@ def clocks_agree():
     return abs(uptime - time.clock_gettime(time.CLOCK_BOOTTIME)) < PATIENCE, abs(libc.time(None) - time.time()) < PATIENCE
 
 
+@probe
+def time_of_day_lies_between_two_readings():
+    day, zone, seconds = (ctypes.c_long * 2)(), (ctypes.c_int * 2)(7, 7), ctypes.c_long()
+    before = time.time_ns() // 1000
+    results = libc.gettimeofday(day, zone), libc.gettimeofday(None, None), libc.time(ctypes.byref(seconds)) - seconds.value
+    return results, before <= day[0] * 10**6 + day[1] <= time.time_ns() // 1000, zone[1], abs(seconds.value - day[0]) < PATIENCE
+
+
+@probe
+def epoll_wakes_for_a_signalfd():
+    block(SIGUSR1)
+    signals = libc.signalfd(-1, struct.pack("Q120x", 1 << SIGUSR1 - 1), 0)
+    waiting = select.epoll()
+    waiting.register(signals, select.EPOLLIN | select.EPOLLET)
+    early = waiting.poll(MOMENT)
+    child(lambda: (time.sleep(MOMENT), os.kill(os.getppid(), SIGUSR1)))
+    return early, len(waiting.poll(PATIENCE)), waiting.poll(MOMENT)
+
+
 # Processes.
 
 
