@@ -291,6 +291,12 @@ fn glomers_takes_levels_and_the_options_of_maelstrom() {
     says(&glomers("brodcast").exits(BAD_INPUT), "did you mean `broadcast`");
 }
 
+/// The command may be killed right after it has started a launcher, whose parent is then another process.
+#[test]
+fn a_launcher_ends_if_its_command_is_gone() {
+    Place::new().run(&["--tether-traced", "0", "/bin/true"]).exits(127);
+}
+
 #[test]
 fn no_process_or_folder_outlives_a_command_that_is_killed() {
     let soon = |holds: &dyn Fn() -> bool| {

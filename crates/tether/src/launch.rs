@@ -69,6 +69,7 @@ impl Launch {
     pub(crate) fn prepare(&self, role: &str, folder: &Folder) -> Result<Command, Trouble> {
         let executable = self.executable()?;
         let mut command = if cfg!(unix) { host(role)? } else { Command::new(&executable) };
+        command.args(cfg!(unix).then(|| std::process::id().to_string()));
         command.args(cfg!(unix).then_some(executable)).args(&self.command[1..]).current_dir(folder.path());
         let inherited = INHERITED.iter().filter_map(|name| Some((name, env::var_os(name)?)));
         command.env_clear().envs(inherited).env("TZ", "UTC");
@@ -131,10 +132,11 @@ fn execute(role: &str) -> std::io::Result<std::convert::Infallible> {
         let _ = setrlimit(resource, most, most);
     }
     let mut arguments = env::args_os().skip(2);
+    let host = arguments.next().and_then(|id| id.to_str()?.parse().ok()).unwrap_or_default();
     let mut command = Command::new(arguments.next().unwrap_or_default());
     command.args(arguments);
     if role == TRACED {
-        crate::traced::submit()?;
+        crate::traced::submit(host)?;
     }
     Err(command.exec())
 }

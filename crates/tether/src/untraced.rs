@@ -37,6 +37,6 @@ pub fn simulated_on(_: &Machine, _: &Launch, _: &Folder, _seed: u64) -> Result<B
 }
 
 #[cfg_attr(not(unix), allow(dead_code, reason = "only the launcher of Unix calls it"))]
-pub(crate) fn submit() -> io::Result<()> {
+pub(crate) fn submit(_host: i32) -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }

@@ -1235,7 +1235,8 @@ def time_of_day_lies_between_two_readings():
     day, zone, seconds = (ctypes.c_long * 2)(), (ctypes.c_int * 2)(7, 7), ctypes.c_long()
     before = time.time_ns() // 1000
     results = libc.gettimeofday(day, zone), libc.gettimeofday(None, None), libc.time(ctypes.byref(seconds)) - seconds.value
-    return results, before <= day[0] * 10**6 + day[1] <= time.time_ns() // 1000, zone[1], abs(seconds.value - day[0]) < PATIENCE
+    is_atomic_near = abs(time.clock_gettime(time.CLOCK_TAI) - day[0]) < 60
+    return results, is_atomic_near, before <= day[0] * 10**6 + day[1] <= time.time_ns() // 1000, zone[1], abs(seconds.value - day[0]) < PATIENCE
 
 
 @probe

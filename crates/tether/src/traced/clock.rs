@@ -5,7 +5,7 @@
 use super::private::Private;
 use super::vdso::{CLOCKS, PAGE, READING};
 use crate::Clocks;
-use nix::libc::{CLOCK_REALTIME, CLOCK_REALTIME_COARSE};
+use nix::libc::{CLOCK_REALTIME, CLOCK_REALTIME_ALARM, CLOCK_REALTIME_COARSE, CLOCK_TAI};
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -40,7 +40,9 @@ impl Clock {
 
     pub(super) fn set(&mut self, Clocks { steady, wall }: Clocks) {
         let offsets = std::array::from_fn(|id| match id as i32 {
-            CLOCK_REALTIME | CLOCK_REALTIME_COARSE => (EPOCH + self.skew).wrapping_add(wall).wrapping_sub(steady),
+            CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_REALTIME_ALARM | CLOCK_TAI => {
+                (EPOCH + self.skew).wrapping_add(wall).wrapping_sub(steady)
+            }
             _ => UPTIME + self.skew,
         });
         if std::mem::replace(&mut self.offsets, offsets) != offsets {

@@ -44,8 +44,12 @@ const OPTIONS: Options = Options::PTRACE_O_EXITKILL
     .union(Options::PTRACE_O_TRACEVFORK);
 
 /// The launcher's part: it submits to its parent's tracing.
-pub(crate) fn submit() -> io::Result<()> {
+pub(crate) fn submit(host: i32) -> io::Result<()> {
     nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
+    // If the host was killed before that, the launcher would wait for ever for its new parent.
+    if Pid::parent().as_raw() != host {
+        return Err(Errno::ESRCH.into());
+    }
     // Containers may refuse this. The tracer sees that and warns.
     let _ = personality::set(Persona::ADDR_NO_RANDOMIZE);
     calls::fix_limits();

@@ -22,7 +22,7 @@ pub(super) const LONGEST_PATH: usize = 0x600;
 pub(super) const SYSTEM_CALL: u64 = CODE + 0x500;
 
 /// How many of Linux's clocks are told apart.
-pub(super) const CLOCKS: usize = 8;
+pub(super) const CLOCKS: usize = 16;
 
 /// Reading the clock takes so many nanoseconds, so a loop that waits for a moment reaches it.
 pub(super) const READING: u32 = 1_000;
