@@ -234,7 +234,7 @@ impl Remote {
     pub(super) fn on_exit(&mut self, ending: &Trouble, ctx: &mut Context<Msg>) {
         let Trouble::Ended(how) = ending else { return };
         let is_done = self.job == Job::Once && how == SUCCESS && !self.life.is_excused;
-        self.life.was_cut_short = [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
+        self.life.was_cut_short = self.life.is_ending && [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
         // A test may check its results when it is told to stop.
         let has_failed =
             self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());

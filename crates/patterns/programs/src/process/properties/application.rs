@@ -70,13 +70,7 @@ impl Application {
             ));
         }
         if let Some(awaited) = remote.life.after.first() {
-            let has_ended = world.actor::<Remote>(*awaited).is_some_and(|service| !service.life.exits.is_empty());
-            let why = if has_ended {
-                "kept ending; a service must stay in the foreground"
-            } else {
-                "was not ready; run longer"
-            };
-            return Some(format!("the test never began, because {} {why}", world.info(*awaited).name));
+            return Some(format!("the test never began, because {}", why_unready(world, *awaited, "run longer")));
         }
         if !requests.has_success() {
             let address = address_of_some_service(session);
@@ -137,6 +131,15 @@ impl Application {
     }
 }
 
+/// Why a node waits for this service in vain, and what helps. The `cure` is for one that only needs more time.
+fn why_unready(world: &World<Msg>, service: NodeId, cure: &str) -> String {
+    let name = &world.info(service).name;
+    match world.actor::<Remote>(service).is_some_and(|service| !service.life.exits.is_empty()) {
+        true => format!("{name} kept ending; a service must stay in the foreground, and a recurring job needs a loop"),
+        false => format!("{name} was not ready; {cure}"),
+    }
+}
+
 fn address_of_some_service(session: &Session) -> String {
     let servers = session.plan.machines.iter().filter_map(|(_, it)| Some(format!("{}:{}", it.service, it.port?)));
     servers.last().unwrap_or_else(|| "shop:8080".into())
@@ -191,14 +194,15 @@ impl Monitor<Msg> for Application {
             )]));
         }
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
+            let cure = "run longer, or choose an earlier `until` in [config.test]";
             let why = match check.life.after.first() {
-                Some(awaited) => format!("`finally` never began, because {} was not ready", world.info(*awaited).name),
+                Some(awaited) => format!("`finally` never began, because {}", why_unready(world, *awaited, cure)),
                 None if check.life.phase == Phase::Waiting => {
-                    "`finally` never began, because a service came back too late".into()
+                    format!("`finally` never began, because a service came back too late; {cure}")
                 }
-                None => "`finally` had not ended when the run did".into(),
+                None => format!("`finally` had not ended when the run did; {cure}"),
             };
-            findings.unknown(FINAL.name, format!("{why}; run longer, or choose an earlier `until` in [config.test]"));
+            findings.unknown(FINAL.name, why);
         }
         if remotes(world, Job::Finally).any(|(_, check)| !check.life.exits.is_empty()) && !requests.has_final_answer {
             findings.unknown(

@@ -136,8 +136,8 @@ pub(super) struct Story {
     names: BTreeMap<NodeId, String>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
-    /// The last request of each client with each text, and with the bytes that the text hides.
-    asked: BTreeMap<(NodeId, String, Vec<u8>), usize>,
+    /// The last request of each client with each text and digest.
+    asked: BTreeMap<(NodeId, String, u128), usize>,
 }
 
 fn node_of(address: SocketAddrV4) -> NodeId {
@@ -292,7 +292,7 @@ impl Story {
 
     /// A client has sent the last byte of a request. Returns the number of its line.
     fn finish_request(&mut self, time: Time, packet: &Packet, message: &Message, connection: &mut Connection) -> usize {
-        let Message { text, hidden, .. } = message;
+        let Message { text, digest, .. } = message;
         let index = connection.sending.take();
         let index = index.unwrap_or_else(|| self.begin_request(time, packet, text.clone(), connection));
         let line = &mut self.lines[index];
@@ -303,7 +303,7 @@ impl Story {
         request.is_blocking = connection.decoder.is_blocking(text);
         request.is_decoded = connection.decoder.understands();
         if !request.is_preamble {
-            let earlier = self.asked.insert((request.client, text.clone(), hidden.clone()), number);
+            let earlier = self.asked.insert((request.client, text.clone(), *digest), number);
             if earlier.is_some_and(|it| !matches!(self.requests[it].outcome, Outcome::Open | Outcome::Answered)) {
                 line.remark += " (a retry)";
             }

@@ -1,6 +1,7 @@
 //! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
 
-use std::collections::{BTreeMap, VecDeque};
+use faultlab_core::engine::digest::Digest;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Of a long list so many elements are kept. A line shows fewer, but the explanation looks for ids in all of them.
 const SHOWN: usize = 32;
@@ -10,6 +11,9 @@ const SHOWN: usize = 32;
 const LONGEST: usize = 4 << 20;
 
 const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD ", "OPTIONS ", "HTTP/1."];
+
+/// Parts of the names of those headers that may differ between the attempts of one request.
+const VARYING_HEADERS: [&str; 7] = ["host", "date", "trace", "b3", "retry", "attempt", "timeout"];
 
 /// The commands of Redis that wait for an element.
 const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"];
@@ -30,13 +34,13 @@ enum Protocol {
 pub(super) struct Message {
     pub(super) text: String,
     pub(super) is_error: bool,
-    /// Its bytes, if it is a request whose text leaves some out.
-    pub(super) hidden: Vec<u8>,
+    /// Tells requests with the same text apart, by what the text leaves out.
+    pub(super) digest: u128,
 }
 
 impl From<String> for Message {
     fn from(text: String) -> Self {
-        Self { text, is_error: false, hidden: Vec::new() }
+        Self { text, is_error: false, digest: 0 }
     }
 }
 
@@ -156,14 +160,32 @@ impl Decoder {
         while !rest.is_empty() {
             let begin = rest;
             let Some(mut message) = self.next(is_request, &mut rest) else { break };
-            if is_request && (message.text.contains(" bytes") || message.text.contains(" more")) {
-                message.hidden = begin[..begin.len() - rest.len()].into();
+            if is_request {
+                message.digest = self.digest(&message.text, &begin[..begin.len() - rest.len()]);
             }
             messages.push(message);
         }
         partial.drain(..partial.len() - rest.len());
         self.partial[usize::from(is_request)] = partial;
         messages
+    }
+
+    /// Of the bytes of a request, those that a retry repeats.
+    fn digest(&self, text: &str, bytes: &[u8]) -> u128 {
+        match self.protocol {
+            Some(Protocol::Http) => {
+                let (head, body) = bytes.split_at(find(bytes, b"\r\n\r\n").unwrap_or_default());
+                let is_steady = |line: &&[u8]| {
+                    let name = line.split(|byte| *byte == b':').next().unwrap_or_default().to_ascii_lowercase();
+                    !VARYING_HEADERS.iter().any(|part| find(&name, part.as_bytes()).is_some())
+                };
+                let lines = head.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
+                Digest::of(&(lines.filter(is_steady).collect::<BTreeSet<_>>(), body))
+            }
+            // A new connection prepares its statements again, so the bytes differ where the text says all.
+            Some(Protocol::Postgres) if !text.contains(" bytes") => 0,
+            _ => Digest::of(&bytes),
+        }
     }
 
     fn next(&mut self, is_request: bool, rest: &mut &[u8]) -> Option<Message> {
@@ -403,6 +425,17 @@ fn resp(bytes: &mut &[u8], depth: usize) -> Option<Message> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_retry_may_change_its_trace_but_not_its_customer() {
+        let digest = |headers: &str| {
+            let request = format!("POST /charges HTTP/1.1\r\n{headers}\r\n\r\n");
+            Decoder::default().read(true, request.as_bytes())[0].digest
+        };
+        let first = digest("Authorization: alice\r\nTraceparent: 1");
+        assert_eq!(first, digest("Traceparent: 2\r\nAuthorization: alice"));
+        assert_ne!(first, digest("Authorization: bob\r\nTraceparent: 1"));
+    }
 
     /// The examples follow RFC 9112 and the documentation of Redis and PostgreSQL. Each is read whole, and in two pieces.
     #[test]
