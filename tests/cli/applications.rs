@@ -339,6 +339,15 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_test_that_is_stopped_does_not_give_up() {
+    let more = "duration = '12s'\nconfig.services.ledger.command = 'APP serve slow'\nconfig.test.finally = 'APP audit'";
+    let place = place("APP half_works GET ledger", more);
+    run(&place).exits(PASSED);
+    tells(&place, "s/story.txt", &["test gets SIGTERM", "test is ending, with no answer from ledger"]);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn requests_that_only_look_alike_are_no_retries() {
     let place = place("APP upload PUT 9", "");
     run(&place).exits(PASSED);

@@ -12,7 +12,7 @@ use super::node::{Entry, STARTS_AGAIN, Tape};
 use super::properties::is_statement;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_report::words;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::SocketAddrV4;
 use tether::{Content, DiskRequest, Event, Packet, Trouble};
 use wire::{Decoder, Message};
@@ -134,6 +134,8 @@ pub(super) struct Story {
     pub(super) requests: Vec<Request>,
     pub(super) unconnected: Vec<Unconnected>,
     names: BTreeMap<NodeId, String>,
+    /// The nodes whose present program has got `SIGTERM`.
+    ending: BTreeSet<NodeId>,
     /// By the addresses of client and server.
     connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
     /// The last request of each client with each text and digest.
@@ -194,7 +196,10 @@ impl Story {
                     self.arrive(time, packet);
                     continue;
                 }
-                Event::Terminate => "gets SIGTERM",
+                Event::Terminate => {
+                    self.ending.extend(node);
+                    "gets SIGTERM"
+                }
                 Event::SyncFailed(_) => "gets EIO from a sync, and the data is gone",
                 _ => continue,
             };
@@ -202,6 +207,7 @@ impl Story {
         }
         let step = &entry.step;
         if step.notes.iter().any(|note| note.starts_with(STARTS_AGAIN)) {
+            self.ending.remove(&NodeId(entry.node));
             // The new process waits for none of the answers that the old one has asked for.
             let own = self.connections.iter_mut().filter(|((client, _), _)| Some(node_of(*client)) == node);
             own.for_each(|(_, connection)| connection.has_ended = true);
@@ -392,7 +398,13 @@ impl Story {
         }
         let missing = if connection.decoder.unfinished_answer().is_some() { "no whole answer" } else { "no answer" };
         connection.awaited.drain(..).for_each(|number| self.requests[number].outcome = Outcome::Unanswered);
+        let is_ending = self.ending.contains(&node_of(key.0));
         let (kind, text) = match (first.zip(waited), how) {
+            (Some((number, waited)), None) if is_ending => (
+                Kind::NoAnswer(number),
+                format!("is ending, with {missing} from {server} after {}", words::short(waited)),
+            ),
+            (None, None) if is_ending => return,
             (Some((number, waited)), None) => {
                 (Kind::NoAnswer(number), format!("gives up: {missing} from {server} after {}", words::short(waited)))
             }
