@@ -32,7 +32,10 @@ struct Prepared {
     took: u64,
 }
 
-static DONE: Mutex<Vec<(Recipe, Result<Prepared, Box<Step>>)>> = Mutex::new(Vec::new());
+/// The error has the trouble and the log.
+type Outcome = Result<Prepared, Box<Step>>;
+
+static DONE: Mutex<Vec<(Recipe, Outcome)>> = Mutex::new(Vec::new());
 
 fn fail(trouble: Trouble) -> Box<Step> {
     Box::new(trouble.into())
@@ -87,7 +90,7 @@ fn with_files(start: &Start) -> Result<Folder, Trouble> {
     Ok(folder)
 }
 
-fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Result<Prepared, Box<Step>> {
+fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
     let folder = with_files(start).map_err(fail)?;
     let mut launch = setup.clone();
     launch.limits.time *= PATIENCE;

@@ -1,7 +1,10 @@
 //! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
 
+mod http;
+
 use faultlab_core::engine::digest::Digest;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use http::Body;
+use std::collections::{BTreeMap, VecDeque};
 
 /// Of a long list so many elements are kept. A line shows fewer, but the explanation looks for ids in all of them.
 const SHOWN: usize = 32;
@@ -11,9 +14,6 @@ const SHOWN: usize = 32;
 const LONGEST: usize = 4 << 20;
 
 const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD ", "OPTIONS ", "HTTP/1."];
-
-/// Parts of the names of those headers that may differ between the attempts of one request.
-const VARYING_HEADERS: [&str; 7] = ["host", "date", "trace", "b3", "retry", "attempt", "timeout"];
 
 /// The commands of Redis that wait for an element.
 const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"];
@@ -109,36 +109,37 @@ impl Decoder {
 
     /// The server has closed the connection. That completes an answer of HTTP which has not announced its length.
     pub(super) fn close(&mut self) -> Option<Message> {
-        let mut rest = Some(&self.partial[0][..]).filter(|_| self.protocol == Some(Protocol::Http))?;
-        let message = http(&mut rest, Body::UntilClose)?;
+        let message = self.begun_answer(Body::UntilClose)?;
         self.partial[0].clear();
         Some(message)
     }
 
     /// The head of an answer of HTTP whose body has not ended.
     pub(super) fn unfinished_answer(&self) -> Option<Message> {
+        self.begun_answer(Body::None)
+    }
+
+    fn begun_answer(&self, extent: Body) -> Option<Message> {
         let mut rest = Some(&self.partial[0][..]).filter(|_| self.protocol == Some(Protocol::Http))?;
-        http(&mut rest, Body::None)
+        http::skip_interim(&mut rest)?;
+        http::read(&mut rest, extent)
     }
 
     /// What can be said of a request that the client has only begun to send.
     pub(super) fn unfinished_request(&self) -> Option<String> {
         let mut rest = Some(&self.partial[1][..]).filter(|rest| !rest.is_empty())?;
-        let head = (self.protocol == Some(Protocol::Http)).then(|| http(&mut rest, Body::None)).flatten();
+        let head = (self.protocol == Some(Protocol::Http)).then(|| http::read(&mut rest, Body::None)).flatten();
         Some(head.map_or_else(|| "a request".into(), |head| head.text) + " (not sent whole)")
     }
 
     fn http(&mut self, bytes: &mut &[u8]) -> Option<Message> {
-        // An interim answer, such as `100 Continue`, answers no request.
-        while bytes.starts_with(b"HTTP/1.1 10") && !bytes.starts_with(b"HTTP/1.1 101") {
-            take_until(bytes, b"\r\n\r\n")?;
-        }
+        http::skip_interim(bytes)?;
         let is_answer = bytes.starts_with(b"HTTP/");
         let head = bytes[..find(bytes, b"\r\n\r\n")?].to_ascii_lowercase();
         // The body of a stream need never end. Its events are shown as they come.
         let is_stream = is_answer && find(&head, b"text/event-stream").is_some();
         let has_no_body = is_stream || is_answer && self.heads.front() == Some(&true);
-        let message = http(bytes, if has_no_body { Body::None } else { Body::Announced })?;
+        let message = http::read(bytes, if has_no_body { Body::None } else { Body::Announced })?;
         if is_answer {
             self.heads.pop_front();
         } else {
@@ -173,15 +174,7 @@ impl Decoder {
     /// Of the bytes of a request, those that a retry repeats.
     fn digest(&self, text: &str, bytes: &[u8]) -> u128 {
         match self.protocol {
-            Some(Protocol::Http) => {
-                let (head, body) = bytes.split_at(find(bytes, b"\r\n\r\n").unwrap_or_default());
-                let is_steady = |line: &&[u8]| {
-                    let name = line.split(|byte| *byte == b':').next().unwrap_or_default().to_ascii_lowercase();
-                    !VARYING_HEADERS.iter().any(|part| find(&name, part.as_bytes()).is_some())
-                };
-                let lines = head.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
-                Digest::of(&(lines.filter(is_steady).collect::<BTreeSet<_>>(), body))
-            }
+            Some(Protocol::Http) => http::digest(bytes),
             // A new connection prepares its statements again, so the bytes differ where the text says all.
             Some(Protocol::Postgres) if !text.contains(" bytes") => 0,
             _ => Digest::of(&bytes),
@@ -351,55 +344,6 @@ fn values(body: &mut &[u8]) -> Option<Vec<String>> {
     Some(values)
 }
 
-/// Where the body of a message of HTTP ends.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Body {
-    /// Only the head is read.
-    None,
-    /// Where the head says. An answer whose head says nothing is not whole yet.
-    Announced,
-    /// Where the head says, or else with the last byte, since the connection is closed.
-    UntilClose,
-}
-
-fn http(bytes: &mut &[u8], extent: Body) -> Option<Message> {
-    let head = String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?);
-    let (first, headers) = head.split_once("\r\n").unwrap_or((&head, ""));
-    let headers = || headers.lines().filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()));
-    let header = |wanted: &str| headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
-    let status = first.strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default());
-    let mut body = Vec::new();
-    if extent == Body::None || status.is_some_and(|code| ["101", "204", "304"].iter().any(|it| code.starts_with(it))) {
-        // These have no body, whatever their headers say.
-    } else if header("transfer-encoding").is_some() {
-        loop {
-            let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
-            let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
-            body.push(take(bytes, size)?);
-            // Trailers may follow the last chunk.
-            while !take_until(bytes, b"\r\n")?.is_empty() {}
-            if size == 0 {
-                break;
-            }
-        }
-    } else if let Some(length) = header("content-length").and_then(|length| length.parse().ok()) {
-        body.push(take(bytes, length)?);
-    } else if status.is_some() && !bytes.starts_with(b"HTTP/") {
-        body.push((extent == Body::UntilClose).then(|| std::mem::take(bytes))?);
-    }
-    let mut parts =
-        vec![status.unwrap_or_else(|| first.rsplit_once(' ').map_or(first, |(request, _)| request)).to_owned()];
-    // These tell a retry from another request.
-    let is_key = |name: &str| ["idempoten", "request-id"].iter().any(|part| name.to_lowercase().contains(part));
-    parts.extend(headers().filter(|(name, _)| is_key(name)).map(|(name, value)| format!("[{name}: {value}]")));
-    let body = body.concat();
-    parts.extend((!body.is_empty()).then(|| plain(&body)));
-    Some(Message {
-        is_error: status.is_some_and(|code| code.starts_with(['4', '5'])),
-        ..plain(parts.join(" ").as_bytes()).into()
-    })
-}
-
 /// A value of RESP2 or RESP3, at this depth within others.
 fn resp(bytes: &mut &[u8], depth: usize) -> Option<Message> {
     const DEEPEST: usize = 16;
@@ -435,6 +379,19 @@ mod tests {
         let first = digest("Authorization: alice\r\nTraceparent: 1");
         assert_eq!(first, digest("Traceparent: 2\r\nAuthorization: alice"));
         assert_ne!(first, digest("Authorization: bob\r\nTraceparent: 1"));
+    }
+
+    #[test]
+    fn a_close_ends_only_an_answer_without_a_length() {
+        for (answer, expected) in [
+            ("HTTP/1.0 200 OK\r\n\r\nhi", Some("200 OK hi")),
+            ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhi", None),
+            ("HTTP/1.1 100 Continue\r\n\r\n", None),
+        ] {
+            let mut decoder = Decoder::default();
+            assert_eq!(decoder.read(false, answer.as_bytes()), []);
+            assert_eq!(decoder.close().map(|it| it.text).as_deref(), expected);
+        }
     }
 
     /// The examples follow RFC 9112 and the documentation of Redis and PostgreSQL. Each is read whole, and in two pieces.
