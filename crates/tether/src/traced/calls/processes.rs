@@ -122,8 +122,11 @@ fn send(tracer: &mut Tracer, thread: &mut Thread, to: Pid, signal: i32, argument
     let result = if signal == SIGSTOP { 0 } else { thread.probe(thread.call(), arguments)? };
     match signal {
         _ if result != 0 || signal == 0 => return Ok(result),
-        // Go preempts goroutines with it. A parked thread runs none.
-        SIGURG if thread.call() == SYS_tgkill => return Ok(0),
+        // Go preempts goroutines with it. A parked thread runs none, so the signal waits until that thread goes on.
+        SIGURG if thread.call() == SYS_tgkill => {
+            tracer.threads.iter_mut().for_each(|other| other.may_have_signal |= other.process == to);
+            return Ok(0);
+        }
         SIGKILL => tracer.await_end(to).map_err(Failure::Program)?,
         SIGSTOP => tracer.stopped.push(to),
         SIGCONT => tracer.stopped.retain(|other| *other != to),
