@@ -271,6 +271,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
 fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
     let ledger = |command: &str| format!("duration = '14s'\nconfig.services.ledger.command = '{command}'");
     let stuck = "config.services.ledger.command = 'APP serve once'\nfault = [{ at = '1s', kill = 'ledger' }]";
+    let slow_second_start = "config.test.finally = 'APP audit'
+config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 1', ready = 'up' }";
     let cycle = "config.services.ledger.after = ['a']\nconfig.services.a = { command = 'true', after = ['ledger'] }";
     for (test, more, code, message) in [
         ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 10s"),
@@ -298,11 +300,22 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
             UNKNOWN,
             "the test still tried in vain",
         ),
-        ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "w kept ending"),
+        ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "must stay in the foreground"),
+        ("APP pay", slow_second_start.into(), UNKNOWN, "because w was not ready; run longer"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {
         says(&run(&place(test, &more)).exits(code), message);
     }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_card_says_that_writes_were_split() {
+    let test = "APP read_once";
+    run(&place(test, "")).exits(PASSED);
+    let split = place(test, "config.split_writes = '100%'");
+    run(&split).exits(VIOLATED);
+    tells(&split, "s/failure.txt", &["Reads", "100% of the writes to a socket arrive in two pieces"]);
 }
 
 #[test]

@@ -80,6 +80,13 @@ def fetch(size, host="ledger"):
         time.sleep(0.1)
 
 
+def read_once():
+    connection = socket.create_connection(("ledger", 80))
+    connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+    print("faultlab: always whole", str(connection.recv(999).endswith(b"\r\n\r\n")).lower())
+    connection.close()
+
+
 def wait_for_job(*then):
     say("faultlab: always sold-once true")
     store = socket.create_connection(("store", 6379))

@@ -119,15 +119,15 @@ impl Session {
         let mut folders = lock(&self.folders);
         let folder = match folders.remove(&node).filter(|_| boot != Boot::New) {
             Some(folder) => folder,
-            None => setup::new_folder(plan, node)?,
+            None => setup::new_folder(plan, node, &start)?,
         };
         let folder = folders.entry(node).or_insert(folder);
         if boot == Boot::AfterPowerFailure {
             let survivors = |count| plan.on_crash.survivors(seed, node.0, 0, count).kept;
             let failure = PowerFailure::new(plan.file_system.into(), &survivors, plan.on_crash == OnCrash::Torn);
-            *lost = folder.lose_power(&failure).map_err(|trouble| Box::new(trouble.into()))?;
+            *lost = folder.lose_power(&failure).map_err(setup::fail)?;
         }
-        consent::start(plan, &start.launch, &start.machine, folder, seed).map_err(|trouble| Box::new(trouble.into()))
+        consent::start(plan, &start.launch, &start.machine, folder, seed).map_err(setup::fail)
     }
 
     /// The next step of the run: what `work` does while the tape is recorded, and otherwise what the tape has. `None` if the programs

@@ -6,14 +6,12 @@ use super::super::consent;
 use super::super::machines::Start;
 use super::session::Plan;
 use super::tape::lock;
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Span};
 use std::sync::Mutex;
 use tether::{Clocks, DiskRequest, Event, Folder, Launch, Step, Trouble};
 
-const SECOND: u64 = 1_000_000_000;
-
-/// A setup that needs more nanoseconds of simulated time is waiting for something that never comes.
-const LONGEST: u64 = 600 * SECOND;
+/// A setup that needs more simulated time is waiting for something that never comes.
+const LONGEST: Span = Span::from_secs(600);
 
 /// Why such a setup fails.
 pub(in super::super) const ENDLESS: &str = "it does not end";
@@ -37,38 +35,44 @@ type Outcome = Result<Prepared, Box<Step>>;
 
 static DONE: Mutex<Vec<(Recipe, Outcome)>> = Mutex::new(Vec::new());
 
-fn fail(trouble: Trouble) -> Box<Step> {
+/// The step of a program that does not start.
+pub(super) fn fail(trouble: Trouble) -> Box<Step> {
     Box::new(trouble.into())
 }
 
 /// A new folder for a node. If its setup fails, the error has the trouble and the log.
-pub(in super::super) fn new_folder(plan: &Plan, node: NodeId) -> Result<Folder, Box<Step>> {
-    let copy = prepared(plan, node, |it| it.folder.copy())?;
-    copy.unwrap_or_else(|| with_files(&plan.machines.start_of(node, &plan.config))).map_err(fail)
+pub(in super::super) fn new_folder(plan: &Plan, node: NodeId, start: &Start) -> Result<Folder, Box<Step>> {
+    let copy = prepared(plan, node, start, |it| it.folder.copy())?;
+    copy.unwrap_or_else(|| with_files(start)).map_err(fail)
 }
 
 /// The nanoseconds by which all wall clocks begin later, so that nothing which a setup has stored lies in the future.
 ///
 /// They are whole seconds, so that a reader can match the times in a log with those of the run.
 pub(super) fn longest(plan: &Plan) -> u64 {
-    let times = plan.machines.iter().filter_map(|(node, _)| prepared(plan, node, |it| it.took).ok()?);
-    times.max().map_or(0, |took| (took / SECOND + 1) * SECOND)
+    let took = |node| prepared(plan, node, &plan.machines.start_of(node, &plan.config), |it| it.took).ok()?;
+    let longest = plan.machines.iter().filter_map(|(node, _)| took(node)).max();
+    longest.map_or(0, |took| (took + 1).next_multiple_of(Span::from_secs(1).as_nanos()))
 }
 
 /// Looks at the result of a node's setup, if it has one.
-fn prepared<T>(plan: &Plan, node: NodeId, look: impl FnOnce(&Prepared) -> T) -> Result<Option<T>, Box<Step>> {
-    let start = plan.machines.start_of(node, &plan.config);
+fn prepared<T>(
+    plan: &Plan,
+    node: NodeId,
+    start: &Start,
+    look: impl FnOnce(&Prepared) -> T,
+) -> Result<Option<T>, Box<Step>> {
     let Some(setup) = &start.setup else { return Ok(None) };
     if !consent::is_given(&plan.origin, &plan.config) {
         return Err(fail(Trouble::NotAllowed));
     }
-    let seed = seed(plan, node, &start);
+    let seed = seed(plan, node, start);
     let changed = setup.command.iter().map(|word| std::fs::metadata(word).and_then(|file| file.modified()).ok());
     let recipe = (seed, setup.clone(), start.user.clone(), start.files.clone(), changed.collect());
     // The other threads of a sweep need the same folder, so they may as well wait.
     let mut done = lock(&DONE);
     let index = done.iter().position(|(known, _)| *known == recipe).unwrap_or_else(|| {
-        done.push((recipe, run(plan, &start, setup, seed)));
+        done.push((recipe, run(plan, start, setup, seed)));
         done.len() - 1
     });
     done[index].1.as_ref().map(look).map(Some).map_err(Clone::clone)
@@ -114,7 +118,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
         }
         match (step.trouble, wake) {
             (Some(trouble), _) => break trouble,
-            (None, Some(wake)) if wake <= LONGEST => now = wake,
+            (None, Some(wake)) if wake <= LONGEST.as_nanos() => now = wake,
             _ => break Trouble::NotRun(ENDLESS.into()),
         }
     };

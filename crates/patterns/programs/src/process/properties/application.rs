@@ -134,9 +134,11 @@ impl Application {
 /// Why a node waits for this service in vain, and what helps. The `cure` is for one that only needs more time.
 fn why_unready(world: &World<Msg>, service: NodeId, cure: &str) -> String {
     let name = &world.info(service).name;
-    match world.actor::<Remote>(service).is_some_and(|service| !service.life.exits.is_empty()) {
-        true => format!("{name} kept ending; a service must stay in the foreground, and a recurring job needs a loop"),
-        false => format!("{name} was not ready; {cure}"),
+    match world.actor::<Remote>(service).map_or(0, |service| service.life.exits.len()) {
+        0 | 1 => format!("{name} was not ready; {cure}"),
+        exits => format!(
+            "{name} was not ready, and has ended {exits} times by itself; a service must stay in the foreground, and a recurring job needs a loop; if it only needs more time, {cure}"
+        ),
     }
 }
 

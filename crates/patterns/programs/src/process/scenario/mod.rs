@@ -171,7 +171,7 @@ impl Scenario {
             let launch = |folder| consent::start(&plan, &start.launch, &start.machine, &folder, 0).map(drop);
             let (key, program, failure) = match plan.config.time {
                 Timing::Told | Timing::Real => (machine.key, &start.launch, start.launch.executable().err()?.into()),
-                Timing::Simulated => match setup::new_folder(&plan, node) {
+                Timing::Simulated => match setup::new_folder(&plan, node, &start) {
                     Ok(folder) => (machine.key, &start.launch, Step::from(launch(folder).err()?)),
                     Err(step) if matches!(step.trouble, Some(Trouble::NoUser(_))) => ("user", &start.launch, *step),
                     Err(step) => ("setup", start.setup.as_ref().unwrap_or(&start.launch), *step),

@@ -2,7 +2,7 @@
 
 use super::wire::{Decoder, Message};
 use super::{Kind, LATE, Outcome, Request, Story, Unconnected, node_of};
-use faultlab_core::engine::Time;
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::words;
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
@@ -186,56 +186,64 @@ impl Story {
 
     /// The client's end of a connection is over: in this way, or because the client has closed it.
     fn end(&mut self, time: Time, key: (SocketAddrV4, SocketAddrV4), how: Option<&str>) {
-        let server = self.name(Some(node_of(key.1))).to_owned();
-        let Some(connection) = self.connections.get_mut(&key).filter(|it| !it.has_ended) else { return };
-        let first = connection.awaited.first().copied();
-        let waited = first.map(|number| time.since(self.requests[number].begun));
+        let Some(mut connection) = self.connections.remove(&key) else { return };
         // A client may shut its own direction down right after its request, and still wait.
         let has_just_asked = connection.sending.is_none() && connection.flows[1].last_sent == Some(time);
-        if how.is_none() && first.is_some() && has_just_asked {
-            return;
-        }
-        connection.has_ended = true;
-        // A client that wants only the status closes as soon as it has that. One that closes later has waited in vain for the rest.
-        let flow = &connection.flows[0];
-        let is_content =
-            |number: &usize| how.is_none() && flow.last_received == Some(time) && self.requests[*number].begun < time;
-        if let Some(number) = first.filter(is_content) {
-            if let Some(&(_, line, is_error)) = flow.in_flight.front() {
-                connection.awaited.remove(0);
-                connection.flows[0].in_flight.pop_front();
-                return self.requests[number].outcome = Outcome::of(is_error, &self.lines[line].content);
-            }
-            if let Some(head) = connection.decoder.unfinished_answer() {
-                connection.awaited.remove(0);
-                self.requests[number].outcome = Outcome::of(head.is_error, &head.text);
-                self.requests[number].answered = Some(time);
-                let text = format!("stops reading the answer of {server}: {}", head.text);
-                return self.add(time, Some(node_of(key.0)), Kind::Answer(number), String::new(), text);
+        let still_waits = how.is_none() && !connection.awaited.is_empty() && has_just_asked;
+        if !connection.has_ended && !still_waits {
+            connection.has_ended = true;
+            let ends = [key.0, key.1].map(node_of);
+            if how.is_some() || !self.take_begun_answer(time, ends, &mut connection) {
+                self.tell_loss(time, ends, how, &mut connection);
             }
         }
-        let missing = if connection.decoder.unfinished_answer().is_some() { "no whole answer" } else { "no answer" };
+        self.connections.insert(key, connection);
+    }
+
+    /// A client that wants only the status closes as soon as it has that. One that closes later has waited in vain for the rest.
+    ///
+    /// Returns whether it is the first kind.
+    fn take_begun_answer(&mut self, time: Time, [client, server]: [NodeId; 2], connection: &mut Connection) -> bool {
+        let Some(&number) = connection.awaited.first() else { return false };
+        if connection.flows[0].last_received != Some(time) || self.requests[number].begun >= time {
+            return false;
+        }
+        if let Some((_, line, is_error)) = connection.flows[0].in_flight.pop_front() {
+            self.requests[number].outcome = Outcome::of(is_error, &self.lines[line].content);
+        } else if let Some(head) = connection.decoder.unfinished_answer() {
+            self.requests[number].outcome = Outcome::of(head.is_error, &head.text);
+            self.requests[number].answered = Some(time);
+            let text = format!("stops reading the answer of {}: {}", self.name(Some(server)), head.text);
+            self.add(time, Some(client), Kind::Answer(number), String::new(), text);
+        } else {
+            return false;
+        }
+        connection.awaited.remove(0);
+        true
+    }
+
+    /// Tells what the client of a connection that has ended did not get: an answer, or the connection itself.
+    fn tell_loss(&mut self, time: Time, [client, server]: [NodeId; 2], how: Option<&str>, connection: &mut Connection) {
+        let name = self.name(Some(server)).to_owned();
+        let first = connection.awaited.first().copied();
         connection.awaited.drain(..).for_each(|number| self.requests[number].outcome = Outcome::Unanswered);
-        let is_ending = self.ending.contains(&node_of(key.0));
-        let (kind, text) = match (first.zip(waited), how) {
-            (Some((number, waited)), None) if is_ending => (
-                Kind::NoAnswer(number),
-                format!("is ending, with {missing} from {server} after {}", words::short(waited)),
-            ),
+        let missing = if connection.decoder.unfinished_answer().is_some() { "no whole answer" } else { "no answer" };
+        let is_ending = self.ending.contains(&client);
+        let text = match (first, how) {
+            (Some(number), None) => {
+                let lead = if is_ending { "is ending, with" } else { "gives up:" };
+                let waited = words::short(time.since(self.requests[number].begun));
+                format!("{lead} {missing} from {name} after {waited}")
+            }
+            (Some(_), Some(how)) => format!("gets {missing}: its connection to {name} {how}"),
             (None, None) if is_ending => return,
-            (Some((number, waited)), None) => {
-                (Kind::NoAnswer(number), format!("gives up: {missing} from {server} after {}", words::short(waited)))
-            }
-            (Some((number, _)), Some(how)) => {
-                (Kind::NoAnswer(number), format!("gets {missing}: its connection to {server} {how}"))
-            }
             _ if connection.is_open || connection.flows[1].sent > 0 => return,
-            (None, Some(how)) => (Kind::Log, format!("cannot connect to {server}: the connection {how}")),
-            (None, None) => (Kind::Log, format!("gives up: it cannot connect to {server}")),
+            (None, Some(how)) => format!("cannot connect to {name}: the connection {how}"),
+            (None, None) => format!("gives up: it cannot connect to {name}"),
         };
-        if kind == Kind::Log {
-            self.unconnected.push(Unconnected { client: node_of(key.0), server: node_of(key.1), time });
+        if first.is_none() {
+            self.unconnected.push(Unconnected { client, server, time });
         }
-        self.add(time, Some(node_of(key.0)), kind, String::new(), text);
+        self.add(time, Some(client), first.map_or(Kind::Log, Kind::NoAnswer), String::new(), text);
     }
 }

@@ -54,13 +54,15 @@ pub(super) struct Decoder {
     statements: BTreeMap<String, String>,
     /// For each request of HTTP that has no answer yet, whether it is a `HEAD`.
     heads: VecDeque<bool>,
+    /// Whether only the texts of the messages are wanted.
+    skips_digests: bool,
 }
 
 /// The bytes of one packet, as far as they can be read without those before them.
 pub(in super::super) fn summarise(bytes: &[u8]) -> String {
     // A client's messages to PostgreSQL begin with other letters than the server's, but for `D` and `C`.
     let is_request = !bytes.starts_with(b"HTTP/") && bytes.first().is_some_and(|first| !b"+-:$RTZ12CE".contains(first));
-    let mut decoder = Decoder::default();
+    let mut decoder = Decoder { skips_digests: true, ..Decoder::default() };
     let is_typed = bytes.len() >= 5 && bytes[0].is_ascii_alphanumeric() && bytes[1] == 0;
     let is_resp = bytes.ends_with(b"\r\n") && b"+-:$".contains(&bytes[0]);
     decoder.protocol = is_typed.then_some(Protocol::Postgres).or(is_resp.then_some(Protocol::Resp));
@@ -135,9 +137,9 @@ impl Decoder {
     fn http(&mut self, bytes: &mut &[u8]) -> Option<Message> {
         http::skip_interim(bytes)?;
         let is_answer = bytes.starts_with(b"HTTP/");
-        let head = bytes[..find(bytes, b"\r\n\r\n")?].to_ascii_lowercase();
+        let head = &bytes[..find(bytes, b"\r\n\r\n")?];
         // The body of a stream need never end. Its events are shown as they come.
-        let is_stream = is_answer && find(&head, b"text/event-stream").is_some();
+        let is_stream = is_answer && find(&head.to_ascii_lowercase(), b"text/event-stream").is_some();
         let has_no_body = is_stream || is_answer && self.heads.front() == Some(&true);
         let message = http::read(bytes, if has_no_body { Body::None } else { Body::Announced })?;
         if is_answer {
@@ -161,7 +163,7 @@ impl Decoder {
         while !rest.is_empty() {
             let begin = rest;
             let Some(mut message) = self.next(is_request, &mut rest) else { break };
-            if is_request {
+            if is_request && !self.skips_digests {
                 message.digest = self.digest(&message.text, &begin[..begin.len() - rest.len()]);
             }
             messages.push(message);
