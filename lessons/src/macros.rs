@@ -36,6 +36,9 @@ macro_rules! exercise {
             fn to_json(&self) -> serde_json::Value {
                 $crate::bridge::object([$((stringify!($field), $crate::bridge::ToJson::to_json(&self.$field))),+])
             }
+            fn digest(&self, digest: &mut faultlab_core::engine::digest::Digest) {
+                $($crate::bridge::ToJson::digest(&self.$field, digest);)+
+            }
         }
         exercise!(@read $name $($life)? { $($field)+ });
         exercise!(@$seen $($rest)*);

@@ -1,9 +1,11 @@
 //! The types that an exercise may use, and their JSON.
 
 use super::Shape;
+use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::hash::Hash;
 
 /// A time or a length of time in whole milliseconds. Whole numbers give the same results in every language.
 pub type Millis = i64;
@@ -58,6 +60,24 @@ pub trait ToJson {
     /// The value.
     fn to_json(&self) -> Value;
 
+    /// Takes the value into a digest. Values with equal digests have equal JSON, which takes far longer to write.
+    #[doc(hidden)]
+    fn digest(&self, digest: &mut Digest) {
+        self.to_json().hash(digest);
+    }
+
+    /// For a list: the digest of each item.
+    #[doc(hidden)]
+    fn item_digests(&self) -> Vec<u128> {
+        Vec::new()
+    }
+
+    /// For a list: its items from this one on.
+    #[doc(hidden)]
+    fn items_from(&self, _first: usize) -> Value {
+        Value::Null
+    }
+
     /// Takes over what the function has made of an argument that it may change.
     ///
     /// # Errors
@@ -74,6 +94,12 @@ pub trait FromJson: ToJson + Sized {
     /// # Errors
     /// If it has another shape.
     fn from_json(value: &Value) -> Result<Self, Mismatch>;
+
+    /// Becomes a value. For a list that may be its difference from this one.
+    #[doc(hidden)]
+    fn assign(&mut self, value: &Value) -> Result<(), Mismatch> {
+        Self::from_json(value).map(|read| *self = read)
+    }
 }
 
 /// The JSON of a struct.
@@ -153,6 +179,27 @@ scalars! {
     };
 }
 
+/// The methods that only read, for a type that stands for another one.
+macro_rules! read_as {
+    ($other:ty) => {
+        fn to_json(&self) -> Value {
+            <$other>::to_json(self)
+        }
+
+        fn digest(&self, digest: &mut Digest) {
+            <$other as ToJson>::digest(self, digest);
+        }
+
+        fn item_digests(&self) -> Vec<u128> {
+            <$other as ToJson>::item_digests(self)
+        }
+
+        fn items_from(&self, first: usize) -> Value {
+            <$other as ToJson>::items_from(self, first)
+        }
+    };
+}
+
 impl<T: ToJson> ToJson for Option<T> {
     const SHAPE: Shape = Shape::Optional(&T::SHAPE);
 
@@ -173,19 +220,43 @@ impl<T: ToJson> ToJson for [T] {
     fn to_json(&self) -> Value {
         self.iter().map(T::to_json).collect()
     }
+
+    fn digest(&self, digest: &mut Digest) {
+        self.len().hash(digest);
+        self.iter().for_each(|item| item.digest(digest));
+    }
+
+    fn item_digests(&self) -> Vec<u128> {
+        let of = |item: &T| {
+            let mut digest = Digest::default();
+            item.digest(&mut digest);
+            digest.value()
+        };
+        self.iter().map(of).collect()
+    }
+
+    fn items_from(&self, first: usize) -> Value {
+        self[first..].to_json()
+    }
 }
 
 impl<T: ToJson> ToJson for Vec<T> {
     const SHAPE: Shape = <[T]>::SHAPE;
 
-    fn to_json(&self) -> Value {
-        self.as_slice().to_json()
-    }
+    read_as!([T]);
 }
 
 impl<T: FromJson> FromJson for Vec<T> {
     fn from_json(value: &Value) -> Result<Self, Mismatch> {
         value.as_array().ok_or_else(|| Mismatch::of::<Self>(value))?.iter().map(T::from_json).collect()
+    }
+
+    fn assign(&mut self, value: &Value) -> Result<(), Mismatch> {
+        let keep = whole(&value["keep"]);
+        let rest = Self::from_json(if keep.is_some() { &value["append"] } else { value })?;
+        self.truncate(keep.unwrap_or(0));
+        self.extend(rest);
+        Ok(())
     }
 }
 
@@ -214,33 +285,43 @@ impl<T: ToJson> ToJson for BTreeSet<T> {
 impl<T: ToJson + ?Sized> ToJson for &T {
     const SHAPE: Shape = T::SHAPE;
 
-    fn to_json(&self) -> Value {
-        T::to_json(self)
-    }
+    read_as!(T);
 }
 
 impl<T: FromJson> ToJson for &mut T {
     const SHAPE: Shape = Shape::Changed(&T::SHAPE);
 
-    fn to_json(&self) -> Value {
-        T::to_json(self)
-    }
+    read_as!(T);
 
     fn update(&mut self, value: &Value) -> Result<(), Mismatch> {
-        **self = T::from_json(value)?;
-        Ok(())
+        T::assign(self, value)
     }
 }
 
 /// An argument of any type.
 pub(crate) trait Argument {
     fn write(&self) -> Value;
+    fn add_to(&self, digest: &mut Digest);
+    fn digests_of_items(&self) -> Vec<u128>;
+    fn write_from(&self, first: usize) -> Value;
     fn read(&mut self, value: &Value) -> Result<(), Mismatch>;
 }
 
 impl<T: ToJson> Argument for T {
     fn write(&self) -> Value {
         self.to_json()
+    }
+
+    fn add_to(&self, digest: &mut Digest) {
+        self.digest(digest);
+    }
+
+    fn digests_of_items(&self) -> Vec<u128> {
+        self.item_digests()
+    }
+
+    fn write_from(&self, first: usize) -> Value {
+        self.items_from(first)
     }
 
     fn read(&mut self, value: &Value) -> Result<(), Mismatch> {

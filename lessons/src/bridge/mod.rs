@@ -14,6 +14,7 @@
 mod defect;
 mod interface;
 mod json;
+mod lists;
 mod wire;
 
 pub use defect::{Defect, Source};
@@ -22,9 +23,13 @@ pub use json::{FromJson, Millis, Mismatch, ToJson, clock, millis, span};
 
 pub(crate) use json::{Argument, member, object, rounded, variant};
 
+use crate::language::Language;
+use faultlab_core::engine::digest::Digest;
+use lists::Lists;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
+use std::hash::Hash;
 use std::marker::PhantomData;
 use std::ptr;
 
@@ -35,7 +40,7 @@ const SAMPLE: usize = 64;
 /// How many replies are kept. The model checker makes the same few calls again and again.
 const REPLIES: usize = 100_000;
 
-/// A request of more bytes is hardly ever made again, so its reply is not kept.
+/// A reply of more bytes is not kept.
 const SHORT: usize = 1000;
 
 /// How many of the last lines that an answer printed are kept.
@@ -65,7 +70,9 @@ struct Answer {
     interface: &'static Interface,
     source: Source,
     program: Box<dyn Program>,
-    replies: BTreeMap<String, String>,
+    /// By the digest of the function and its arguments.
+    replies: BTreeMap<u128, Reply>,
+    lists: Lists,
     calls: usize,
     /// What it has printed since that was last taken, each line with the function that was called.
     printed: VecDeque<(&'static str, String)>,
@@ -83,7 +90,8 @@ pub struct Connection(&'static Interface, PhantomData<*const ()>);
 
 /// Makes a program the version `yours` of an exercise.
 pub fn connect(interface: &'static Interface, source: Source, program: Box<dyn Program>) -> Connection {
-    let answer = Answer { interface, source, program, replies: BTreeMap::new(), calls: 0, printed: VecDeque::new() };
+    let (replies, lists, printed) = Default::default();
+    let answer = Answer { interface, source, program, replies, lists, calls: 0, printed };
     ANSWERS.with_borrow_mut(|answers| answers.push(answer));
     Connection(interface, PhantomData)
 }
@@ -144,6 +152,24 @@ fn call_for(interface: &Interface, name: &str, arguments: &mut [&mut dyn Argumen
     }
 }
 
+/// What a call has come to, with the names of Rust.
+struct Reply {
+    result: Value,
+    /// What has become of each argument that may change, with its place.
+    changed: Vec<(usize, Value)>,
+}
+
+impl Reply {
+    fn new(language: Language, function: &Function, reply: &Value) -> Self {
+        let fields =
+            function.arguments.iter().enumerate().filter(|(_, field)| matches!(field.shape, Shape::Changed(_)));
+        let changed = fields.enumerate().map(|(number, (place, field))| {
+            (place, wire::from_language(language, &reply["changed"][number], field.shape))
+        });
+        Self { result: wire::from_language(language, &reply["result"], function.result), changed: changed.collect() }
+    }
+}
+
 impl Answer {
     fn call(
         &mut self,
@@ -151,44 +177,65 @@ impl Answer {
         arguments: &mut [&mut dyn Argument],
         read_result: ReadResult,
     ) -> Result<(), Defect> {
+        let mut key = Digest::default();
+        function.name.hash(&mut key);
+        arguments.iter().for_each(|argument| argument.add_to(&mut key));
+        if let Some(known) = self.replies.get(&key.value()) {
+            return self.read(known, function, arguments, read_result);
+        }
         let language = self.source.language;
-        let given: Vec<Value> = arguments.iter().map(|argument| argument.write()).collect();
-        let mut read = |reply: Value, source: &Source| {
-            let mut changed = reply["changed"].as_array().into_iter().flatten();
-            for (argument, field) in arguments.iter_mut().zip(function.arguments) {
-                if matches!(field.shape, Shape::Changed(_)) {
-                    let value = wire::from_language(language, changed.next().unwrap_or(&Value::Null), field.shape);
-                    argument.read(&value).map_err(|mismatch| source.mismatch(function, Some(field), &mismatch))?;
-                }
+        // A message shows the arguments as they were before the call. A long list is written only if it is needed.
+        let mut given = Vec::new();
+        let mut sent = Vec::new();
+        for (place, (argument, field)) in arguments.iter().zip(function.arguments).enumerate() {
+            let difference = self.lists.difference(language, (function, place), &**argument);
+            let value = difference.is_none().then(|| argument.write());
+            sent.extend(difference.or_else(|| Some(wire::to_language(language, value.as_ref()?, field.shape))));
+            given.push(value);
+        }
+        let outcome = self.ask(function, &wire::request(language, function, sent)).and_then(|(reply, length)| {
+            self.read(&reply, function, arguments, read_result)?;
+            if self.replies.len() < REPLIES && length <= SHORT {
+                self.replies.insert(key.value(), reply);
             }
-            let result = wire::from_language(language, &reply["result"], function.result);
-            read_result(&result).map_err(|mismatch| source.mismatch(function, None, &mismatch))
-        };
-        let reply = self.reply(function, wire::request(language, function, &given));
-        let result = reply.and_then(|reply| read(reply, &self.source));
-        result.map_err(|defect| defect.in_call(&wire::call_text(language, function, &given)))
+            Ok(())
+        });
+        outcome.map_err(|defect| {
+            // The host may have to start again.
+            self.lists = Lists::default();
+            let given = given.into_iter().zip(&*arguments).map(|(value, it)| value.unwrap_or_else(|| it.write()));
+            defect.in_call(&wire::call_text(language, function, &given.collect::<Vec<_>>()))
+        })
     }
 
-    /// The reply to a request, from memory if it was asked before.
-    fn reply(&mut self, function: &Function, request: String) -> Result<Value, Defect> {
-        if let Some(known) = self.replies.get(&request) {
-            return self.source.parse(function, known);
-        }
-        let output = self.program.call(&request).map_err(|stopped| self.source.stopped(function, &stopped))?;
+    fn read(
+        &self,
+        reply: &Reply,
+        function: &Function,
+        arguments: &mut [&mut dyn Argument],
+        read_result: ReadResult,
+    ) -> Result<(), Defect> {
+        read_result(&reply.result).map_err(|mismatch| self.source.mismatch(function, None, &mismatch))?;
+        reply.changed.iter().try_for_each(|(place, value)| {
+            let field = &function.arguments[*place];
+            arguments[*place].read(value).map_err(|mismatch| self.source.mismatch(function, Some(field), &mismatch))
+        })
+    }
+
+    /// The program's reply to a request, and its length.
+    fn ask(&mut self, function: &Function, request: &str) -> Result<(Reply, usize), Defect> {
+        let output = self.program.call(request).map_err(|stopped| self.source.stopped(function, &stopped))?;
         let (printed, reply) = output.rsplit_once('\n').unwrap_or(("", &output));
         self.printed.extend(printed.lines().map(|line| (function.name, line.chars().take(200).collect())));
         self.printed.drain(..self.printed.len().saturating_sub(PRINTED));
         let value = self.source.parse(function, reply)?;
         self.calls += 1;
         if self.calls <= FIRST || self.calls.is_multiple_of(SAMPLE) {
-            let again = self.program.call(&request).map_err(|stopped| self.source.stopped(function, &stopped))?;
+            let again = self.program.call(request).map_err(|stopped| self.source.stopped(function, &stopped))?;
             if self.source.parse(function, again.rsplit('\n').next().unwrap_or_default())? != value {
                 return Err(self.source.impure(function));
             }
         }
-        if self.replies.len() < REPLIES && request.len() <= SHORT {
-            self.replies.insert(request, reply.to_owned());
-        }
-        Ok(value)
+        Ok((Reply::new(self.source.language, function, &value), reply.len()))
     }
 }

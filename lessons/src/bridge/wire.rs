@@ -2,7 +2,7 @@
 
 use super::{Field, Function, Shape};
 use crate::language::{self, Language};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// The name of the type of an object, and its fields.
 fn layout(shape: Shape) -> Option<(&'static str, Vec<Field>)> {
@@ -22,7 +22,7 @@ fn object(language: Language, class: &str, mut fields: Map<String, Value>) -> Va
 }
 
 /// A value as the answer gets it.
-fn to_language(language: Language, value: &Value, shape: Shape) -> Value {
+pub(super) fn to_language(language: Language, value: &Value, shape: Shape) -> Value {
     match (shape, value, layout(shape)) {
         (Shape::Changed(inner), ..) if language.needs_box(*inner) => {
             object(language, "Ref", Map::from_iter([("value".to_owned(), to_language(language, value, *inner))]))
@@ -57,6 +57,9 @@ pub(super) fn from_language(language: Language, value: &Value, shape: Shape) -> 
         (Shape::List(inner, _), Value::Array(items), _) => {
             items.iter().map(|item| from_language(language, item, *inner)).collect()
         }
+        (Shape::List(..), Value::Object(_), _) if language == Language::Go => {
+            json!({ "keep": value["keep"], "append": from_language(language, &value["append"], shape) })
+        }
         (_, Value::Object(values), Some((_, fields))) => {
             let field =
                 |(name, value): (&String, &Value)| match fields.iter().find(|it| language.field(&it.key()) == *name) {
@@ -70,12 +73,10 @@ pub(super) fn from_language(language: Language, value: &Value, shape: Shape) -> 
     }
 }
 
-/// The request for a call.
-pub(super) fn request(language: Language, function: &Function, given: &[Value]) -> String {
-    let arguments =
-        given.iter().zip(function.arguments).map(|(value, field)| to_language(language, value, field.shape));
-    let changes = (0..given.len()).filter(|place| matches!(function.arguments[*place].shape, Shape::Changed(_)));
-    let (arguments, changes): (Value, Value) = (arguments.collect(), changes.collect());
+/// The request for a call with arguments in the answer's language.
+pub(super) fn request(language: Language, function: &Function, arguments: Vec<Value>) -> String {
+    let changes = (0..arguments.len()).filter(|place| matches!(function.arguments[*place].shape, Shape::Changed(_)));
+    let (changes, arguments): (Value, Value) = (changes.collect(), arguments.into());
     let name = language.function(function.name);
     format!(r#"{{"function":"{name}","arguments":{arguments},"changes":{changes}}}"#)
 }

@@ -28,6 +28,20 @@ type labRequest struct {
 	Changes   []int
 }
 
+// A labDifference stands for a long list: so many items of the last one in its place, and then new ones.
+type labDifference struct {
+	Keep   int
+	Append json.RawMessage
+}
+
+type labPlace struct {
+	function string
+	argument int
+}
+
+// The last long list in each place. The answer only gets copies.
+var labLists = map[labPlace]reflect.Value{}
+
 // Odd while the answer runs. The watchdog sees from it whether one call goes on and on.
 var labProgress int64
 
@@ -97,6 +111,35 @@ func labPlain(value reflect.Value) any {
 	return value.Interface()
 }
 
+// labReadList makes the list that a difference stands for.
+func labReadList(place labPlace, text []byte, target reflect.Value) error {
+	var difference labDifference
+	if err := json.Unmarshal(text, &difference); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(difference.Append, target.Addr().Interface()); err != nil {
+		return err
+	}
+	list := target.Slice(0, target.Len())
+	if difference.Keep > 0 {
+		list = reflect.AppendSlice(labLists[place].Slice(0, difference.Keep), list)
+	}
+	labLists[place] = list
+	target.Set(reflect.MakeSlice(list.Type(), list.Len(), list.Len()))
+	reflect.Copy(target, list)
+	return nil
+}
+
+// labChanges says what the answer has made of a long list.
+func labChanges(old, list reflect.Value) map[string]any {
+	keep := 0
+	for list.Type().Elem().Comparable() && keep < old.Len() && keep < list.Len() &&
+		old.Index(keep).Interface() == list.Index(keep).Interface() {
+		keep++
+	}
+	return map[string]any{"keep": keep, "append": labPlain(list.Slice(keep, list.Len()))}
+}
+
 func labCall(request labRequest) (reply map[string]any) {
 	defer func() {
 		if failure := recover(); failure != nil {
@@ -105,6 +148,7 @@ func labCall(request labRequest) (reply map[string]any) {
 	}()
 	function := reflect.ValueOf(labFunctions[request.Function])
 	arguments := make([]reflect.Value, len(request.Arguments))
+	isLong := make([]bool, len(request.Arguments))
 	for place, text := range request.Arguments {
 		target := reflect.New(function.Type().In(place))
 		arguments[place] = target.Elem()
@@ -114,7 +158,13 @@ func labCall(request labRequest) (reply map[string]any) {
 				arguments[place] = target
 			}
 		}
-		if err := json.Unmarshal(text, target.Interface()); err != nil {
+		var err error
+		if isLong[place] = target.Elem().Kind() == reflect.Slice && text[0] == '{'; isLong[place] {
+			err = labReadList(labPlace{request.Function, place}, text, target.Elem())
+		} else {
+			err = json.Unmarshal(text, target.Interface())
+		}
+		if err != nil {
 			return map[string]any{"problem": "syntax", "text": "the types of the exercise have been changed: " + err.Error()}
 		}
 	}
@@ -124,7 +174,11 @@ func labCall(request labRequest) (reply map[string]any) {
 	}
 	changed := []any{}
 	for _, place := range request.Changes {
-		changed = append(changed, labPlain(arguments[place]))
+		if isLong[place] {
+			changed = append(changed, labChanges(labLists[labPlace{request.Function, place}], arguments[place].Elem()))
+		} else {
+			changed = append(changed, labPlain(arguments[place]))
+		}
 	}
 	reply["changed"] = changed
 	return reply
