@@ -6,6 +6,7 @@ use super::private::Private;
 use super::vdso::{CLOCKS, PAGE, READING};
 use crate::Clocks;
 use nix::libc::{CLOCK_REALTIME, CLOCK_REALTIME_ALARM, CLOCK_REALTIME_COARSE, CLOCK_TAI};
+use std::cell::Cell;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -26,6 +27,8 @@ const MOST_SKEW: u64 = 100_000;
 
 pub(super) struct Clock {
     file: File,
+    /// The time in the file, unless the program has run since it was read.
+    known: Cell<Option<u64>>,
     skew: u64,
     offsets: [u64; CLOCKS],
 }
@@ -35,7 +38,7 @@ impl Clock {
         let file = File::create_new(private.path(FILE))?;
         file.set_len(PAGE)?;
         private.share(FILE)?;
-        Ok(Self { file, skew: random % MOST_SKEW, offsets: [0; CLOCKS] })
+        Ok(Self { file, known: Cell::new(None), skew: random % MOST_SKEW, offsets: [0; CLOCKS] })
     }
 
     pub(super) fn set(&mut self, Clocks { steady, wall }: Clocks) {
@@ -53,9 +56,18 @@ impl Clock {
 
     /// The time of the last step, plus what the program has used since.
     pub(super) fn now(&self) -> u64 {
-        let mut bytes = [0; 8];
-        self.file.read_exact_at(&mut bytes, 0).expect("the page is in memory");
-        u64::from_le_bytes(bytes)
+        let now = self.known.get().unwrap_or_else(|| {
+            let mut bytes = [0; 8];
+            self.file.read_exact_at(&mut bytes, 0).expect("the page is in memory");
+            u64::from_le_bytes(bytes)
+        });
+        self.known.set(Some(now));
+        now
+    }
+
+    /// The program has run, and each of its readings has moved the time.
+    pub(super) fn forget(&self) {
+        self.known.set(None);
     }
 
     pub(super) fn after(&self, span: u64) -> u64 {
@@ -63,11 +75,14 @@ impl Clock {
     }
 
     pub(super) fn advance_to(&self, time: u64) {
-        self.store(0, &self.now().max(time).to_le_bytes());
+        if time > self.now() {
+            self.store(0, &time.to_le_bytes());
+            self.known.set(Some(time));
+        }
     }
 
     pub(super) fn pass(&self, span: u64) {
-        self.store(0, &self.after(span).to_le_bytes());
+        self.advance_to(self.after(span));
     }
 
     /// Reads one of Linux's clocks, as the vDSO does.

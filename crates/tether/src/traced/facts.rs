@@ -130,7 +130,8 @@ impl Tracer {
 
     /// The file `status` of a thread, or its short form `stat`. Servers report their memory and CPU time to their peers.
     fn status(&self, caller: &Thread, id: Pid, process: Pid, is_short: bool) -> Option<String> {
-        let real = std::fs::read_to_string(format!("/proc/{id}/status")).ok()?;
+        // The short form needs only the name, and the kernel takes long to write a status.
+        let real = std::fs::read_to_string(format!("/proc/{id}/{}", if is_short { "comm" } else { "status" })).ok()?;
         let known = self.processes.get(&process)?;
         let parent = known.parent.map_or(1, |parent| self.shown_id(parent));
         let threads = self.threads.iter().chain([caller]).filter(|thread| thread.process == process).count();
@@ -141,7 +142,7 @@ impl Tracer {
         };
         let id = self.shown_id(id);
         if is_short {
-            let name = real.lines().next()?.strip_prefix("Name:\t")?;
+            let name = real.strip_suffix('\n')?;
             let family = format!("{} {parent} {} {}", &state[..1], known.group, known.session);
             return Some(format!("{id} ({name}) {family}{} {threads}{}\n", " 0".repeat(13), " 0".repeat(32)));
         }

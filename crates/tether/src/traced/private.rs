@@ -1,5 +1,7 @@
 //! The tracer's own folder for one program: the Unix sockets that stand in for others, and files that describe the machine.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::fs::{self, File, Permissions};
 use std::io;
 use std::os::fd::AsRawFd;
@@ -15,6 +17,8 @@ pub(super) struct Private {
     path: String,
     _handle: File,
     bell: UnixDatagram,
+    /// What its files say. Some servers read their own status many times a second.
+    texts: RefCell<BTreeMap<String, String>>,
     folder: TempDir,
 }
 
@@ -27,7 +31,7 @@ impl Private {
         // A path through a descriptor is short wherever the folder lies. Only the tracer's own user can follow it.
         let path = folder.path().to_str().filter(|path| path.len() <= LONGEST_PATH).map(String::from);
         let path = path.unwrap_or_else(|| format!("/proc/{}/fd/{}", std::process::id(), handle.as_raw_fd()));
-        let private = Self { path, _handle: handle, bell, folder };
+        let private = Self { path, _handle: handle, bell, texts: RefCell::default(), folder };
         private.share("")?;
         Ok(private)
     }
@@ -46,10 +50,13 @@ impl Private {
     pub(super) fn file(&self, path: &Path, text: Option<String>) -> PathBuf {
         let Some(text) = text else { return self.path("absent/file").into() };
         let name = path.to_string_lossy().replace('/', "-");
-        // Whoever has the old file open goes on reading that.
-        let _ = fs::remove_file(self.path(&name));
-        let _ = fs::write(self.path(&name), text);
-        let _ = fs::set_permissions(self.path(&name), Permissions::from_mode(0o444));
+        if self.texts.borrow().get(&name) != Some(&text) {
+            // Whoever has the old file open goes on reading that.
+            let _ = fs::remove_file(self.path(&name));
+            let _ = fs::write(self.path(&name), &text);
+            let _ = fs::set_permissions(self.path(&name), Permissions::from_mode(0o444));
+            self.texts.borrow_mut().insert(name.clone(), text);
+        }
         self.path(&name).into()
     }
 

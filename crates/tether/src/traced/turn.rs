@@ -37,6 +37,7 @@ impl Tracer {
             }
             // This fails if the thread was killed, which the next event reports.
             let _ = thread.resume(resume);
+            self.clock.forget();
             thread.state = match self.next_event(&thread)? {
                 Stop::Event(event) => self.on_event(&mut thread, event)?,
                 Stop::Signal(signal) => self.on_signal(&mut thread, signal)?,

@@ -62,6 +62,10 @@ pub(in crate::traced) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, Back
     rules.insert(SYS_ioctl, REQUESTS.iter().map(|request| is(1, *request as i32)).collect::<Result<_, _>>()?);
     rules.insert(SYS_mmap, vec![bits(3, MAP_SHARED, 0)?, bits(3, MAP_ANONYMOUS, MAP_ANONYMOUS)?]);
     rules.insert(SYS_mprotect, vec![bits(2, PROT_WRITE, 0)?, bits(2, PROT_EXEC, PROT_EXEC)?]);
+    // Go's scheduler asks for 128 events without a timeout or a mask whenever it runs out of work, and then waits in another call. The
+    // same question of other runtimes must stop, since they may ask it in a loop.
+    let of_go = [(2, 128), (3, 0), (4, 0)].map(|(index, value)| condition(index, SeccompCmpOp::Eq, value));
+    rules.insert(SYS_epoll_pwait, vec![SeccompRule::new(of_go.into_iter().collect::<Result<_, _>>()?)?]);
     // The C library's `fstat`.
     rules.insert(SYS_newfstatat, vec![bits(3, AT_EMPTY_PATH, AT_EMPTY_PATH)?]);
     // With higher numbers root can take pages of the real machine out of service.

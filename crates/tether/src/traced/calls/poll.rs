@@ -115,6 +115,10 @@ fn descriptor_sets(thread: &Thread) -> nix::Result<Vec<(u64, Vec<u8>)>> {
 pub(super) fn child(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     /// Where a `siginfo_t` has the id of the child.
     const CHILD: u64 = 16;
+    // Redis asks ten times a second.
+    if tracer.processes.len() == 1 {
+        return Err(Errno::ECHILD.into());
+    }
     let mut arguments = thread.arguments();
     let is_waitid = thread.call() == libc::SYS_waitid;
     let layout = if is_waitid { WAITID } else { WAIT4 };
