@@ -11,6 +11,7 @@ mod challenges;
 mod check;
 mod chinese;
 mod ci;
+mod clients;
 #[path = "../common/mod.rs"]
 mod common;
 mod consent;

@@ -4,7 +4,6 @@
 use super::programs::{FIXTURES, PYTHON, says};
 use super::support::Place;
 use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
-use std::path::Path;
 
 /// A folder with a scenario of the test node in `s.toml`.
 fn place(kind: &str, flaw: &str, more: &str) -> Place {
@@ -84,27 +83,25 @@ fn a_server_is_copied_with_its_driver_and_replaces_nothing() {
         says(&place.run(&list).exits(PASSED), "process/postgres");
     }
     says(&place.run(&["run", "process/etcd"]).exits(BAD_INPUT), "faultlab show process/etcd --out etcd.toml");
-    place.run(&["show", "process/etcd", "--out", "driver.py"]).exits(BAD_INPUT);
+    place.run(&["show", "process/postgres", "--out", "driver.py"]).exits(BAD_INPUT);
     place.write("driver.py", "mine");
-    says(&place.run(&["show", "process/etcd", "--out", "etcd.toml"]).exits(BAD_INPUT), "driver.py exists");
+    says(&place.run(&["show", "process/postgres", "--out", "db.toml"]).exits(BAD_INPUT), "driver.py exists");
     assert_eq!(place.tree(), ["driver.py"]);
     for _ in 0..2 {
         place.run(&["show", "process/service#no-sync", "--out", "new/s.toml"]).exits(PASSED);
     }
     place.run(&["show", "process/redis", "--out", "new/s.toml"]).exits(BAD_INPUT);
-    assert_eq!(
-        place.tree(),
-        ["driver.py", "new/", "new/driver.py", "new/s.toml", "new/service.py", "new/service_driver.py"]
-    );
+    assert_eq!(place.tree(), ["driver.py", "new/", "new/s.toml", "new/service.py"]);
+    let beside = place.run(&["show", "process/postgres", "--out", "db/s.toml"]).exits(PASSED);
+    says(&beside, "and beside it postgres_driver.py, driver.py");
 }
 
 #[test]
-#[ignore = "needs Python 3 and Redis"]
+#[ignore = "needs Redis"]
 fn redis_is_a_lock_and_a_queue() {
     let place = Place::new();
     place.run(&["show", "process/redis_lock", "--out", "lock.toml"]).exits(PASSED);
     place.run(&["show", "process/redis_queue", "--out", "queue.toml"]).exits(PASSED);
-    let path = format!("{}:{}", Path::new(&*PYTHON).parent().unwrap().display(), env!("PATH"));
-    let ran = place.run_with(&["run", "lock.toml", "queue.toml", "--no-files"], &[("PATH", &path)]);
+    let ran = place.run(&["run", "lock.toml", "queue.toml", "--no-files"]);
     says(&ran.exits(PASSED), "4 passed (2 with an expected");
 }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 /// Print a scenario file, or copy it
 ///
 /// The scenarios of `faultlab list` are inside the program. This makes a file of one, as a start for your own.
-/// For a real server, such as process/redis, it also writes the driver, and replaces no file.
+/// For a real server, such as process/postgres, it also writes the driver, and replaces no file.
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  \
     faultlab show raft/leader_isolated --out mine.toml\n  \
@@ -33,9 +33,10 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     match &arguments.out {
         Some(place) if starts_programs => {
             files::write_new(place, &text, &needed)?;
-            output::note(&format!("Wrote {}, and beside it {names}", place.display()));
+            let beside = if needed.is_empty() { String::new() } else { format!(", and beside it {names}") };
+            output::note(&format!("Wrote {}{beside}", place.display()));
         }
-        None if starts_programs => {
+        None if !needed.is_empty() => {
             output::data(&text)?;
             output::note(&format!("With --out FILE, the files that it needs are written too: {names}"));
         }

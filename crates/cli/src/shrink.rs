@@ -47,9 +47,9 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", default_value_t = Budget::default().runs, value_parser = clap::value_parser!(u32).range(1..))]
     runs: u32,
 
-    /// Maximum time in seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
-    within: u64,
+    /// Maximum time in seconds [default: 60, or for programs the time of 100 runs if that is longer]
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
+    within: Option<u64>,
 
     /// Number of candidates that run in parallel; the result does not depend on it [default: the number of cores]
     #[arg(long, value_name = "J", value_parser = jobs, allow_negative_numbers = true)]
@@ -67,16 +67,14 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     files::keep_inputs(&place, &[&arguments.file])?;
     let batch = open(&place)?;
     let plan = loaded.plan();
-    if Scenario::of(&*plan).is_some() {
-        output::note(&styled(DIM, &estimate(&*plan, arguments.within)));
-    }
+    let within = time_limit(&*plan, arguments.within);
     let begun = Instant::now();
     let bar = progress::spinner();
     let follow = |progress: Progress<'_>| {
         if let Progress::Shrinking(now) = progress {
             bar.set_message(format!("{}, {} tried, {} cuts: {}", now.pass, now.runs, now.accepted, say(&now.size)));
         }
-        progress::stop_if(interrupt::asked() || begun.elapsed() >= Duration::from_secs(arguments.within))
+        progress::stop_if(interrupt::asked() || begun.elapsed() >= within)
     };
     interrupt::listen();
     let mut options = ops::shrink::Options::default();
@@ -104,12 +102,24 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     Ok(Exit::Passed)
 }
 
-/// How far a search gets whose candidates start programs. The search reuses this run's tape.
-fn estimate(scenario: &dyn AnyScenario, within: u64) -> String {
+/// How long the search may take. For programs that follows from the time of a run, whose tape the search uses again.
+fn time_limit(scenario: &dyn AnyScenario, wanted: Option<u64>) -> Duration {
+    const USUAL: u64 = 60;
+    const RUNS: u32 = 100;
+    if Scenario::of(scenario).is_none() {
+        return Duration::from_secs(wanted.unwrap_or(USUAL));
+    }
     let begun = Instant::now();
     scenario.run(&RunOptions::default());
-    let took = begun.elapsed().as_secs_f64();
-    format!("A run takes {took:.2} s, so --within {within} allows about {:.0} of this size", within as f64 / took)
+    let took = begun.elapsed();
+    let within = wanted.unwrap_or(USUAL.max((took * RUNS).as_secs()));
+    let took = took.as_secs_f64();
+    let runs = within as f64 / took;
+    output::note(&styled(
+        DIM,
+        &format!("A run takes {took:.2} s, so --within {within} allows about {runs:.0} of this size"),
+    ));
+    Duration::from_secs(within)
 }
 
 /// How the property breaks in what is left.

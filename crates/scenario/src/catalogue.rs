@@ -19,8 +19,8 @@ use super::running::run::{RunOptions, RunReport};
 use super::running::weak::WeakSetting;
 use faultlab_check::Property;
 use faultlab_check::exhaustive::{Options, Progress};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::{NodeInfo, RecordId};
+use faultlab_core::engine::{Span, Time};
 use faultlab_report::failure::Failure;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
@@ -102,6 +102,11 @@ pub trait AnyPattern: Sync {
     #[doc(hidden)]
     fn is_same_failure(&self, _property: &str, _one: &str, _other: &str) -> bool {
         true
+    }
+    /// What lets a shrinker do with few runs, if each of them starts programs.
+    #[doc(hidden)]
+    fn dear_runs(&self) -> Option<&dyn DearRuns> {
+        None
     }
     /// Reads a scenario, with what a test adds to each run.
     fn load_with(&self, name: &str, text: &str, added: &Added) -> Result<Box<dyn AnyScenario>, ScenarioError> {
@@ -254,4 +259,15 @@ impl Group {
     pub const fn new(name: &'static str, about: &'static str, patterns: &'static Catalogue) -> Self {
         Self { name, about, patterns }
     }
+}
+
+/// The timetable of a pattern whose runs cost a thousand times as much as those of a model.
+#[doc(hidden)]
+pub trait DearRuns {
+    /// For a property that is judged at the end: when its violation had become certain, if that is known.
+    fn witnessed(&self, report: &RunReport, property: &str) -> Option<Time>;
+    /// When the clients stop. The rest of the run is for recovery and the last checks.
+    fn until(&self, document: &Document) -> Span;
+    /// Writes that moment into the document.
+    fn set_until(&self, document: &mut Document, until: Span);
 }

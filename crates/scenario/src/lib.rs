@@ -29,6 +29,8 @@ mod schema;
 mod tables;
 mod validate;
 
+#[doc(hidden)]
+pub use catalogue::DearRuns;
 pub use catalogue::{AnyPattern, AnyScenario, Catalogue, Group};
 #[doc(inline)]
 pub use faultlab_report::drawing;

@@ -232,7 +232,8 @@ pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
     let usual = Config::default();
     for (key, is_given, help) in [
         ("command", !config.command.is_empty(), "give each service its own `command`"),
-        ("driver", config.has_driver(), "[config.test] takes the place of a driver"),
+        ("driver", !config.driver.is_empty(), "[config.test] takes the place of a driver"),
+        ("client", config.client.is_some(), "[config.test] takes the place of a client"),
         ("program", !config.program.is_empty(), "make each program a service"),
         ("nodes", config.nodes != usual.nodes, "give a service `instances`"),
         ("ready", config.ready != usual.ready, "give each service its `port`"),

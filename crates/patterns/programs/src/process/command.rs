@@ -67,8 +67,18 @@ impl Command {
     }
 }
 
+/// The words of a line that no shell will read. Only spaces part them. `None` if a quote is not closed.
+pub(super) fn words_of(line: &str) -> Option<Vec<String>> {
+    Some(split_at(line, "")?.0.into_iter().map(|word| word.text).collect())
+}
+
 /// The words of a line, and whether it needs a shell. `None` if a quote is not closed.
 fn split(line: &str) -> Option<(Vec<Word>, bool)> {
+    split_at(line, "|&;<>()")
+}
+
+/// The same where spaces and these `separators` end a word.
+fn split_at(line: &str, separators: &str) -> Option<(Vec<Word>, bool)> {
     let line = line.trim_end();
     let mut words: Vec<Word> = Vec::new();
     let mut needs_shell = false;
@@ -93,8 +103,7 @@ fn split(line: &str) -> Option<(Vec<Word>, bool)> {
             }
             (None, _) if character.is_whitespace() || OPERATORS.contains(character) => {
                 needs_shell |= OPERATORS.contains(character) && !words.is_empty() || !character.is_whitespace();
-                // These end a word. The others are a part of one.
-                if character.is_whitespace() || "|&;<>()".contains(character) {
+                if character.is_whitespace() || separators.contains(character) {
                     continue;
                 }
                 Some(character)

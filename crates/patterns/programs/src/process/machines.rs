@@ -220,7 +220,9 @@ fn short_form(config: &Config, directory: Directory, node: NodeId) -> Machine {
     let usual =
         Machine { service: name.clone(), name, table: path(&[]), key: "command", restarts: true, ..Machine::default() };
     if directory.is_driver(node) {
-        let after = vec![directory.server_behind(node)];
+        let named = config.client.as_ref().and_then(|client| client.server.as_ref());
+        let named = directory.servers().find(|server| Some(&directory.name(*server)) == named);
+        let after = vec![named.unwrap_or(directory.server_behind(node))];
         return Machine { job: Job::Driver, key: "driver", command: config.driver.clone(), after, ..usual };
     }
     let other = config.program.iter().enumerate().find(|(_, program)| program.nodes.contains(&usual.name));
@@ -335,8 +337,8 @@ pub(super) fn problems(config: &Config) -> Vec<SettingProblem> {
         add("user", "only a program in simulated time can run as another user".into(), "leave `user` or `time` out");
     }
     if config.ready != 0 && !config.has_driver() {
-        let help = "name the program that speaks for the clients, such as driver = [\"python3\", \"driver.py\"]";
-        add("ready", "a server that listens on a port needs a driver".into(), help);
+        let help = "name what speaks for the clients, such as client.protocol = \"resp\" or driver = [\"python3\", \"driver.py\"]";
+        add("ready", "a server that listens on a port needs a client or a driver".into(), help);
     }
     if config.driver.first().is_some_and(String::is_empty) {
         add("driver", "the driver names no program".into(), "write such as driver = [\"python3\", \"driver.py\"]");

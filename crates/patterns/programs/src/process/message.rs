@@ -34,12 +34,14 @@ const UNTYPED: &str = "untyped";
 /// The codes of errors.
 pub(super) mod code {
     pub(in super::super) const NOT_SUPPORTED: i64 = 10;
+    pub(in super::super) const UNAVAILABLE: i64 = 11;
     pub(in super::super) const MALFORMED: i64 = 12;
+    pub(in super::super) const CRASH: i64 = 13;
     pub(in super::super) const NO_SUCH_KEY: i64 = 20;
     pub(in super::super) const OTHER_VALUE: i64 = 22;
     /// These say that the request certainly had no effect.
     pub(in super::super) const DEFINITE: [i64; 9] =
-        [1, NOT_SUPPORTED, 11, MALFORMED, 14, NO_SUCH_KEY, 21, OTHER_VALUE, 30];
+        [1, NOT_SUPPORTED, UNAVAILABLE, MALFORMED, 14, NO_SUCH_KEY, 21, OTHER_VALUE, 30];
 }
 
 /// The address of `n0`. The others follow.

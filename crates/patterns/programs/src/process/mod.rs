@@ -6,9 +6,11 @@
 //! ```
 //!
 //! Reading order: `application` and `machines` (what each node runs), `message`, `node/` (programs, their connections and their tape),
-//! `workload/` (clients), `services` (those of Maelstrom), `properties/`, `story/` (the explanation), `scenario/`.
+//! `workload/` (clients), `services` (those of Maelstrom), `wire/` (HTTP, RESP and PostgreSQL), `client/` (built-in drivers),
+//! `properties/`, `story/` (the explanation), `scenario/`.
 
 mod application;
+mod client;
 mod command;
 mod consent;
 mod disk;
@@ -21,6 +23,7 @@ mod segment;
 mod services;
 mod settings;
 mod story;
+mod wire;
 mod workload;
 
 pub use consent::{Gate, require_consent};
@@ -75,7 +78,7 @@ impl Pattern for Nodes {
     }
 
     fn mistakes(config: &Config, load: &Load, _latency: Span) -> Vec<Mistake> {
-        application::mistakes(config, load)
+        application::mistakes(config, load).into_iter().chain(client::mistakes(config, load)).collect()
     }
 
     /// What a real program must survive is up to the file system, so no kind of power failure excuses it.

@@ -1,6 +1,6 @@
 //! The messages that a node's machine sends, and not its program: segments of connections, probes and ends of syncs.
 
-use super::story;
+use super::wire;
 use faultlab_core::actor::FaultNews;
 use faultlab_core::engine::digest::Digest;
 use std::fmt;
@@ -86,7 +86,7 @@ impl fmt::Debug for Signal {
         }
         let bytes = self.bytes();
         if !bytes.is_empty() {
-            let shown: String = story::summarise(bytes).chars().take(SHOWN).collect();
+            let shown: String = wire::summarise(bytes).chars().take(SHOWN).collect();
             // Traces are compared by their text, so it must depend on what is left out.
             write!(f, " {shown:?} ({} bytes, digest {:08x})", bytes.len(), Digest::of(&bytes) as u32)?;
         }

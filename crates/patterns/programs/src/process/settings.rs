@@ -6,6 +6,7 @@
 )]
 
 use super::application::{Service, Test};
+use super::client;
 use super::machines::{self, Program};
 use super::workload::{KeyDistribution, Kind, Topology};
 use faultlab_core::engine::{Bytes, Share, Span, SpanRange};
@@ -64,7 +65,10 @@ faultlab_kit::settings! {
         nodes: u32 = 3, from 1, to 100;
         /// For servers with sockets: the program that turns a client's requests into theirs. It runs on d1, d2 and so on. Commands, `env` and `files` may then use {name}, {number}, {address}, {server} and {n0}.
         driver: Vec<String> = Vec::new();
-        /// With a driver: the port on which each server must listen before its clients begin; 0 is any.
+        /// A built-in client in place of a driver: { protocol = "resp" }. It starts no program.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        client: Option<client::Settings> = None;
+        /// With a driver or a client: the port on which each server must listen before its clients begin; 0 is any.
         ready: u16 = 0;
         /// How long a server has for that after each start.
         ready_within: Span = Span::from_secs(10), from Span::from_millis(1);
@@ -149,8 +153,9 @@ impl Config {
         !self.services.is_empty() || self.test.is_some()
     }
 
+    /// Whether a program or a built-in client speaks for each client.
     pub(super) fn has_driver(&self) -> bool {
-        !self.driver.is_empty()
+        !self.driver.is_empty() || self.client.is_some()
     }
 
     /// Whether its servers are asked over sockets.
@@ -160,6 +165,11 @@ impl Config {
 
     pub(super) fn has_disk(&self) -> bool {
         self.simulate_disk || self.has_sockets()
+    }
+
+    /// The role that a line of its log gives a server.
+    pub(super) fn role_in(&self, line: &str) -> Option<&'static str> {
+        machines::ROLES.iter().copied().find(|role| self.roles.get(*role).is_some_and(|text| line.contains(text)))
     }
 
     /// How many servers there are.

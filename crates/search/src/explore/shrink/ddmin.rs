@@ -3,7 +3,8 @@
 //! First large pieces are taken away, then smaller ones, at last single items; with n items of which k are needed this
 //! takes some k log n attempts, where trying items one by one would take n.
 
-use super::draft::List;
+use super::draft::{Draft, List};
+use super::end;
 use super::search::Search;
 use std::ops::Range;
 
@@ -20,13 +21,24 @@ pub(super) fn roughly(search: &mut Search<'_>, list: List) {
     cut(search, list, ROUGH);
 }
 
+/// The smaller pieces follow the larger ones in one list of candidates, which keeps the threads busy.
 fn cut(search: &mut Search<'_>, list: List, most_pieces: usize) {
-    for piece in halves(search.best.list(list).len()) {
-        let pieces = pieces(search.best.list(list).len(), piece);
-        if pieces.len() > most_pieces {
-            return;
-        }
-        search.attempt_each(pieces.len(), &|place, best| best.without(list, &pieces[place]));
+    let sizes: Vec<usize> = halves(search.best.list(list).len()).collect();
+    // Each piece with the place of its size.
+    let mut open: Vec<(usize, Range<usize>)> = Vec::new();
+    let mut next_size = 0;
+    loop {
+        let length = search.best.list(list).len();
+        let levels = (next_size..sizes.len()).map(|level| (level, pieces(length, sizes[level])));
+        let levels = levels.take_while(|(_, pieces)| pieces.len() <= most_pieces);
+        open.extend(levels.flat_map(|(level, pieces)| pieces.into_iter().map(move |piece| (level, piece))));
+        let change = |place: usize, best: &Draft| best.without(list, &open[place].1);
+        let Some(taken) = search.attempt_within(0..open.len(), u64::MAX, &change) else { return };
+        end::trim(search);
+        // The smaller pieces are those of the shorter list.
+        next_size = open[taken].0 + 1;
+        open.drain(..=taken);
+        open.retain(|(level, _)| *level < next_size);
     }
 }
 

@@ -3,6 +3,8 @@
 //! A cut often delays the violation a little, and a run that ends right after it would refuse that cut. So the search leaves some
 //! slack, and removes it last.
 
+use super::draft::Draft;
+use super::load;
 use super::search::Search;
 use faultlab_core::engine::{Span, Time};
 
@@ -16,11 +18,23 @@ pub(super) fn seen(search: &Search<'_>) -> Span {
     search.found.broken.time.since(Time::ZERO) + Span::from_nanos(MILLISECOND)
 }
 
-/// Removes what begins after the violation, and the time beyond the slack, if that saves enough to be worth a run.
+pub(super) fn with_slack(moment: Span) -> Span {
+    moment + Span::from_nanos(moment.as_nanos() / SLACK)
+}
+
+/// Whether this duration saves enough to be worth a run.
+pub(super) fn saves(draft: &Draft, duration: Span) -> bool {
+    duration.as_nanos() < draft.duration().as_nanos() / 10 * 9
+}
+
+/// Removes what begins after the violation, and the time beyond the slack.
 pub(super) fn trim(search: &mut Search<'_>) {
+    if let Some(dear) = search.trial.pattern.dear_runs() {
+        return load::trim(search, dear);
+    }
     let seen = seen(search);
-    let end = seen + Span::from_nanos(seen.as_nanos() / SLACK);
-    if end.as_nanos() < search.best.duration().as_nanos() / 10 * 9 {
+    let end = with_slack(seen);
+    if saves(&search.best, end) {
         search.attempt(&search.best.before(seen).ending_at(end));
     }
 }

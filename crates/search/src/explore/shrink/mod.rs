@@ -10,14 +10,16 @@
 //! | `trials` | runs candidates on several threads, each until its verdict is known |
 //! | `search` | keeps the best candidate, and counts the cost |
 //! | `passes` | the order of the cuts: what saves most comes first |
-//! | `end`, `ddmin`, `settings`, `names`, `messages`, `numbers` | one kind of cut each; `ddmin` is delta debugging (Zeller and Hildebrandt 2002) |
+//! | `end`, `load`, `ddmin`, `settings`, `names`, `messages`, `numbers` | one kind of cut each; `ddmin` is delta debugging (Zeller and Hildebrandt 2002) |
 //! | `seeds` | cuts together with other seeds |
 //!
-//! Randomness is addressed, not streamed, so much of what a cut leaves behaves as before. Where it does not, other seeds are tried.
+//! Randomness is addressed, not streamed, so much of what a cut leaves behaves as before. Where it does not, other seeds are tried,
+//! unless each run starts programs.
 
 mod ddmin;
 mod draft;
 mod end;
+mod load;
 mod messages;
 mod names;
 mod numbers;
@@ -184,7 +186,7 @@ pub(crate) fn shrink_to(
         size_before.faults = size(&scenario.explicit(&[])).faults;
     }
     let mut search =
-        Search::new(trial, (Draft::new(document), Found::new(first.clone(), &report)), jobs, budget, watch);
+        Search::new(trial, (Draft::new(document), Found::new(pattern, first.clone(), &report)), jobs, budget, watch);
     passes::run(&mut search);
 
     // Candidates stop at the violation. The file runs to its end, and must say all that happens until then.
@@ -242,13 +244,20 @@ fn missed(report: &RunReport) -> Vec<&'static str> {
 #[derive(Clone)]
 struct Found {
     broken: Broken,
+    /// When the violation had become certain, if it was judged later.
+    witnessed: Option<Time>,
     /// For each fault, whether it had no effect.
     idle: Vec<bool>,
 }
 
 impl Found {
-    fn new(broken: Broken, report: &RunReport) -> Self {
-        Self { broken, idle: report.faults.iter().map(|fault| fault.begun == 0 || fault.is_idle()).collect() }
+    fn new(pattern: &dyn AnyPattern, broken: Broken, report: &RunReport) -> Self {
+        let witnessed = pattern.dear_runs().and_then(|dear| dear.witnessed(report, broken.property));
+        Self {
+            broken,
+            witnessed,
+            idle: report.faults.iter().map(|fault| fault.begun == 0 || fault.is_idle()).collect(),
+        }
     }
 }
 

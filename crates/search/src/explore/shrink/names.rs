@@ -148,24 +148,17 @@ fn rename(value: &mut Value, change: &mut dyn FnMut(&str) -> Option<String>) -> 
 
 /// Tries to let one client ask for all that another one asked for.
 fn merge_clients(search: &mut Search<'_>) {
-    let clients = |search: &Search<'_>| -> OrderedSet<String> {
-        let list = search.best.list(List::Operations);
-        list.iter().filter_map(|item| item.table.get("client")?.as_str().map(str::to_owned)).collect()
-    };
-    let all: Vec<String> = clients(search).into_iter().collect();
-    for from in all.iter().rev() {
-        for to in all.iter().filter(|to| *to < from) {
-            let merged = search.attempt_edit(|document| {
-                let list = document.0.get_mut("operation").and_then(Value::as_array_mut);
-                for item in list.into_iter().flatten() {
-                    if item.get("client").and_then(Value::as_str) == Some(from) {
-                        item["client"] = Value::String(to.clone());
-                    }
-                }
-            });
-            if merged {
-                break;
+    let operations = search.best.list(List::Operations).iter();
+    let clients: OrderedSet<String> =
+        operations.filter_map(|item| item.table.get("client")?.as_str().map(str::to_owned)).collect();
+    let merges = |from| clients.iter().filter(|to| *to < from).map(|to| (from, to)).collect();
+    let groups: Vec<Vec<(&String, &String)>> = clients.iter().rev().map(merges).collect();
+    search.attempt_groups(&groups, &|(from, to), document| {
+        let list = document.0.get_mut("operation").and_then(Value::as_array_mut);
+        for item in list.into_iter().flatten() {
+            if item.get("client").and_then(Value::as_str) == Some(from) {
+                item["client"] = Value::String((*to).clone());
             }
         }
-    }
+    });
 }

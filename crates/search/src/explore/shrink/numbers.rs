@@ -27,21 +27,17 @@ pub(super) fn simplify(search: &mut Search<'_>) {
     let document = search.best.document();
     // A long list of operations is no easier to read with round times, and they would take hundreds of runs.
     let is_long = search.size().operations > Some(MOST_OPERATIONS);
-    for path in texts(&document, !is_long) {
-        if search.stopped {
-            return;
-        }
-        let Some(text) = at(&document, &path).and_then(Value::as_str) else { continue };
-        let mut simpler = simpler(text);
+    let choices = |path: Path| {
+        let mut simpler = at(&document, &path).and_then(Value::as_str).map(simpler).unwrap_or_default();
         simpler.dedup();
-        search.attempt_first(simpler.len(), &|place, best| {
-            best.edited(|document| {
-                if let Some(value) = at_mut(document, &path) {
-                    *value = Value::String(simpler[place].clone());
-                }
-            })
-        });
-    }
+        simpler.into_iter().map(|text| (path.clone(), text)).collect()
+    };
+    let groups: Vec<Vec<(Path, String)>> = texts(&document, !is_long).into_iter().map(choices).collect();
+    search.attempt_groups(&groups, &|(path, text), document| {
+        if let Some(value) = at_mut(document, path) {
+            *value = Value::String(text.clone());
+        }
+    });
 }
 
 /// A whole number of seconds or tenths says more than the very moment of the violation.
@@ -96,19 +92,16 @@ fn shorter_lists(search: &mut Search<'_>) {
             });
         }
     }
-    for path in lists {
-        let length = at(&document, &path).and_then(Value::as_array).map_or(0, Vec::len);
-        for place in (0..length).rev() {
-            search.attempt_edit(|document| {
-                if let Some(Value::Array(list)) = at_mut(document, &path)
-                    && list.len() > 1
-                    && place < list.len()
-                {
-                    list.remove(place);
-                }
-            });
+    let length = |path| at(&document, path).and_then(Value::as_array).map_or(0, Vec::len);
+    let names = lists.iter().flat_map(|path| (0..length(path)).rev().map(move |place| vec![(path, place)]));
+    search.attempt_groups(&names.collect::<Vec<_>>(), &|(path, place), document| {
+        if let Some(Value::Array(list)) = at_mut(document, path)
+            && list.len() > 1
+            && *place < list.len()
+        {
+            list.remove(*place);
         }
-    }
+    });
 }
 
 /// Where texts stand in the sections that hold lengths of time.

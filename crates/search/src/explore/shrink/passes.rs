@@ -2,7 +2,7 @@
 
 use super::draft::{self, Entry, List};
 use super::search::Search;
-use super::{Broken, ddmin, end, messages, names, numbers, seeds, settings};
+use super::{Broken, ddmin, end, load, messages, names, numbers, seeds, settings};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{RecordKind, Trace};
@@ -63,11 +63,34 @@ const LAST: [Pass; 4] = [
     ("names", name),
 ];
 
+/// Where runs start programs, a search can afford some dozens of them. It cuts first what makes them shorter, tries no other seeds, and
+/// repeats only the passes over the lists.
+const DEAR: [Pass; 15] = [
+    ("repetitions", explicit),
+    ("the end of the run", end::trim),
+    ("faults without effect", without_effect),
+    ("faults", |search| ddmin::minimise(search, List::Faults)),
+    ("operations", list_operations),
+    ("operations", |search| ddmin::minimise(search, List::Operations)),
+    ("the end of the run", load::bisect),
+    ("settings", settings::minimise),
+    ("details of faults", details_of_faults),
+    ("clients and servers", names::fewer),
+    ("single messages", messages::freeze),
+    ("faults", |search| ddmin::minimise(search, List::Faults)),
+    ("operations", |search| ddmin::minimise(search, List::Operations)),
+    ("numbers", numbers::simplify),
+    ("names", name),
+];
+
 /// Rounds of all passes; each begins where the last one could do no more.
 const MOST_ROUNDS: usize = 6;
 
 /// The whole search.
 pub(super) fn run(search: &mut Search<'_>) {
+    if search.trial.pattern.dear_runs().is_some() {
+        return apply(search, &DEAR);
+    }
     apply(search, &START);
     let start = (search.best.clone(), search.found.clone());
     reduce(search);
@@ -187,7 +210,11 @@ fn name(search: &mut Search<'_>) {
 /// Writes each fault once, with the names of its targets as far as they are given.
 fn write_out(search: &mut Search<'_>, targets: &[Vec<Vec<String>>]) {
     let Some(scenario) = draft::load(search.trial.pattern, &search.best.document()) else { return };
-    search.attempt_edit(|document| replace(document, scenario.explicit(targets), &["nemesis", "fault"]));
+    let written = search.best.edited(|document| replace(document, scenario.explicit(targets), &["nemesis", "fault"]));
+    match search.trial.pattern.dear_runs() {
+        Some(dear) => load::attempt_trimmed(search, dear, &written),
+        None => drop(search.attempt(&written)),
+    }
 }
 
 /// Puts sections of another document in the place of one's own.
@@ -240,7 +267,7 @@ fn details_of_faults(search: &mut Search<'_>) {
 fn list_operations(search: &mut Search<'_>) {
     if search.size().operations.is_none() {
         let Some(trace) = search.traced().and_then(|report| report.trace) else { return };
-        let asked = asked(&trace, search.found.broken.time);
+        let asked = asked(&trace, search.found.witnessed.unwrap_or(search.found.broken.time));
         search.attempt(&search.best.with(List::Operations, asked.into_iter()));
     }
 }

@@ -4,6 +4,7 @@ use super::draft::{self, Draft};
 use super::trials::{Trial, Tried};
 use super::{Budget, Cost, Found, Progress, Size, end};
 use crate::explore::parallel;
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_scenario::{Document, RunOptions, RunReport};
 use std::ops::{ControlFlow, Range};
@@ -22,6 +23,8 @@ pub(super) struct Search<'a> {
     pub(super) cost: Cost,
     /// The part of the [work](Self::work) that went into other seeds.
     pub(super) work_on_seeds: u64,
+    /// The latest end of the load that has hidden the violation.
+    pub(super) too_soon: Span,
     pub(super) accepted: u32,
     pub(super) stopped: bool,
     /// The best before a detour.
@@ -52,6 +55,7 @@ impl<'a> Search<'a> {
             pass: "",
             cost: Cost::default(),
             work_on_seeds: 0,
+            too_soon: Span::ZERO,
             accepted: 0,
             stopped: budget.runs == 0,
             fallback: None,
@@ -84,6 +88,17 @@ impl<'a> Search<'a> {
             next = taken + 1;
             // The property may break sooner now, and a shorter run makes all further candidates cheaper.
             end::trim(self);
+        }
+    }
+
+    /// Makes the first change of each group that leaves the property broken. All are tried as one list, which keeps the threads busy.
+    pub(super) fn attempt_groups<T: Sync>(&mut self, groups: &[Vec<T>], change: &(dyn Fn(&T, &mut Document) + Sync)) {
+        let changes: Vec<(usize, &T)> =
+            groups.iter().enumerate().flat_map(|(group, all)| all.iter().map(move |one| (group, one))).collect();
+        let change = |place: usize, best: &Draft| best.edited(|document| change(changes[place].1, document));
+        let mut next = 0;
+        while let Some(taken) = self.attempt_within(next..changes.len(), u64::MAX, &change) {
+            next = changes.partition_point(|(group, _)| *group <= changes[taken].0);
         }
     }
 

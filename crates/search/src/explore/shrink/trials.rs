@@ -41,7 +41,7 @@ impl Trial<'_> {
         let broken = broken.filter(|broken| self.pattern.is_same_failure(self.property, self.original, &broken.text));
         // The result is a file, and a pattern may refuse files whose values are valid.
         let broken = broken.filter(|_| draft::load(self.pattern, &candidate.document()).is_some());
-        let accepted = broken.map(|broken| (candidate, Found::new(broken, &report)));
+        let accepted = broken.map(|broken| (candidate, Found::new(self.pattern, broken, &report)));
         Some(Tried { digest, events: report.stats.events, accepted })
     }
 }

@@ -25,10 +25,10 @@ pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
 pub(super) use stop::finding;
 #[doc(hidden)]
 pub use stop::{Cause, Stop};
-pub(super) use tape::{Entry, Tape, last_of};
+pub(super) use tape::{Entry, Tape, last_of, lock};
 
 use super::disk::{Disk, Write};
-use super::machines::{Job, Machine, ROLES};
+use super::machines::{Job, Machine};
 use super::message::{Directory, Msg, Timer, excerpt};
 use super::segment::Signal;
 use super::settings::{Config, Load, Timing};
@@ -168,11 +168,9 @@ impl Remote {
             self.log.push_front(excerpt(line));
         }
         self.log.truncate(LOG_LABELS.len());
-        let roles = &self.seat.session().plan.config.roles;
-        let role_in =
-            |line: &String| ROLES.iter().find(|role| roles.get(**role).is_some_and(|text| line.contains(text)));
+        let config = &self.seat.session().plan.config;
         if self.job != Job::Driver && !self.job.is_test() {
-            self.role = lines.iter().rev().find_map(role_in).map_or(self.role, |role| *role);
+            self.role = lines.iter().rev().find_map(|line| config.role_in(line)).unwrap_or(self.role);
         }
     }
 

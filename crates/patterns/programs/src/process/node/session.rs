@@ -1,8 +1,8 @@
 //! The programs of one world. The first world of a run starts them and records the tape. Every later world replays it.
 
-use super::super::consent;
-use super::super::machines::Machines;
-use super::super::settings::{Config, FileSystem};
+use super::super::machines::{Job, Machines};
+use super::super::settings::{Config, FileSystem, Load};
+use super::super::{client, consent};
 use super::setup;
 use super::stop::Stop;
 use super::tape::{Entry, Tape, lock};
@@ -30,6 +30,7 @@ pub(in super::super) struct Plan {
     /// The name under which the scenario was loaded.
     pub(in super::super) origin: String,
     pub(in super::super) config: Config,
+    pub(in super::super) load: Load,
     pub(in super::super) machines: Machines,
     pub(in super::super) file_system: FileSystem,
     pub(in super::super) on_crash: OnCrash,
@@ -110,6 +111,9 @@ impl Session {
     /// Starts the program of a node. `lost` hears of the changes that a power failure has taken back.
     fn start(&self, node: NodeId, clocks: Clocks, seed: u64, boot: Boot, lost: &mut Vec<String>) -> Started {
         let plan = &self.plan;
+        if let Some(settings) = plan.config.client.as_ref().filter(|_| plan.machines.get(node).job == Job::Driver) {
+            return Ok(client::start(settings, plan, node, seed));
+        }
         let mut start = plan.machines.start_of(node, &plan.config);
         start.machine.yields_after_logs = plan.awaits_logs;
         if boot == Boot::Again {

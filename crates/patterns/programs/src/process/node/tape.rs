@@ -3,7 +3,7 @@
 //! The first step has the version of the format. Version 1 has none; its runs had other rules for disk faults, which a replay keeps.
 
 use super::super::message::excerpt;
-use super::super::story;
+use super::super::wire;
 use super::damage;
 use super::life::NO_CONNECTION;
 use super::session::Plan;
@@ -30,7 +30,7 @@ pub(in super::super) struct Entry {
     pub(in super::super) node: u32,
     pub(super) clocks: Clocks,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) input: Option<String>,
+    pub(in super::super) input: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(in super::super) events: Vec<Event>,
     pub(in super::super) step: Arc<Step>,
@@ -52,7 +52,7 @@ impl Entry {
                     .iter()
                     .filter_map(|it| if let Event::Packet(packet) = it { Some(packet) } else { None });
                 arrived.chain(&self.step.packets).any(|Packet { content, .. }| {
-                    matches!(content, Content::Data(bytes) | Content::Datagram(bytes) if story::find(bytes, text.as_bytes()).is_some())
+                    matches!(content, Content::Data(bytes) | Content::Datagram(bytes) if wire::find(bytes, text.as_bytes()).is_some())
                 })
             }
             Cue::Disk { call, file } => self.step.disk.iter().any(|request| {
@@ -86,7 +86,7 @@ pub struct Tape {
     pub(in super::super) progress: Mutex<(u64, String)>,
 }
 
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(in super::super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

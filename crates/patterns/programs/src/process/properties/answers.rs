@@ -4,12 +4,12 @@ use super::super::message::{Directory, Msg};
 use super::super::settings::Load;
 use super::super::workload::{Answer, Audience, Client, Event, Kind};
 use super::wording::{self, STRICTER};
-use super::{evidence, measures, origins, seat};
+use super::{Failed, evidence, measures, origins, seat};
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
-use faultlab_core::sim::World;
+use faultlab_core::sim::{Attachment, World};
 use faultlab_history::history::{BadHistory, Datum, History, Recorder};
 use faultlab_history::judgement::{Judgement, Request, Subject};
 use faultlab_history::workloads::{echo, final_sum, growing_set, job_queue, leased_lock, log, unique_ids};
@@ -170,6 +170,12 @@ impl Answers {
         });
         let history = self.recorder.history();
         if judgement.verdict == Verdict::Fail {
+            // The last reads are the witness of the other workloads.
+            if !self.kind.has_last_reads() {
+                let (model, levels) = (promise(self.kind).1, self.levels.clone());
+                let failed = Failed { property: claim.name, model, levels, history: history.clone() };
+                findings.attach(Attachment::new(failed));
+            }
             return findings.violated(&claim, wording::failure(self.kind, history, &judgement, self.audience()));
         }
         if let Some(finding) = origins::unexplained(self.kind, history) {

@@ -1,8 +1,8 @@
 //! What every program must do, whatever its workload. `traffic` stops storms, `races` reads the logs, and `statements` has the
 //! properties that programs state themselves.
 //!
-//! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost. `application` judges
-//! the test of an application, with its `requests` and the `operations` that it prints.
+//! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost, and `witness`
+//! when it failed. `application` judges the test of an application, with its `requests` and the `operations` that it prints.
 
 mod answers;
 mod application;
@@ -14,6 +14,7 @@ mod races;
 mod requests;
 mod statements;
 mod traffic;
+mod witness;
 mod wording;
 
 pub(super) use answers::Answers;
@@ -21,6 +22,7 @@ pub(super) use application::Application;
 pub(super) use measures::MEASURES;
 pub(super) use operations::history;
 pub(super) use statements::{STATED, is_statement};
+pub(super) use witness::Failed;
 
 use super::machines::Job;
 use super::message::{Directory, Msg};

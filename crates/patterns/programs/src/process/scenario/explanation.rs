@@ -118,8 +118,9 @@ impl Scenario {
         let story = Story::of(&self.tape);
         // The explorer shows faults itself.
         let lines = story.lines.iter().filter(|line| line.node.is_some());
-        let lines =
-            lines.filter(|line| self.file.config.has_sockets() || matches!(line.kind, Kind::Log | Kind::Incident));
+        let lines = lines.filter(|line| {
+            self.file.config.has_sockets() || matches!(line.kind, Kind::Log | Kind::Role | Kind::Incident)
+        });
         let row = |line: &super::super::story::Line| {
             let text = line.text();
             (line.time, story.name(line.node).to_owned(), text.strip_prefix("logs: ").unwrap_or(&text).to_owned())

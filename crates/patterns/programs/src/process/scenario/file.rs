@@ -1,5 +1,6 @@
 //! A scenario file as its author wrote it, and as it is run.
 
+use super::super::application::Test;
 use super::super::command::Command;
 use super::super::machines::Machines;
 use super::super::message::Directory;
@@ -58,7 +59,7 @@ impl File {
 
     /// When clients and random faults stop.
     pub(super) fn until(&self) -> Span {
-        self.config.test.as_ref().map_or_else(|| self.load.end(self.duration), |test| test.until(self.duration))
+        until(&self.config, &self.load, self.duration)
     }
 
     /// When the final check begins, if there is one.
@@ -92,6 +93,7 @@ impl File {
         Plan {
             origin: self.origin.clone(),
             config: self.config.clone(),
+            load: self.load.clone(),
             machines: Machines::of(&self.config, Directory::of(&self.config, &self.load)),
             file_system: self.file_system(seed),
             on_crash: match self.document.0.get("disk").and_then(|disk| disk.get("on_crash")?.as_str()) {
@@ -162,7 +164,10 @@ impl File {
         let Config { nodes, topology, tolerates, split_writes, .. } = other.config.clone();
         let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.lease, load.isolation.clone());
         let clients = |file: &Self| file.load.clients(&file.config);
-        Config { nodes, topology, tolerates, split_writes, ..self.config.clone() } == other.config
+        // A test may be stopped sooner, as the clients of a workload may.
+        let until = other.config.test.as_ref().and_then(|test| test.until);
+        let test = self.config.test.clone().map(|test| Test { until, ..test });
+        Config { nodes, topology, tolerates, split_writes, test, ..self.config.clone() } == other.config
             && [None, split_writes].contains(&self.config.split_writes)
             // The commands of servers name their peers.
             && (self.config.nodes == nodes || self.config.nodes < nodes && !self.config.has_driver())
@@ -192,7 +197,11 @@ impl File {
     }
 }
 
-fn settings<S: DeserializeOwned + Default>(document: &Document, name: &str) -> S {
+pub(super) fn until(config: &Config, load: &Load, duration: Span) -> Span {
+    config.test.as_ref().map_or_else(|| load.end(duration), |test| test.until(duration))
+}
+
+pub(super) fn settings<S: DeserializeOwned + Default>(document: &Document, name: &str) -> S {
     document.0.get(name).map_or_else(S::default, |table| table.clone().try_into().expect("these settings wrote it"))
 }
 

@@ -216,7 +216,8 @@ const SETUP_HELP: &str =
 /// The first node for each command of the file.
 fn distinct(plan: &Plan) -> Vec<(NodeId, &Machine)> {
     let mut found: Vec<(NodeId, &Machine)> = Vec::new();
-    for (node, machine) in plan.machines.iter() {
+    // A built-in client has none.
+    for (node, machine) in plan.machines.iter().filter(|(_, machine)| !machine.command.is_empty()) {
         if found.iter().all(|(_, other)| (&other.table, other.key) != (&machine.table, machine.key)) {
             found.push((node, machine));
         }

@@ -1,15 +1,17 @@
 //! The pattern as a catalogue has it, and the same for the candidates of a shrinker.
 
 use super::super::Nodes;
-use super::super::properties::{Answers, Application};
+use super::super::properties::{Answers, Application, Failed};
 use super::explanation::kind_of_finding;
-use super::file::File;
+use super::file::{self, File};
 use super::overlaps::{self, Overlaps};
 use super::{Scenario, refusals};
 use faultlab_check::Property;
+use faultlab_core::engine::{Span, Time};
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
-    AnyPattern, AnyScenario, Bug, Counter, Headline, Problem, ScenarioError, SettingInfo, SettingTable, forward,
+    AnyPattern, AnyScenario, Bug, Counter, DearRuns, Document, Headline, Problem, RunReport, ScenarioError,
+    SettingInfo, SettingTable, forward,
 };
 
 /// All methods of a pattern but `load`.
@@ -73,6 +75,10 @@ impl AnyPattern for Candidates<'_> {
         self.claims().iter().all(|claim| claim.name != property) || kind_of_finding(one) == kind_of_finding(other)
     }
 
+    fn dear_runs(&self) -> Option<&dyn DearRuns> {
+        Some(self)
+    }
+
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         let scenario = load(name, text)?;
         let has_new_overlap =
@@ -81,5 +87,25 @@ impl AnyPattern for Candidates<'_> {
             return Ok(Box::new(scenario));
         }
         Err(ScenarioError::new(name, text, vec![Problem::new(0..0, "the candidate asks more of the program", None)]))
+    }
+}
+
+impl DearRuns for Candidates<'_> {
+    fn witnessed(&self, report: &RunReport, property: &str) -> Option<Time> {
+        report.stats.attached::<Failed>().filter(|failed| failed.property == property)?.witnessed()
+    }
+
+    fn until(&self, document: &Document) -> Span {
+        let duration = document.0.get("duration").and_then(|duration| duration.as_str()?.parse().ok());
+        let (config, load) = (file::settings(document, "config"), file::settings(document, "workload"));
+        file::until(&config, &load, duration.unwrap_or_default())
+    }
+
+    fn set_until(&self, document: &mut Document, until: Span) {
+        let table = match file::section(document, "config").get_mut("test") {
+            Some(toml::Value::Table(test)) => test,
+            _ => file::section(document, "workload"),
+        };
+        table.insert("until".into(), until.to_string().into());
     }
 }

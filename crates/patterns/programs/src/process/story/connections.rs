@@ -1,6 +1,6 @@
 //! Follows the packets of each connection, and finds its requests, their answers, and how it ends.
 
-use super::wire::{Decoder, Message};
+use super::super::wire::{Decoder, Message};
 use super::{Kind, LATE, Outcome, Request, Story, Unconnected, node_of};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::words;

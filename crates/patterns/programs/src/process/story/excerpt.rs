@@ -22,15 +22,15 @@ const CAUSE: Span = Span::from_secs(2);
 const AFTERMATH: Span = Span::from_millis(200);
 
 /// The parts of a text that may name something. A hyphen or a dot within one belongs to it.
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     let parts = text.split(|character: char| !character.is_alphanumeric() && !"-_.".contains(character));
     parts.map(|part| part.trim_matches(['.', '_'])).filter(|part| !part.is_empty())
 }
 
-fn request_of(line: &Line) -> Option<usize> {
+pub(super) fn request_of(line: &Line) -> Option<usize> {
     match line.kind {
         Kind::Request(number) | Kind::Answer(number) | Kind::NoAnswer(number) => Some(number),
-        Kind::Log | Kind::Incident => None,
+        Kind::Operation | Kind::Result | Kind::Log | Kind::Role | Kind::Incident => None,
     }
 }
 
@@ -39,9 +39,10 @@ impl Story {
     pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let subject = self.subject(finding, past);
-        let (mut chosen, mut rule) = match subject {
-            Some(word) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
-            None => (
+        let (mut chosen, mut rule) = match (self.about_operations(finding, past), subject) {
+            (Some(lines), _) => (lines, "the operations that the finding names, faults and new roles".into()),
+            (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
+            (None, None) => (
                 around_end(past, self.is_from_check(finding)),
                 "no request has an id from the finding, so these are the last lines".into(),
             ),
@@ -162,7 +163,8 @@ fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line], subject: Option<&str>) 
     let rank = |line: &Line| match line.kind {
         _ if is_trouble(line) || line.content.starts_with(LOST) => 0,
         Kind::Request(_) if words(&line.content).any(|word| Some(word) == subject) => 1,
-        Kind::Request(_) | Kind::Log => 2,
+        Kind::Operation | Kind::Result => 1,
+        Kind::Request(_) | Kind::Log | Kind::Role => 2,
         Kind::Answer(_) => 3,
         _ => 4,
     };

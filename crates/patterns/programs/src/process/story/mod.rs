@@ -1,16 +1,14 @@
 //! A run in the terms of its application: requests and their answers, timeouts and retries, faults, and the lines of the logs.
 //!
-//! It is read from the tape. `wire` decodes bytes, `connections` finds what became of each request, and `excerpt` chooses the lines
-//! that explain a finding.
+//! It is read from the tape. `connections` finds what became of each request, `operations` tells those of a workload, and `excerpt`
+//! chooses the lines that explain a finding.
 
 mod connections;
 mod excerpt;
-mod wire;
-
-pub(super) use wire::{find, summarise};
+mod operations;
 
 use super::message::{Directory, excerpt as shortened};
-use super::node::{Entry, STARTS_AGAIN, Tape};
+use super::node::{Entry, Plan, STARTS_AGAIN, Tape};
 use super::properties::is_statement;
 use connections::Connection;
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -27,7 +25,12 @@ pub(super) enum Kind {
     Request(usize),
     Answer(usize),
     NoAnswer(usize),
+    /// A driver is asked for an operation of the workload, and answers.
+    Operation,
+    Result,
     Log,
+    /// A line of a log that gives its server another role.
+    Role,
     /// A fault, or what it did to a machine.
     Incident,
 }
@@ -111,6 +114,7 @@ pub(super) struct Story {
     pub(super) requests: Vec<Request>,
     pub(super) unconnected: Vec<Unconnected>,
     names: BTreeMap<NodeId, String>,
+    roles: BTreeMap<u32, &'static str>,
     /// The nodes whose present program has got `SIGTERM`.
     ending: BTreeSet<NodeId>,
     /// By the addresses of client and server.
@@ -128,7 +132,9 @@ impl Story {
         let names = tape.plan().into_iter().flat_map(|plan| plan.machines.iter());
         let mut story = Self { names: names.map(|(node, it)| (node, it.name.clone())).collect(), ..Self::default() };
         let entries = tape.timed();
-        entries.iter().for_each(|(time, entry)| story.read(*time, entry));
+        for ((time, entry), plan) in entries.iter().zip(tape.plan().into_iter().cycle()) {
+            story.read(*time, entry, plan);
+        }
         let end = entries.last().map_or(Time::ZERO, |(time, _)| *time);
         for line in story.connections.values().flat_map(Connection::unread) {
             if story.lines[line].time + LATE < end {
@@ -164,8 +170,9 @@ impl Story {
         self.lines.push(Line { time, node, kind, lead, content, remark: String::new() });
     }
 
-    fn read(&mut self, time: Time, entry: &Entry) {
+    fn read(&mut self, time: Time, entry: &Entry, plan: &Plan) {
         let node = Some(NodeId(entry.node));
+        self.read_operation(time, entry, plan);
         for event in &entry.events {
             let incident = match event {
                 Event::Packet(packet) => {
@@ -194,9 +201,12 @@ impl Story {
             self.add(time, node, Kind::Incident, String::new(), note.clone());
         }
         for line in step.log.iter().filter(|line| !line.is_empty() && !is_statement(line)) {
-            self.add(time, node, Kind::Log, "logs: ".into(), line.clone());
+            let role = plan.config.role_in(line);
+            let is_new = role.is_some_and(|role| self.roles.insert(entry.node, role) != Some(role));
+            self.add(time, node, if is_new { Kind::Role } else { Kind::Log }, "logs: ".into(), line.clone());
         }
         step.packets.iter().for_each(|packet| self.leave(time, packet));
+        self.read_results(time, entry, plan);
         if let Some(Trouble::Ended(how)) = &step.trouble {
             self.add(time, node, Kind::Incident, String::new(), format!("ends ({how})"));
         }

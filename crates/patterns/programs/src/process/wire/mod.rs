@@ -1,6 +1,7 @@
 //! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
 
-mod http;
+pub(super) mod http;
+pub(super) mod resp;
 
 use faultlab_core::engine::digest::Digest;
 use http::Body;
@@ -59,7 +60,7 @@ pub(super) struct Decoder {
 }
 
 /// The bytes of one packet, as far as they can be read without those before them.
-pub(in super::super) fn summarise(bytes: &[u8]) -> String {
+pub(super) fn summarise(bytes: &[u8]) -> String {
     // A client's messages to PostgreSQL begin with other letters than the server's, but for `D` and `C`.
     let is_request = !bytes.starts_with(b"HTTP/") && bytes.first().is_some_and(|first| !b"+-:$RTZ12CE".contains(first));
     let mut decoder = Decoder { skips_digests: true, ..Decoder::default() };
@@ -190,7 +191,7 @@ impl Decoder {
         }
         match self.protocol? {
             Protocol::Http => whole(rest, |rest| self.http(rest)),
-            Protocol::Resp => whole(rest, |rest| resp(rest, 0)),
+            Protocol::Resp => whole(rest, resp::read).map(|reply| reply.message()),
             Protocol::Postgres => self.postgres(is_request, rest),
             Protocol::Other => Some(plain(std::mem::take(rest)).into()),
         }
@@ -299,7 +300,7 @@ fn whole<'a, T>(bytes: &mut &'a [u8], read: impl FnOnce(&mut &'a [u8]) -> Option
     Some(result)
 }
 
-pub(in super::super) fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
+pub(super) fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
     bytes.windows(part.len()).position(|window| window == part)
 }
 
@@ -344,28 +345,6 @@ fn values(body: &mut &[u8]) -> Option<Vec<String>> {
         });
     }
     Some(values)
-}
-
-/// A value of RESP2 or RESP3, at this depth within others.
-fn resp(bytes: &mut &[u8], depth: usize) -> Option<Message> {
-    const DEEPEST: usize = 16;
-    let (kind, line) = take_until(bytes, b"\r\n")?.split_first()?;
-    let count = str::from_utf8(line).ok().and_then(|line| line.parse::<usize>().ok());
-    let text = match (kind, count) {
-        (b'$' | b'=' | b'!', Some(length)) => {
-            let text = plain(take(bytes, length)?);
-            take(bytes, 2)?;
-            if text.is_empty() { "\"\"".into() } else { text }
-        }
-        (b'*' | b'~' | b'>' | b'%', Some(count)) if depth < DEEPEST => {
-            let count = if *kind == b'%' { count.checked_mul(2)? } else { count };
-            let elements = (0..count).map(|_| Some(resp(bytes, depth + 1)?.text)).collect::<Option<Vec<_>>>()?;
-            if depth == 0 && count > 0 { listed(elements) } else { format!("[{}]", listed(elements)) }
-        }
-        (b'$' | b'*' | b'_', _) => "(nil)".into(),
-        _ => plain(line),
-    };
-    Some(Message { is_error: b"-!".contains(kind), ..text.into() })
 }
 
 #[cfg(test)]

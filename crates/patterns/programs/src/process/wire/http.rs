@@ -9,7 +9,7 @@ const VARYING_HEADERS: [&str; 7] = ["host", "date", "trace", "b3", "retry", "att
 
 /// Where the body of a message of HTTP ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Body {
+pub(in super::super) enum Body {
     /// Only the head is read.
     None,
     /// Where the head says. An answer whose head says nothing is not whole yet.
@@ -18,16 +18,39 @@ pub(super) enum Body {
     UntilClose,
 }
 
-pub(super) fn read(bytes: &mut &[u8], extent: Body) -> Option<Message> {
-    let head = String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?);
-    let (first, headers) = head.split_once("\r\n").unwrap_or((&head, ""));
-    let headers = || headers.lines().filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()));
-    let header = |wanted: &str| headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
-    let status = first.strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default());
+/// A request or an answer.
+pub(in super::super) struct Parsed {
+    pub(in super::super) head: String,
+    pub(in super::super) body: Vec<u8>,
+}
+
+impl Parsed {
+    fn first_line(&self) -> &str {
+        self.head.lines().next().unwrap_or_default()
+    }
+
+    /// The code and the words of an answer.
+    pub(in super::super) fn status(&self) -> Option<&str> {
+        self.first_line().strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default())
+    }
+
+    fn headers(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.head.lines().skip(1).filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()))
+    }
+
+    pub(in super::super) fn header(&self, wanted: &str) -> Option<&str> {
+        self.headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value)
+    }
+}
+
+/// The next message, if it is whole.
+pub(in super::super) fn parse(bytes: &mut &[u8], extent: Body) -> Option<Parsed> {
+    let message = Parsed { head: String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?).into(), body: Vec::new() };
+    let status = message.status();
     let mut body = Vec::new();
     if extent == Body::None || status.is_some_and(|code| ["101", "204", "304"].iter().any(|it| code.starts_with(it))) {
         // These have no body, whatever their headers say.
-    } else if header("transfer-encoding").is_some() {
+    } else if message.header("transfer-encoding").is_some() {
         loop {
             let size = String::from_utf8_lossy(take_until(bytes, b"\r\n")?);
             let size = usize::from_str_radix(size.split(';').next()?.trim(), 16).ok()?;
@@ -38,18 +61,25 @@ pub(super) fn read(bytes: &mut &[u8], extent: Body) -> Option<Message> {
                 break;
             }
         }
-    } else if let Some(length) = header("content-length").and_then(|length| length.parse().ok()) {
+    } else if let Some(length) = message.header("content-length").and_then(|length| length.parse().ok()) {
         body.push(take(bytes, length)?);
     } else if status.is_some() && !bytes.starts_with(b"HTTP/") {
         body.push((extent == Body::UntilClose).then(|| std::mem::take(bytes))?);
     }
+    Some(Parsed { body: body.concat(), ..message })
+}
+
+/// The same in a line.
+pub(super) fn read(bytes: &mut &[u8], extent: Body) -> Option<Message> {
+    let message = parse(bytes, extent)?;
+    let (first, status) = (message.first_line(), message.status());
     let mut parts =
         vec![status.unwrap_or_else(|| first.rsplit_once(' ').map_or(first, |(request, _)| request)).to_owned()];
     // These tell a retry from another request.
     let is_key = |name: &str| ["idempoten", "request-id"].iter().any(|part| name.to_lowercase().contains(part));
-    parts.extend(headers().filter(|(name, _)| is_key(name)).map(|(name, value)| format!("[{name}: {value}]")));
-    let body = body.concat();
-    parts.extend((!body.is_empty()).then(|| plain(&body)));
+    let keys = message.headers().filter(|(name, _)| is_key(name));
+    parts.extend(keys.map(|(name, value)| format!("[{name}: {value}]")));
+    parts.extend((!message.body.is_empty()).then(|| plain(&message.body)));
     Some(Message {
         is_error: status.is_some_and(|code| code.starts_with(['4', '5'])),
         ..plain(parts.join(" ").as_bytes()).into()
@@ -57,7 +87,7 @@ pub(super) fn read(bytes: &mut &[u8], extent: Body) -> Option<Message> {
 }
 
 /// An interim answer, such as `100 Continue`, answers no request.
-pub(super) fn skip_interim(bytes: &mut &[u8]) -> Option<()> {
+pub(in super::super) fn skip_interim(bytes: &mut &[u8]) -> Option<()> {
     while bytes.starts_with(b"HTTP/1.1 10") && !bytes.starts_with(b"HTTP/1.1 101") {
         take_until(bytes, b"\r\n\r\n")?;
     }

@@ -1,0 +1,170 @@
+//! The built-in clients. One takes the place of a driver on that driver's node, and starts no process.
+//!
+//! | file | job |
+//! |---|---|
+//! | this one | the loop that reads a request and writes its answer |
+//! | `settings`, `template` | `[config.client]`, and the text of a request with its placeholders |
+//! | `socket` | a TCP connection made of packets, for which a client can wait |
+//! | `resp`, `http`, `etcd` | one protocol each |
+//!
+//! A client is an `async` function, which each step of its node polls once.
+
+mod etcd;
+mod http;
+mod resp;
+mod settings;
+mod socket;
+mod template;
+
+pub(super) use settings::{Settings, mistakes};
+
+use super::message::{Directory, code};
+use super::node::Plan;
+use super::workload::Kind;
+use faultlab_core::engine::{NodeId, Span};
+use serde_json::{Value, json};
+use settings::Protocol;
+use socket::Socket;
+use std::net::SocketAddrV4;
+use std::pin::Pin;
+use std::task::{Context, Waker};
+use tether::{Clocks, Event, Program, Step, Trouble};
+
+/// The code of an error of Maelstrom's protocol, and its text.
+struct Error(i64, String);
+
+impl Error {
+    /// The request certainly had no effect.
+    fn refused(text: impl Into<String>) -> Self {
+        Self(code::UNAVAILABLE, text.into())
+    }
+
+    /// It may or may not have taken effect.
+    fn unknown(text: impl Into<String>) -> Self {
+        Self(code::CRASH, text.into())
+    }
+
+    fn no_such_key() -> Self {
+        Self(code::NO_SUCH_KEY, "no such key".into())
+    }
+
+    /// The condition of a `cas`, an `acquire` or a `release` did not hold.
+    fn mismatch(request: &Request) -> Self {
+        let text = match request.name() {
+            "acquire" => "the lock is taken",
+            "release" => "this owner does not hold the lock",
+            _ => "the key has another value",
+        };
+        Self(code::OTHER_VALUE, text.into())
+    }
+}
+
+/// The body of a client's request.
+struct Request(Value);
+
+impl Request {
+    fn name(&self) -> &str {
+        self.0["type"].as_str().unwrap_or_default()
+    }
+
+    /// The field of its answer that has its result, if it has one.
+    fn result(&self) -> Option<&'static str> {
+        result_of(self.name())
+    }
+}
+
+fn result_of(request: &str) -> Option<&'static str> {
+    match request {
+        "read" => Some("value"),
+        "generate" => Some("id"),
+        "acquire" => Some("token"),
+        "take" => Some("job"),
+        _ => None,
+    }
+}
+
+/// Servers answer with the digits of the numbers that they were given.
+fn number_or_text(text: &str) -> Value {
+    text.parse::<i64>().map_or_else(|_| text.into(), Value::from)
+}
+
+struct Client {
+    settings: Settings,
+    kind: Kind,
+    server: SocketAddrV4,
+    /// How long a request may take, with its connection.
+    timeout: Span,
+    socket: Socket,
+}
+
+impl Client {
+    async fn serve(self) {
+        loop {
+            let mut message: Value = serde_json::from_str(&self.socket.next_line().await).unwrap_or_default();
+            let request = Request(message["body"].take());
+            let mut answer = match self.ask(&request).await {
+                Ok(value) => {
+                    let mut answer = json!({ "type": format!("{}_ok", request.name()) });
+                    request.result().into_iter().for_each(|field| answer[field] = value.clone());
+                    answer
+                }
+                Err(Error(code, text)) => json!({ "type": "error", "code": code, "text": text }),
+            };
+            answer["in_reply_to"] = request.0["msg_id"].clone();
+            self.socket.print(json!({ "src": message["dest"], "dest": message["src"], "body": answer }).to_string());
+        }
+    }
+
+    /// The result of a request; null if it has none.
+    async fn ask(&self, request: &Request) -> Result<Value, Error> {
+        self.socket.allow(self.timeout);
+        match self.settings.protocol {
+            _ if request.name() == "init" => Ok(Value::Null),
+            Protocol::Resp => resp::ask(self, request).await,
+            Protocol::Http => http::ask(self, request).await,
+            Protocol::Etcd => etcd::ask(self, request).await,
+        }
+    }
+}
+
+struct Running {
+    socket: Socket,
+    client: Pin<Box<dyn Future<Output = ()> + Send>>,
+    is_terminated: bool,
+}
+
+/// Starts the client of a driver's node.
+pub(super) fn start(settings: &Settings, plan: &Plan, node: NodeId, seed: u64) -> Box<dyn Program> {
+    let server = plan.machines.get(node).after[0];
+    let ready = plan.machines.get(server).port.filter(|port| *port != 0);
+    let port = settings.port.or(ready).unwrap_or(settings.usual_port());
+    let socket = Socket::new(Directory::address(node), seed);
+    let client = Client {
+        settings: settings.clone(),
+        kind: plan.load.kind,
+        server: SocketAddrV4::new(Directory::address(server), port),
+        // It gives up a little before the workload does, which so learns whether the request was sent at all.
+        timeout: Span::from_nanos(plan.load.timeout().as_nanos() / 10 * 9),
+        socket: socket.clone(),
+    };
+    Box::new(Running { socket, client: Box::pin(client.serve()), is_terminated: false })
+}
+
+impl Program for Running {
+    fn step(&mut self, clocks: Clocks, line: Option<&str>) -> Step {
+        if self.is_terminated {
+            return Trouble::Ended("signal: SIGTERM".into()).into();
+        }
+        self.socket.begin_step(clocks.steady, line);
+        let _ = self.client.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        self.socket.end_step()
+    }
+
+    fn notify(&mut self, event: &Event) {
+        match event {
+            Event::Packet(packet) => self.socket.deliver(packet),
+            Event::Terminate => self.is_terminated = true,
+            _ => {}
+        }
+    }
+}
