@@ -37,7 +37,7 @@ drawn=(--set fault= --set 'expect.violates=[]' "$@")
 
 case $task in
 run)
-    time for _ in $(seq "${count:-5}"); do "$faultlab" run "$file" --no-files --quiet "$@" >/dev/null 2>&1; done
+    time for _ in $(seq "${count:-5}"); do "$faultlab" run "$file" --no-files --quiet "$@" >/dev/null 2>&1 || true; done
     ;;
 shrink)
     time "$faultlab" shrink "$file" --within "${count:-1000}" --out shrunk.toml "$@" 2>&1 | grep '^From '

@@ -36,7 +36,28 @@ fn an_error_of_redis_counts_as_a_failure_only_if_it_promises_that() {
         if ARGV[1] % 2 == 0 then error('late') end" 0 {element}""""#;
     run("g-set", &format!("{REDIS}\n{RESP}\n{half_done}")).exits(PASSED);
     let misspelt = run("g-set", &format!("{REDIS}\n{RESP}\nconfig.client.requests.add = 'SAD set {{element}}'"));
-    says(&misspelt.exits(UNKNOWN), "no `add` succeeded");
+    says(&misspelt.exits(UNKNOWN), "could not use an answer to `add` (ERR unknown command");
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_result_of_another_form_is_not_blamed_on_redis() {
+    for (kind, request, code, message) in [
+        ("job-queue", "take = 'ZRANGE jobs 0 0'", PASSED, "no job was lost"),
+        ("job-queue", "take = 'ZRANGE jobs 0 0 WITHSCORES'", UNKNOWN, "is no single value"),
+        ("g-set", "read = 'SSCAN set 0'", VIOLATED, "is no list of numbers"),
+    ] {
+        says(&run(kind, &format!("{REDIS}\n{RESP}\nconfig.client.requests.{request}")).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn shrinking_leaves_a_server_its_time_to_recover() {
+    let place = place("g-set", &format!("{REDIS}\n{RESP}\nfault = [{{ at = '500ms', kill = 'n0' }}]"));
+    place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
+    let small = place.read("small.toml");
+    assert!(small.contains("duration = \"4s\"") && small.matches("ask =").count() == 1, "{small}");
 }
 
 #[test]
@@ -65,6 +86,7 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
     let set = format!("requests = {{ {}, read = 'GET /set' }}, results.read = '/items'", add("element"));
     let sum = format!("requests = {{ {}, read = 'GET /sum' }}", add("delta"));
     let keys = "requests = { read = 'GET /get/{key}', write = 'POST /put/{key} {value}', cas = 'POST /cas/{key}/{from}/{to}' }";
+    let wrapped = format!("{keys}, results.read = '/value'");
     let lock = "requests = { acquire = 'POST /lock/{owner}', release = 'POST /unlock/{owner}' }";
     let jobs = "requests = { enqueue = 'POST /push/{job}', take = 'POST /take', acknowledge = 'POST /done/{job}' }";
     for (kind, client, way, code, message) in [
@@ -74,11 +96,13 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         ("g-set", &set, "fails-late", PASSED, "History"),
         ("g-set", &set, "loses", VIOLATED, "lost:"),
         ("g-set", &set.replace("/items", "/item"), "usual", VIOLATED, "no `/item` in"),
-        ("g-set", &set.replace(", results.read = '/items'", ""), "usual", VIOLATED, "needs a list"),
+        ("g-set", &set.replace(", results.read = '/items'", ""), "usual", VIOLATED, "is no list of numbers"),
         ("pn-counter", &sum, "usual", PASSED, "History"),
         ("unique-ids", "requests.generate = 'POST /id'", "usual", PASSED, "History"),
         ("lin-kv", keys, "usual", PASSED, "History"),
         ("lin-kv", keys, "loses", VIOLATED, "✗ linearizable"),
+        ("lin-kv", &wrapped, "omits", PASSED, "History"),
+        ("lin-kv", &wrapped, "omits-and-forgets", VIOLATED, "✗ linearizable"),
         ("lock", lock, "usual", PASSED, "with growing tokens"),
         ("lock", lock, "loses", VIOLATED, "held twice"),
         ("job-queue", jobs, "usual", PASSED, "no job was lost"),

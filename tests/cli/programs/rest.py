@@ -20,6 +20,9 @@ def handle(words, body):
             return 200, sum(elements)
         case ["id"]:
             return 200, str(next(ids))
+        case ["get", key] if WAY.startswith("omits"):
+            value = values.pop(key, None) if WAY.endswith("forgets") else values.get(key)
+            return 200, {} if value is None else {"value": value}
         case ["get", key]:
             return (200, values[key]) if key in values else (404, None)
         case ["put", key]:

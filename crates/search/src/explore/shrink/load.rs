@@ -37,11 +37,19 @@ pub(super) fn attempt_trimmed(search: &mut Search<'_>, dear: &dyn DearRuns, draf
 /// Looks for an earlier end of the load where nothing tells how long it must last.
 pub(super) fn bisect(search: &mut Search<'_>) {
     let Some(dear) = search.trial.pattern.dear_runs() else { return };
+    let mut hidden = search.too_soon;
     while search.found.witnessed.is_none() && !search.stopped {
         let until = dear.until(&search.best.document());
-        let middle = Span::from_nanos(search.too_soon.as_nanos().midpoint(until.as_nanos()));
-        let Some(stop) = stop(search, dear, &search.best, rounded(middle)) else { return };
-        attempt(search, &[stop]);
+        let middle = rounded(Span::from_nanos(hidden.as_nanos().midpoint(until.as_nanos())));
+        if middle <= hidden
+            || middle >= until
+            || !end::saves(&search.best, search.best.skipping(middle..until).duration())
+        {
+            return;
+        }
+        if !stop(search, dear, &search.best, middle).is_some_and(|stop| attempt(search, &[stop])) {
+            hidden = middle;
+        }
     }
 }
 
@@ -74,7 +82,9 @@ fn stop(search: &Search<'_>, dear: &dyn DearRuns, draft: &Draft, at: Span) -> Op
         return None;
     }
     let shorter = draft.before(at).skipping(at..until).edited(|document| dear.set_until(document, at));
-    end::saves(draft, shorter.duration()).then_some((at, shorter))
+    // The pattern refuses a draft that leaves the programs less time to recover.
+    let is_valid = || shorter.scenario(search.trial.pattern).is_some();
+    (end::saves(draft, shorter.duration()) && is_valid()).then_some((at, shorter))
 }
 
 fn after(moment: Span) -> Span {

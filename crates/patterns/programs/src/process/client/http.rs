@@ -5,6 +5,8 @@ use super::super::wire::http::{self, Body};
 use super::super::workload::{Function, Kind};
 use super::{Client, Error, Request, number_or_text, template};
 use serde_json::Value;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
 
 pub(super) struct Answer {
     pub(super) status: u16,
@@ -27,20 +29,25 @@ pub(super) fn parts(template: &str) -> Option<(&str, &str, &str)> {
     (is_method && path.starts_with('/')).then_some((method, path, body.trim_start()))
 }
 
-pub(super) async fn ask(client: &Client, request: &Request) -> Result<Value, Error> {
+pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value, Error> {
     let template = client.settings.requests.get(request.name());
     let (method, path, body) = template.and_then(|it| parts(it)).expect("a scenario with others is refused");
     let answer = send(client, method, &template::fill(path, request), &template::fill(body, request)).await?;
     match (answer.status, request.name(), client.kind) {
         (200..300, ..) if request.result().is_none() => Ok(Value::Null),
         (200..300, name, kind) => {
-            result(&answer.body, client.settings.results.get(name), (name, kind) == ("read", Kind::GSet))
+            let value = values(
+                &answer.body,
+                (name, kind) == ("read", Kind::GSet) && !client.settings.results.contains_key(name),
+            );
+            select(client, request, value)
         }
         (404, "read", Kind::LinKv) | (404, "take", _) => Ok(Value::Null),
         (404, "cas", _) => Err(Error::no_such_key()),
         (404, "release", _) => Err(Error::mismatch(request)),
         (409 | 412 | 423, name, _) if Function::is_conditional(name) => Err(Error::mismatch(request)),
-        _ => Err(answer.into_error()),
+        (408 | 409 | 423 | 429 | 500.., ..) => Err(answer.into_error()),
+        _ => Err(client.suspect(request, answer.into_error().1)),
     }
 }
 
@@ -74,25 +81,48 @@ fn read(bytes: &mut &[u8], is_closed: bool) -> Option<Answer> {
     })
 }
 
-/// What a body says. One that fits no result stays as it is, and the workload reports it.
-fn result(body: &str, pointer: Option<&String>, is_set: bool) -> Result<Value, Error> {
-    let values: Result<Vec<Value>, _> = serde_json::Deserializer::from_str(body).into_iter().collect();
-    let found = match (values.as_deref(), pointer) {
-        (Ok([]), _) if !is_set => Some(Value::Null),
-        (Ok([value]), Some(pointer)) => value.pointer(pointer).cloned(),
-        (_, Some(_)) => None,
-        (Ok([value]), None) if !is_set || !value.is_number() => Some(value.clone()),
-        (Ok(values), None) if is_set => Some(values.into()),
-        _ => Some(body.trim().into()),
-    };
-    let missing = || Error::unknown(format!("no `{}` in {}", pointer.map_or("", String::as_str), excerpt(body.trim())));
-    found.map(with_numbers).ok_or_else(missing)
+/// The part of a body that `results` names.
+///
+/// Many servers leave out a field that is empty. That counts as null only once the field was seen, since its name may be misspelt.
+fn select(client: &mut Client, request: &Request, body: Value) -> Result<Value, Error> {
+    let Some(pointer) = client.settings.results.get(request.name()) else { return Ok(body) };
+    match body.pointer(pointer) {
+        Some(value) => {
+            client.pointed.insert(request.name().into());
+            Ok(value.clone())
+        }
+        None if body.is_null() && client.kind != Kind::GSet => Ok(Value::Null),
+        None if body.is_object() && client.pointed.contains(request.name()) => Ok(Value::Null),
+        None => Err(client.suspect(request, format!("no `{pointer}` in {}", excerpt(&body.to_string())))),
+    }
 }
 
-fn with_numbers(value: Value) -> Value {
-    match value {
+/// What a body says: JSON, or else its text. A list may also have spaces or line ends between its numbers.
+fn values(body: &str, is_list: bool) -> Value {
+    // Unlike the raw values, these have a limit on their depth.
+    if serde_json::Deserializer::from_str(body).into_iter::<Value>().any(|value| value.is_err()) {
+        return body.trim().into();
+    }
+    let mut all: Vec<Value> = serde_json::Deserializer::from_str(body).into_iter().flatten().map(exact).collect();
+    match &all[..] {
+        _ if is_list && all.iter().all(Value::is_number) => all.into(),
+        [] | [_] => all.pop().unwrap_or_default(),
+        _ => body.trim().into(),
+    }
+}
+
+/// A number that is not a whole one of 64 bits stays as its text. As a float, two long ids would be equal.
+fn exact(raw: &RawValue) -> Value {
+    let text = raw.get();
+    if let Ok(items) = serde_json::from_str::<Vec<&RawValue>>(text) {
+        return items.into_iter().map(exact).collect();
+    }
+    if let Ok(fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text) {
+        return fields.into_iter().map(|(name, value)| (name, exact(value))).collect();
+    }
+    match serde_json::from_str(text).unwrap_or_default() {
         Value::String(text) => number_or_text(&text),
-        Value::Array(items) => items.into_iter().map(with_numbers).collect(),
+        Value::Number(_) => number_or_text(text.strip_suffix(".0").unwrap_or(text)),
         other => other,
     }
 }
@@ -103,21 +133,21 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_result_is_json_or_a_list_of_numbers() {
-        for (body, pointer, is_set, expected) in [
-            ("", None, true, Some(json!([]))),
-            ("7\n", None, true, Some(json!([7]))),
-            ("7\n8\n", None, true, Some(json!([7, 8]))),
-            (r#"["7", 8]"#, None, true, Some(json!([7, 8]))),
-            (r#"{"all": [7]}"#, Some("/all"), true, Some(json!([7]))),
-            (r#"{"all": [7]}"#, Some("/al"), true, None),
-            ("", Some("/all"), true, None),
-            ("<html>", None, true, Some(json!("<html>"))),
-            ("", None, false, Some(Value::Null)),
-            ("\"7\"", None, false, Some(json!(7))),
-            ("7 8", None, false, Some(json!("7 8"))),
+    fn a_body_is_json_or_a_list_of_numbers() {
+        for (body, is_list, expected) in [
+            ("", true, json!([])),
+            ("7\n", true, json!([7])),
+            ("7\r\n8\r\n", true, json!([7, 8])),
+            (r#"["7", 8.0]"#, true, json!([7, 8])),
+            ("<html>", true, json!("<html>")),
+            ("", false, Value::Null),
+            ("7 8", false, json!("7 8")),
+            (r#"{"id": 10000000000000000000001}"#, false, json!({ "id": "10000000000000000000001" })),
+            ("1e-401", false, json!("1e-401")),
+            ("\"007\"", false, json!("007")),
+            (&"[".repeat(100_000), false, json!("[".repeat(100_000))),
         ] {
-            assert_eq!(result(body, pointer.map(String::from).as_ref(), is_set).ok(), expected, "{body}");
+            assert_eq!(values(body, is_list), expected, "{body}");
         }
     }
 }

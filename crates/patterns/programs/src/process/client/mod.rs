@@ -18,13 +18,14 @@ mod template;
 
 pub(super) use settings::{Settings, mistakes};
 
-use super::message::{Directory, code};
+use super::message::{Directory, code, excerpt};
 use super::node::Plan;
 use super::workload::Kind;
 use faultlab_core::engine::{NodeId, Span};
 use serde_json::{Value, json};
 use settings::Protocol;
 use socket::Socket;
+use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 use std::pin::Pin;
 use std::task::{Context, Waker};
@@ -85,7 +86,7 @@ fn result_of(request: &str) -> Option<&'static str> {
 
 /// Servers answer with the digits of the numbers that they were given.
 fn number_or_text(text: &str) -> Value {
-    text.parse::<i64>().map_or_else(|_| text.into(), Value::from)
+    text.parse::<i64>().ok().filter(|number| number.to_string() == text).map_or_else(|| text.into(), Value::from)
 }
 
 struct Client {
@@ -95,10 +96,13 @@ struct Client {
     /// How long a request may take, with its connection.
     timeout: Span,
     socket: Socket,
+    /// The requests that it has warned of, and those whose pointer of `results` has ever led to a value.
+    warned: BTreeSet<String>,
+    pointed: BTreeSet<String>,
 }
 
 impl Client {
-    async fn serve(self) {
+    async fn serve(mut self) {
         loop {
             let mut message: Value = serde_json::from_str(&self.socket.next_line().await).unwrap_or_default();
             let request = Request(message["body"].take());
@@ -116,14 +120,36 @@ impl Client {
     }
 
     /// The result of a request; null if it has none.
-    async fn ask(&self, request: &Request) -> Result<Value, Error> {
+    async fn ask(&mut self, request: &Request) -> Result<Value, Error> {
         self.socket.allow(self.timeout);
-        match self.settings.protocol {
-            _ if request.name() == "init" => Ok(Value::Null),
-            Protocol::Resp => resp::ask(self, request).await,
-            Protocol::Http => http::ask(self, request).await,
-            Protocol::Etcd => etcd::ask(self, request).await,
+        let value = match self.settings.protocol {
+            _ if request.name() == "init" => Value::Null,
+            Protocol::Resp => resp::ask(self, request).await?,
+            Protocol::Http => http::ask(self, request).await?,
+            Protocol::Etcd => etcd::ask(self, request).await?,
+        };
+        let is_single = |value: &Value| !value.is_array() && !value.is_object();
+        let result = match (request.result(), self.kind, &value) {
+            (None, ..) | (_, Kind::UniqueIds, _) => Some(value.clone()),
+            (_, Kind::GSet, Value::Array(items)) => items.iter().all(is_single).then(|| value.clone()),
+            (_, Kind::GSet, _) => value.is_null().then_some(Value::Null),
+            (_, Kind::Lock, Value::Bool(false)) => return Err(Error::mismatch(request)),
+            (_, Kind::Lock, Value::Bool(true)) => Some(Value::Null),
+            // A query for the first of something answers with a list.
+            (_, _, Value::Array(items)) if items.len() <= 1 => Some(value[0].clone()).filter(is_single),
+            _ => Some(value.clone()).filter(is_single),
+        };
+        let expected = if self.kind == Kind::GSet { "list of numbers" } else { "single value" };
+        result.ok_or_else(|| self.suspect(request, format!("{} is no {expected}", excerpt(&value.to_string()))))
+    }
+
+    /// An answer that points to a mistake in the scenario, and not to a fault. It says nothing about the request, and the user hears of it.
+    fn suspect(&mut self, request: &Request, text: String) -> Error {
+        if self.warned.insert(request.name().into()) {
+            self.socket
+                .warn(format!("could not use an answer to `{}` ({text}); check [config.client]", request.name()));
         }
+        Error::unknown(text)
     }
 }
 
@@ -146,6 +172,8 @@ pub(super) fn start(settings: &Settings, plan: &Plan, node: NodeId, seed: u64) -
         // It gives up a little before the workload does, which so learns whether the request was sent at all.
         timeout: Span::from_nanos(plan.load.timeout().as_nanos() / 10 * 9),
         socket: socket.clone(),
+        warned: BTreeSet::new(),
+        pointed: BTreeSet::new(),
     };
     Box::new(Running { socket, client: Box::pin(client.serve()), is_terminated: false })
 }

@@ -1,6 +1,7 @@
 //! The client for Redis and the other servers that speak RESP.
 
 use super::super::command;
+use super::super::message::excerpt;
 use super::super::wire::resp::{self, Reply};
 use super::super::workload::Kind;
 use super::{Client, Error, Request, number_or_text, template};
@@ -8,7 +9,7 @@ use serde_json::Value;
 use std::net::SocketAddrV4;
 
 /// The errors with which Redis refuses a command before that changes anything. After others a script may have done a part of its work.
-const REFUSALS: [&str; 13] = [
+const REFUSALS: [&str; 11] = [
     "ASK",
     "BUSY",
     "CLUSTERDOWN",
@@ -16,8 +17,6 @@ const REFUSALS: [&str; 13] = [
     "MASTERDOWN",
     "MISCONF",
     "MOVED",
-    "NOAUTH",
-    "NOPERM",
     "NOREPLICAS",
     "OOM",
     "READONLY",
@@ -62,7 +61,7 @@ fn usual_command(request: &Request, kind: Kind) -> String {
     command.into()
 }
 
-pub(super) async fn ask(client: &Client, request: &Request) -> Result<Value, Error> {
+pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value, Error> {
     let own = client.settings.requests.get(request.name()).cloned();
     let words = command::words_of(&own.unwrap_or_else(|| usual_command(request, client.kind))).unwrap_or_default();
     let words: Vec<String> = words.iter().map(|word| template::fill(word, request)).collect();
@@ -75,7 +74,10 @@ pub(super) async fn ask(client: &Client, request: &Request) -> Result<Value, Err
         client.socket.connect(owner).await?;
         reply = call(client, &words).await;
     }
-    let value = reply?;
+    let value = reply.map_err(|Error(code, text)| match text.split(' ').next() {
+        Some("ERR" | "WRONGTYPE" | "NOAUTH" | "NOPERM") => client.suspect(request, excerpt(&text)),
+        _ => Error(code, text),
+    })?;
     // The request itself has taken effect, whatever happens now.
     replicate(client).await.map_err(|Error(_, text)| Error::unknown(text))?;
     let is_no = value.is_null() || value == 0;
@@ -111,8 +113,8 @@ async fn replicate(client: &Client) -> Result<(), Error> {
     if replicas == 0 {
         return Ok(());
     }
-    // `WAIT` waits for the last write of its own connection.
-    call(client, &["INCR", "fence"]).await?;
+    // `WAIT` waits for the last write of its own connection. A message is replicated like a write, and leaves no key.
+    call(client, &["PUBLISH", "faultlab", "wait"]).await?;
     // To Redis 0 means for ever.
     let milliseconds = (client.timeout.as_nanos() / 2_000_000).max(1);
     match call(client, &["WAIT", &replicas.to_string(), &milliseconds.to_string()]).await?.as_u64() {

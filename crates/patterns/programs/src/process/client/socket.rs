@@ -114,6 +114,10 @@ impl Socket {
         lock(&self.0).step.output.push(line);
     }
 
+    pub(super) fn warn(&self, warning: String) {
+        lock(&self.0).step.warnings.push(warning);
+    }
+
     /// All waits from now on must end within this time.
     pub(super) fn allow(&self, time: Span) {
         let mut state = lock(&self.0);

@@ -175,6 +175,15 @@ impl File {
             && clients(self) <= clients(other)
             && demands(&self.load) == demands(&other.load)
             && self.overrun() <= other.overrun()
+            && self.respite().is_none_or(|respite| Some(respite) >= other.respite())
+    }
+
+    /// If its last check comes at rest: for how many nanoseconds before `until` no fault is left. A program may need them to recover.
+    fn respite(&self) -> Option<u64> {
+        let is_checked_at_rest = self.load.kind.has_last_reads() || self.finally_at().is_some();
+        let random = self.document.0.contains_key("nemesis").then(|| self.until());
+        let last = self.ends().flatten().chain(random).max().filter(|_| is_checked_at_rest)?;
+        Some(self.until().as_nanos().saturating_sub(last.as_nanos()))
     }
 
     /// When each fault ends for the last time, and when the nemesis does. `None` is never.

@@ -1,6 +1,6 @@
 //! The operations of a workload in a story: what each driver was asked, what it sent for that, and what it answered.
 
-use super::super::machines::Job;
+use super::super::machines::{Job, Machine};
 use super::super::node::{Entry, Plan};
 use super::excerpt::{request_of, words};
 use super::{Kind, Line, Story};
@@ -22,10 +22,9 @@ fn in_words(line: &str) -> Option<String> {
 impl Story {
     pub(super) fn read_operation(&mut self, time: Time, entry: &Entry, plan: &Plan) {
         let node = NodeId(entry.node);
-        if let Some(text) =
-            entry.input.as_deref().filter(|_| plan.machines.get(node).job == Job::Driver).and_then(in_words)
-        {
-            self.add(time, Some(node), Kind::Operation, "is asked: ".into(), text);
+        let Machine { name, job, .. } = plan.machines.get(node);
+        if let Some(text) = entry.input.as_deref().filter(|_| *job == Job::Driver).and_then(in_words) {
+            self.add(time, Some(node), Kind::Operation, format!("is asked by {}: ", name.replacen('d', "c", 1)), text);
         }
     }
 
