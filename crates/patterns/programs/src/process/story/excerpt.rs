@@ -121,6 +121,9 @@ impl Story {
         let is_loss = |line: &Line| line.content.starts_with(LOST) && times.first() <= Some(&line.time);
         let incidents = (0..past.len()).filter(|index| past[*index].kind == Kind::Incident);
         chosen.extend(incidents.filter(|index| is_near(&past[*index]) || is_loss(&past[*index])));
+        // A restart may be near enough although its fault is not.
+        let first = chosen.iter().find(|index| past[**index].kind == Kind::Incident);
+        chosen.extend(first.and_then(|first| past[..=*first].iter().rposition(Line::is_fault)));
         // What a fault has waited for stands right before it, at the same time.
         let is_cue = |index: &usize| past[*index].kind != Kind::Incident && past[*index].time == past[*index + 1].time;
         let cues: Vec<usize> = chosen
