@@ -98,6 +98,7 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         ("g-set", &set.replace("/items", "/item"), "usual", VIOLATED, "no `/item` in"),
         ("g-set", &set.replace(", results.read = '/items'", ""), "usual", VIOLATED, "is no list of numbers"),
         ("pn-counter", &sum, "usual", PASSED, "History"),
+        ("pn-counter", &sum.replace("/sum", "/get/sum"), "usual", VIOLATED, "got 404 for `/get/sum`"),
         ("unique-ids", "requests.generate = 'POST /id'", "usual", PASSED, "History"),
         ("lin-kv", keys, "usual", PASSED, "History"),
         ("lin-kv", keys, "loses", VIOLATED, "✗ linearizable"),

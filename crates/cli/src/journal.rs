@@ -95,7 +95,8 @@ impl Journal {
 
 /// The mix of the journal in `folder`, if there is one of this version. Others are [set aside](set_aside).
 pub(super) fn stored_mix(folder: &Path) -> Option<Mix> {
-    let (header, _) = read(&folder.join(NAME)).ok()?;
+    // The message for a missing file looks for similar names, which takes as long as some seeds.
+    let (header, _) = read(&Some(folder.join(NAME)).filter(|path| path.exists())?).ok()?;
     header.mix.parse().ok().filter(|_| header.version == env!("CARGO_PKG_VERSION"))
 }
 

@@ -17,7 +17,7 @@ def handle(words, body):
             elements.append(body["element"])
             return (500 if WAY == "fails-late" and len(elements) % 2 else 201), None
         case ["sum"]:
-            return 200, sum(elements)
+            return (200, sum(elements)) if elements else (404, None)
         case ["id"]:
             return 200, str(next(ids))
         case ["get", key] if WAY.startswith("omits"):

@@ -103,6 +103,8 @@ func labPlain(value reflect.Value) any {
 			}
 		}
 		return fields
+	case reflect.Func, reflect.Chan:
+		return nil
 	case reflect.String:
 		if value.Len() == 0 && value.Type().Name() != "string" {
 			return nil

@@ -33,6 +33,7 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
     let template = client.settings.requests.get(request.name());
     let (method, path, body) = template.and_then(|it| parts(it)).expect("a scenario with others is refused");
     let answer = send(client, method, &template::fill(path, request), &template::fill(body, request)).await?;
+    client.served.extend((200..300).contains(&answer.status).then(|| request.name().into()));
     match (answer.status, request.name(), client.kind) {
         (200..300, ..) if request.result().is_none() => Ok(Value::Null),
         (200..300, name, kind) => {
@@ -43,6 +44,12 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
             select(client, request, value)
         }
         (404, "read", Kind::LinKv) | (404, "take", _) => Ok(Value::Null),
+        (404, "read", _) => {
+            if client.served.contains("add") && !client.served.contains("read") {
+                client.warn(request, format!("got 404 for `{path}` after an `add`, and took that for no value"));
+            }
+            Ok(Value::Null)
+        }
         (404, "cas", _) => Err(Error::no_such_key()),
         (404, "release", _) => Err(Error::mismatch(request)),
         (409 | 412 | 423, name, _) if Function::is_conditional(name) => Err(Error::mismatch(request)),

@@ -96,8 +96,9 @@ struct Client {
     /// How long a request may take, with its connection.
     timeout: Span,
     socket: Socket,
-    /// The requests that it has warned of, and those whose pointer of `results` has ever led to a value.
+    /// The requests that it has warned of, those that had a status 2xx, and those whose pointer of `results` has led to a value.
     warned: BTreeSet<String>,
+    served: BTreeSet<String>,
     pointed: BTreeSet<String>,
 }
 
@@ -133,6 +134,7 @@ impl Client {
             (None, ..) | (_, Kind::UniqueIds, _) => Some(value.clone()),
             (_, Kind::GSet, Value::Array(items)) => items.iter().all(is_single).then(|| value.clone()),
             (_, Kind::GSet, _) => value.is_null().then_some(Value::Null),
+            (_, Kind::GCounter | Kind::PnCounter, Value::Null) => Some(0.into()),
             (_, Kind::Lock, Value::Bool(false)) => return Err(Error::mismatch(request)),
             (_, Kind::Lock, Value::Bool(true)) => Some(Value::Null),
             // A query for the first of something answers with a list.
@@ -145,11 +147,14 @@ impl Client {
 
     /// An answer that points to a mistake in the scenario, and not to a fault. It says nothing about the request, and the user hears of it.
     fn suspect(&mut self, request: &Request, text: String) -> Error {
-        if self.warned.insert(request.name().into()) {
-            self.socket
-                .warn(format!("could not use an answer to `{}` ({text}); check [config.client]", request.name()));
-        }
+        self.warn(request, format!("could not use an answer to `{}` ({text})", request.name()));
         Error::unknown(text)
+    }
+
+    fn warn(&mut self, request: &Request, text: String) {
+        if self.warned.insert(request.name().into()) {
+            self.socket.warn(format!("{text}; check [config.client]"));
+        }
     }
 }
 
@@ -173,6 +178,7 @@ pub(super) fn start(settings: &Settings, plan: &Plan, node: NodeId, seed: u64) -
         timeout: Span::from_nanos(plan.load.timeout().as_nanos() / 10 * 9),
         socket: socket.clone(),
         warned: BTreeSet::new(),
+        served: BTreeSet::new(),
         pointed: BTreeSet::new(),
     };
     Box::new(Running { socket, client: Box::pin(client.serve()), is_terminated: false })

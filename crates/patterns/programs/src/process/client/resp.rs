@@ -85,7 +85,6 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
         ("cas", _) if value.is_null() => Err(Error::no_such_key()),
         ("cas" | "acquire" | "release", _) if is_no => Err(Error::mismatch(request)),
         ("acquire", _) if value == "OK" => Ok(Value::Null),
-        ("read", Kind::GCounter | Kind::PnCounter) if value.is_null() => Ok(0.into()),
         ("read", Kind::GSet) => Ok(sorted(value)),
         _ => Ok(value),
     }
