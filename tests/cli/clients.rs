@@ -41,10 +41,10 @@ fn an_error_of_redis_counts_as_a_failure_only_if_it_promises_that() {
 
 #[test]
 #[ignore = "needs Redis"]
-fn a_result_of_another_form_is_not_blamed_on_redis() {
+fn a_result_of_another_form_is_named_and_not_taken_for_a_value() {
     for (kind, request, code, message) in [
         ("job-queue", "take = 'ZRANGE jobs 0 0'", PASSED, "no job was lost"),
-        ("job-queue", "take = 'ZRANGE jobs 0 0 WITHSCORES'", UNKNOWN, "is no single value"),
+        ("job-queue", "take = 'ZRANGE jobs 0 0 WITHSCORES'", VIOLATED, "is no single value"),
         ("g-set", "read = 'SSCAN set 0'", VIOLATED, "is no list of numbers"),
     ] {
         says(&run(kind, &format!("{REDIS}\n{RESP}\nconfig.client.requests.{request}")).exits(code), message);

@@ -157,9 +157,9 @@ fn etcd_repeats_its_stale_read_and_fails_over_as_its_model_does() {
     says(&on_examples(&place, "run @etcd.toml#serializable --verify --no-page").exits(PASSED), "Verified");
     let card = place.read("out/process/etcd/variants/serializable/failure.txt");
     assert!(["became leader", "is asked by c", "answers: read_ok"].iter().all(|part| card.contains(part)), "{card}");
-    // The witness of the stale read lets the first cut drop the end of the run, and with it the crash.
+    // The witness of the stale read lets the first cut drop the end of the run.
     on_examples(&place, "shrink @etcd.toml#serializable --runs 1 --out small.toml").exits(PASSED);
-    assert!(!place.read("small.toml").contains("crash ="), "{}", place.read("small.toml"));
+    assert!(!place.read("small.toml").contains("duration = \"10s\""), "{}", place.read("small.toml"));
     // At the rate of the files a run has so few operations that under some seeds no `cas` succeeds, and its verdict is unknown.
     let compared =
         on_examples(&place, "compare @raft_model.toml @etcd.toml --same-faults --set workload.pace.rate=40/s")

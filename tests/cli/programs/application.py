@@ -101,8 +101,8 @@ def listen():
         time.sleep(1000)
 
 
-def pay():
-    for number in range(1000):
+def pay(payments=1000):
+    for number in range(int(payments)):
         while True:
             try:
                 urlopen(f"http://ledger/pay-{number}", b"", timeout=0.3)
@@ -117,6 +117,10 @@ def audit():
     lines = urlopen("http://ledger/").read().decode().split()
     for line in lines:
         assert lines.count(line) == 1, f"{line} is booked {lines.count(line)} times"
+
+
+def count(payments):
+    assert len(set(urlopen("http://ledger/", timeout=1).read().split())) == int(payments), "a payment is missing"
 
 
 def hold():

@@ -77,9 +77,10 @@ const DEAR: [Pass; 15] = [
     ("details of faults", details_of_faults),
     ("clients and servers", names::fewer),
     ("single messages", messages::freeze),
+    ("numbers", numbers::simplify),
+    // A fault that was moved may now do alone what needed several.
     ("faults", |search| ddmin::minimise(search, List::Faults)),
     ("operations", |search| ddmin::minimise(search, List::Operations)),
-    ("numbers", numbers::simplify),
     ("names", name),
 ];
 

@@ -8,7 +8,8 @@ use nix::errno::Errno;
 use nix::libc;
 
 /// The monitor thread of Go sleeps for 20 µs hundreds of times after each message. A sleep may always last longer than was asked, so
-/// the second such nap in a row lasts 10 ms, which is that thread's own longest sleep.
+/// the second such nap in a row lasts 10 ms, which is that thread's own longest sleep. A long first nap would save a tenth of
+/// etcd's stops, but that thread also frees the processor of a goroutine that waits for the disk.
 const NAP: u64 = 20_000;
 const REPEATED_NAP: u64 = 10_000_000;
 

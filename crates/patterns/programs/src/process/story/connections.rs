@@ -125,7 +125,7 @@ impl Story {
         request.is_preamble = connection.decoder.is_preamble(text);
         request.is_blocking = connection.decoder.is_blocking(text);
         request.is_decoded = connection.decoder.understands();
-        if !request.is_preamble {
+        if !request.is_preamble && !self.drivers.contains(&request.client) {
             let earlier = self.asked.insert((request.client, text.clone(), *digest), number);
             if earlier.is_some_and(|it| !matches!(self.requests[it].outcome, Outcome::Open | Outcome::Answered)) {
                 line.remark += " (a retry)";

@@ -40,7 +40,7 @@ impl Story {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let subject = self.subject(finding, past);
         let (mut chosen, mut rule) = match (self.about_operations(finding, past), subject) {
-            (Some(lines), _) => (lines, "the operations that the finding names, faults and new roles".into()),
+            (Some(lines), _) => (lines, "the operations behind the finding, faults and new roles".into()),
             (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
             (None, None) => (
                 around_end(past, self.is_from_check(finding)),

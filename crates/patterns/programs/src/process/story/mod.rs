@@ -114,6 +114,8 @@ pub(super) struct Story {
     pub(super) requests: Vec<Request>,
     pub(super) unconnected: Vec<Unconnected>,
     names: BTreeMap<NodeId, String>,
+    /// They ask anew for each operation, so none of their requests is a retry.
+    drivers: BTreeSet<NodeId>,
     roles: BTreeMap<u32, &'static str>,
     /// The nodes whose present program has got `SIGTERM`.
     ending: BTreeSet<NodeId>,

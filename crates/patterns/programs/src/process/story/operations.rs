@@ -11,6 +11,9 @@ use std::collections::BTreeSet;
 /// A client is next to its driver, so their times of an operation differ by less than this.
 const NEARBY: Span = Span::from_micros(60);
 
+/// Of so few operations, as shrinking leaves them, all are told.
+const FEW: usize = 5;
+
 /// A line of Maelstrom's protocol in a few words: `write key 1 value 2`. `None` for what only sets a driver up.
 fn in_words(line: &str) -> Option<String> {
     let mut body: Map<String, Value> = serde_json::from_value(line.parse::<Value>().ok()?["body"].take()).ok()?;
@@ -24,6 +27,7 @@ impl Story {
         let node = NodeId(entry.node);
         let Machine { name, job, .. } = plan.machines.get(node);
         if let Some(text) = entry.input.as_deref().filter(|_| *job == Job::Driver).and_then(in_words) {
+            self.drivers.insert(node);
             self.add(time, Some(node), Kind::Operation, format!("is asked by {}: ", name.replacen('d', "c", 1)), text);
         }
     }
@@ -45,6 +49,9 @@ impl Story {
         };
         let mut chosen: BTreeSet<usize> =
             past.iter().filter(is_named).flat_map(|line| self.operation(line, past)).collect();
+        chosen.first()?;
+        let all: Vec<&Line> = past.iter().filter(|line| line.kind == Kind::Operation).collect();
+        chosen.extend(all.iter().filter(|_| all.len() <= FEW).flat_map(|line| self.operation(line, past)));
         let last = *chosen.last()?;
         let first_incident = past.iter().position(|line| line.kind == Kind::Incident).unwrap_or(last);
         let is_cause = |index: &usize| matches!(past[*index].kind, Kind::Incident | Kind::Role);
