@@ -43,8 +43,9 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
             );
             select(client, request, value)
         }
-        (404, "read", Kind::LinKv) | (404, "take", _) => Ok(Value::Null),
+        (404, "take", _) => Ok(Value::Null),
         (404, "read", _) => {
+            // The path may be misspelt. Among several keys, one without a value is usual.
             if client.served.contains("add") && !client.served.contains("read") {
                 client.warn(request, format!("got 404 for `{path}` after an `add`, and took that for no value"));
             }
