@@ -310,11 +310,13 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
 
 #[test]
 #[ignore = "needs Python 3"]
-fn shrinking_does_not_cut_a_test_short_that_ends_by_itself() {
+fn shrinking_leaves_a_test_the_time_that_its_final_check_counts_on() {
     let lost = "config.test.finally = 'APP count 15'\nfault = [{ at = '2s', for = '100ms', crash = 'ledger' }]";
-    let place = place("APP pay 15", lost);
-    place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
-    assert!(place.read("small.toml").contains("crash ="), "{}", place.read("small.toml"));
+    for test in ["APP pay 15", "APP pay"] {
+        let place = place(test, lost);
+        place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
+        assert!(place.read("small.toml").contains("crash ="), "{}", place.read("small.toml"));
+    }
 }
 
 #[test]

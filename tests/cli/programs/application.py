@@ -120,7 +120,7 @@ def audit():
 
 
 def count(payments):
-    assert len(set(urlopen("http://ledger/", timeout=1).read().split())) == int(payments), "a payment is missing"
+    assert len(set(urlopen("http://ledger/", timeout=1).read().split())) >= int(payments), "a payment is missing"
 
 
 def hold():

@@ -164,11 +164,12 @@ impl File {
         let Config { nodes, topology, tolerates, split_writes, .. } = other.config.clone();
         let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.lease, load.isolation.clone());
         let clients = |file: &Self| file.load.clients(&file.config);
-        // A test may be stopped sooner, as the clients of a workload may.
         let until = other.config.test.as_ref().and_then(|test| test.until);
         let test = self.config.test.clone().map(|test| Test { until, ..test });
         Config { nodes, topology, tolerates, split_writes, test, ..self.config.clone() } == other.config
             && [None, split_writes].contains(&self.config.split_writes)
+            // A final check may count on all the work that the test does in its time.
+            && (self.until() >= other.until() || self.finally_at().is_none())
             // The commands of servers name their peers.
             && (self.config.nodes == nodes || self.config.nodes < nodes && !self.config.has_driver())
             // A new client would ask a server that no client has asked, and that may not be meant for it.

@@ -18,7 +18,7 @@ mod refusals;
 pub use file::commands;
 pub use pattern::Process;
 
-use super::machines::{Job, Machine};
+use super::machines::Machine;
 use super::message::Msg;
 use super::node::{Plan, Session, Stop, Tape, last_of, setup};
 use super::properties::{self, seat};
@@ -36,7 +36,7 @@ use file::File;
 use std::any::Any;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
-use tether::{Event, Step, Trouble};
+use tether::{Step, Trouble};
 
 #[doc(hidden)]
 pub struct Scenario {
@@ -201,16 +201,6 @@ impl Scenario {
         })
     }
 
-    /// Whether an instance of its test has ended in its run without being told to.
-    fn has_test_ended(&self) -> bool {
-        let Some(plan) = self.tape.plan() else { return false };
-        let entries = self.tape.timed();
-        plan.machines.iter().filter(|(_, machine)| machine.job == Job::Test).any(|(node, _)| {
-            let own = entries.iter().map(|(_, entry)| entry).filter(|entry| entry.node == node.0);
-            own.take_while(|entry| !entry.events.contains(&Event::Terminate)).any(|entry| entry.step.trouble.is_some())
-        })
-    }
-
     /// The same scenario under another seed, which needs another tape.
     fn reseeded(&self, seed: u64) -> Self {
         match self.file.config.crash_points {
@@ -255,7 +245,7 @@ impl AnyScenario for Scenario {
     }
 
     fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
-        Some(Box::new(pattern::Candidates(self, overlaps::of(&self.explicit(&[])))))
+        Some(Box::new(pattern::Candidates(&self.file, overlaps::of(&self.explicit(&[])))))
     }
 
     /// A run that is cut off leaves a part of a tape, so it gets a tape of its own.

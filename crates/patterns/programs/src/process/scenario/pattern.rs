@@ -65,7 +65,7 @@ fn load(name: &str, text: &str) -> Result<Scenario, ScenarioError> {
 
 /// Reads only scenarios that ask no more of the same program than this file does. With another environment, a stricter isolation
 /// level or no time to converge, a correct program would fail too.
-pub(super) struct Candidates<'a>(pub(super) &'a Scenario, pub(super) Overlaps);
+pub(super) struct Candidates<'a>(pub(super) &'a File, pub(super) Overlaps);
 
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
@@ -81,11 +81,9 @@ impl AnyPattern for Candidates<'_> {
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         let scenario = load(name, text)?;
-        let (file, original) = (&scenario.file, &self.0.file);
-        let has_new_overlap = original.config.is_application() && !overlaps::of(&file.document).is_subset(&self.1);
-        // The final check may count on all the work of a test that ends by itself.
-        let cuts_test_short = file.until() < original.until() && file.finally_at().is_some() && self.0.has_test_ended();
-        if file.is_as_fair_as(original) && !has_new_overlap && !cuts_test_short {
+        let has_new_overlap =
+            self.0.config.is_application() && !overlaps::of(&scenario.file.document).is_subset(&self.1);
+        if scenario.file.is_as_fair_as(self.0) && !has_new_overlap {
             return Ok(Box::new(scenario));
         }
         Err(ScenarioError::new(name, text, vec![Problem::new(0..0, "the candidate asks more of the program", None)]))
