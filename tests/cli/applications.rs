@@ -321,6 +321,14 @@ fn shrinking_leaves_a_test_the_time_that_its_final_check_counts_on() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn shrinking_makes_no_fault_longer() {
+    let place = place("APP lose_one", "fault = [{ at = '1300ms', for = '650ms', kill = 'ledger' }]");
+    place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
+    assert!(place.read("small.toml").contains("for = \"100ms\""), "{}", place.read("small.toml"));
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_card_says_that_writes_were_split() {
     let test = "APP read_once";
     run(&place(test, "")).exits(PASSED);

@@ -142,6 +142,12 @@ def hold():
             time.sleep(0.5)
 
 
+def lose_one():
+    with contextlib.suppress(OSError):
+        socket.create_connection(("ledger", 80)).recv(1)
+    print("faultlab: always reachable false")
+
+
 def lose_both():
     for connection in [socket.create_connection((f"ledger-{number}", 80)) for number in (1, 2)]:
         with contextlib.suppress(OSError):

@@ -1,5 +1,6 @@
 //! Rounder numbers: a fault at 4 s for 1 s says more than one at 4.183927 s for 0.938 s.
 
+use super::draft;
 use super::search::Search;
 use faultlab_core::engine::{Span, SpanRange};
 use faultlab_scenario::Document;
@@ -27,9 +28,16 @@ pub(super) fn simplify(search: &mut Search<'_>) {
     let document = search.best.document();
     // A long list of operations is no easier to read with round times, and they would take hundreds of runs.
     let is_long = search.size().operations > Some(MOST_OPERATIONS);
+    let runs_programs = search.trial.pattern.dear_runs().is_some();
     let choices = |path: Path| {
-        let mut simpler = at(&document, &path).and_then(Value::as_str).map(simpler).unwrap_or_default();
+        let value = at(&document, &path);
+        let mut simpler = value.and_then(Value::as_str).map(simpler).unwrap_or_default();
         simpler.dedup();
+        // A longer fault or delay could break a correct program, whose test has timeouts of its own.
+        let is_moment = matches!(path.last(), Some(Step::Key(key)) if key == "at" || key == "until");
+        if let Some(most) = draft::span(value).filter(|_| runs_programs && !is_moment) {
+            simpler.retain(|text| text.parse().is_ok_and(|span: Span| span <= most));
+        }
         simpler.into_iter().map(|text| (path.clone(), text)).collect()
     };
     let groups: Vec<Vec<(Path, String)>> = texts(&document, !is_long).into_iter().map(choices).collect();

@@ -245,7 +245,7 @@ impl AnyScenario for Scenario {
     }
 
     fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
-        Some(Box::new(pattern::Candidates(&self.file, overlaps::of(&self.explicit(&[])))))
+        Some(Box::new(pattern::Candidates::new(&self.file, &self.explicit(&[]))))
     }
 
     /// A run that is cut off leaves a part of a tape, so it gets a tape of its own.

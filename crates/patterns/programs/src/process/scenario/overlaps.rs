@@ -1,4 +1,4 @@
-//! Which faults of a scenario come together.
+//! Which faults of a scenario come together, and how closely they follow each other.
 //!
 //! Shrinking rounds and moves the times of faults. If it stopped two instances at once that were stopped in turn, the finding would be
 //! an outage that no program survives, and no longer the bug.
@@ -32,4 +32,16 @@ pub(super) fn of(document: &Document) -> Overlaps {
         found.extend(together.map(|(other, _)| [*kind.min(other), *kind.max(other)]));
     }
     found
+}
+
+/// The least nanoseconds from the end of one fault to the beginning of another. A correct program may need them to start again.
+pub(super) fn shortest_gap(document: &Document) -> Option<u64> {
+    let faults = document.0.get("fault")?.as_array()?;
+    let times = faults.iter().filter_map(|fault| Some((span(fault, "at")?, span(fault, "for").unwrap_or_default())));
+    let times: Vec<_> = times.enumerate().collect();
+    let gaps = times.iter().flat_map(|(one, (at, lasts))| {
+        let others = times.iter().filter(move |(other, _)| other != one);
+        others.filter_map(|(_, (next, _))| next.as_nanos().checked_sub((*at + *lasts).as_nanos()))
+    });
+    gaps.min()
 }

@@ -65,7 +65,18 @@ fn load(name: &str, text: &str) -> Result<Scenario, ScenarioError> {
 
 /// Reads only scenarios that ask no more of the same program than this file does. With another environment, a stricter isolation
 /// level or no time to converge, a correct program would fail too.
-pub(super) struct Candidates<'a>(pub(super) &'a File, pub(super) Overlaps);
+pub(super) struct Candidates<'a> {
+    original: &'a File,
+    overlaps: Overlaps,
+    shortest_gap: Option<u64>,
+}
+
+impl<'a> Candidates<'a> {
+    /// `explicit` is the file with each of its faults written out.
+    pub(super) fn new(original: &'a File, explicit: &Document) -> Self {
+        Self { original, overlaps: overlaps::of(explicit), shortest_gap: overlaps::shortest_gap(explicit) }
+    }
+}
 
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
@@ -81,9 +92,11 @@ impl AnyPattern for Candidates<'_> {
 
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
         let scenario = load(name, text)?;
+        let document = &scenario.file.document;
         let has_new_overlap =
-            self.0.config.is_application() && !overlaps::of(&scenario.file.document).is_subset(&self.1);
-        if scenario.file.is_as_fair_as(self.0) && !has_new_overlap {
+            self.original.config.is_application() && !overlaps::of(document).is_subset(&self.overlaps);
+        let has_shorter_gap = overlaps::shortest_gap(document).is_some_and(|gap| Some(gap) < self.shortest_gap);
+        if scenario.file.is_as_fair_as(self.original) && !has_new_overlap && !has_shorter_gap {
             return Ok(Box::new(scenario));
         }
         Err(ScenarioError::new(name, text, vec![Problem::new(0..0, "the candidate asks more of the program", None)]))
