@@ -1,4 +1,4 @@
-//! Runs the mutants of a pattern: `mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]`.
+//! Runs the mutants of a pattern: `mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN`.
 //!
 //! First the original runs under every seed, and notes at which places a mutant would have made a difference. Only under these seeds is the
 //! mutant run, in ascending order, until a property breaks. All mutants are tried with a few seeds before any is tried with many. The
@@ -10,13 +10,12 @@
 mod conversations;
 
 use faultlab::check::Verdict;
-use faultlab::engine::random::{Domain, Stream};
 use faultlab::explore::mix::Mix;
 use faultlab::explore::outcome::Outcome;
 use faultlab::explore::scoreboard;
 use faultlab::mutation::{self, ALL, ENDLESS};
 use faultlab::patterns;
-use faultlab::scenario::{AnyScenario, Class, Orders};
+use faultlab::scenario::{AnyScenario, Orders};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -28,8 +27,6 @@ const STAGES: &[u64] = &[30, 300];
 
 /// What the original did under a seed.
 struct Run {
-    /// The seed from which its plan was drawn. Only a guided run has the plan of another seed.
-    plan: u64,
     digest: String,
     /// The *sometimes* properties that were reached.
     happened: BTreeSet<String>,
@@ -75,26 +72,22 @@ struct Study {
     original: Vec<Run>,
 }
 
-/// Runs the plan of one seed with the random choices of another.
-fn outcome(scenario: &dyn AnyScenario, plan: u64, seed: u64) -> Outcome {
-    let (class, orders) = (Mix::default().class(plan), Orders::default());
-    match plan == seed {
-        true => Outcome::guarded(scenario, class, orders, seed),
-        false => Outcome::guarded(&*scenario.draw(class, orders, plan), Class::Written, orders, seed),
-    }
+/// Each seed has a plan of its own. That finds more mutants than repeating the plans that have reached a rare place.
+fn outcome(scenario: &dyn AnyScenario, seed: u64) -> Outcome {
+    Outcome::guarded(scenario, Mix::default().class(seed), Orders::default(), seed)
 }
 
 impl Run {
-    fn of(scenario: &dyn AnyScenario, plan: u64, seed: u64) -> Self {
+    fn of(scenario: &dyn AnyScenario, seed: u64) -> Self {
         mutation::activate(ALL, u64::MAX);
-        let outcome = outcome(scenario, plan, seed);
+        let outcome = outcome(scenario, seed);
         let (places, noted) = mutation::noted();
         // Without a mutant this is a false alarm, or a bug of the product.
         if let Some(first) = &outcome.first {
             eprintln!("the original breaks `{}` under seed {seed}: {}", first.property, first.seen);
         }
         let happened = outcome.sometimes.into_iter().filter_map(|(name, happened)| happened.then_some(name)).collect();
-        Self { plan, digest: outcome.digest, happened, passed: outcome.verdict != Verdict::Fail, places, noted }
+        Self { digest: outcome.digest, happened, passed: outcome.verdict != Verdict::Fail, places, noted }
     }
 
     fn reaches(&self, mutant: usize) -> bool {
@@ -106,39 +99,13 @@ fn is_noted(noted: &[u64], mutant: usize) -> bool {
     noted.get(mutant / 64).is_some_and(|noted| noted >> (mutant % 64) & 1 == 1)
 }
 
-/// The plan of one of these runs that reached a rare place. A place that n runs reached is drawn with the weight 1/n².
-fn rare_plan(runs: &[Run], seed: u64) -> u64 {
-    let places = runs.iter().map(|run| run.noted.len() * 64).max().unwrap_or_default();
-    let mut weights = vec![1; runs.len()];
-    for place in 0..places {
-        let reached: Vec<usize> = (0..runs.len()).filter(|run| runs[*run].reaches(place)).collect();
-        reached.iter().for_each(|run| weights[*run] += (1 << 40) / (reached.len() as u64).pow(3));
-    }
-    let (drawn, mut sum) = (Stream::new(seed, Domain::Plan, u64::MAX).below(weights.iter().sum()), 0);
-    let run = weights.iter().position(|weight| {
-        sum += weight;
-        sum > drawn
-    });
-    runs[run.expect("less than the sum was drawn")].plan
-}
-
 impl Study {
-    /// If it is `guided`, every second seed after the first stage takes the plan of an earlier run that reached a rare place.
-    fn new(pattern: &str, seeds: u64, jobs: usize, guided: bool) -> Self {
+    fn new(pattern: &str, seeds: u64, jobs: usize) -> Self {
         let pattern = patterns::ALL.iter().find(|known| known.name() == pattern).expect("a pattern");
         let scenario = scoreboard::scenario(*pattern, None).expect("a scenario");
         let runs: Vec<Mutex<Option<Run>>> = (0..seeds).map(|_| Mutex::new(None)).collect();
-        share(seeds as usize, jobs, &|place| {
-            let seed = place as u64;
-            if !guided || seed < STAGES[0] || seed.is_multiple_of(2) {
-                *runs[place].lock().unwrap() = Some(Run::of(&*scenario, seed, seed));
-            }
-        });
-        let mut original = Vec::new();
-        for (seed, run) in (0..).zip(runs) {
-            let run = run.into_inner().unwrap();
-            original.push(run.unwrap_or_else(|| Run::of(&*scenario, rare_plan(&original, seed), seed)));
-        }
+        share(seeds as usize, jobs, &|seed| *runs[seed].lock().unwrap() = Some(Run::of(&*scenario, seed as u64)));
+        let original = runs.into_iter().map(|run| run.into_inner().unwrap().expect("each seed has run")).collect();
         Self { scenario, original }
     }
 
@@ -171,7 +138,7 @@ impl Study {
         }
         mutant.reached += 1;
         mutation::activate(mutant.number, original.places * 20 + 1_000_000);
-        let outcome = outcome(&*self.scenario, original.plan, seed);
+        let outcome = outcome(&*self.scenario, seed);
         mutant.differs += u64::from(outcome.digest != original.digest);
         mutant.missing.retain(|property| outcome.sometimes.get(property) != Some(&true));
         if let Some(property) = noticed(&outcome) {
@@ -376,8 +343,8 @@ fn mutants(list: &Path) -> Vec<Mutex<Mutant>> {
 
 fn main() {
     let arguments: Vec<String> = env::args().skip(1).collect();
-    let [pattern, scripts, list, results, version, seeds, jobs, again, guided @ ..] = &arguments[..] else {
-        panic!("usage: mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN [guided]");
+    let [pattern, scripts, list, results, version, seeds, jobs, again] = &arguments[..] else {
+        panic!("usage: mutant-runs PATTERN CONVERSATIONS LIST RESULTS VERSION SEEDS JOBS AGAIN");
     };
     let (seeds, jobs) = (seeds.parse().expect("a number of seeds"), jobs.parse().expect("a number of jobs"));
     let results = Results { path: results.into(), version: format!("# version {version}"), again: again != "0" };
@@ -385,7 +352,7 @@ fn main() {
     results.read(&mut mutants);
     // A mutant may well panic; the property says so.
     panic::set_hook(Box::new(|_| {}));
-    let study = Study::new(pattern, seeds, jobs, !guided.is_empty());
+    let study = Study::new(pattern, seeds, jobs);
     let suspects = Suspects { path: results.path.with_extension("now"), tried: Mutex::default() };
     let left = suspects.read();
     for mutant in &mutants {

@@ -5,7 +5,7 @@ use crate::suite::Suite;
 use std::path::{Path, PathBuf};
 
 const USAGE: &str = "usage: cargo run --release --example mutants -- [PATTERN | examples | lessons]... \
-    [--seeds N] [--jobs J] [--only TEXT] [--out DIR] [--again] [--guided] [--report]";
+    [--seeds N] [--jobs J] [--only TEXT] [--out DIR] [--again] [--report]";
 
 pub struct Arguments {
     /// Names of patterns and suites.
@@ -17,8 +17,6 @@ pub struct Arguments {
     pub out: PathBuf,
     /// Whether those that were found before are tried again too, under the seed that found them.
     pub again: bool,
-    /// Whether half of the runs repeat plans that reached a rare place.
-    pub guided: bool,
     /// Whether the results in `out` are published, in place of a run.
     pub report: bool,
 }
@@ -34,7 +32,6 @@ impl Arguments {
             only: None,
             out: product.join("out/mutants"),
             again: false,
-            guided: false,
             report: false,
         };
         while let Some(word) = words.next() {
@@ -49,15 +46,14 @@ impl Arguments {
                 "--only" => given.only = Some(value()?),
                 "--out" => given.out = value()?.into(),
                 "--again" => given.again = true,
-                "--guided" => given.guided = true,
                 "--report" => given.report = true,
                 _ if word.starts_with('-') => return Err(format!("there is no option {word}\n{USAGE}")),
                 _ if known.contains(&word) => given.subjects.push(word),
                 _ => return Err(format!("there is no pattern `{word}`: choose among {}", known.join(", "))),
             }
         }
-        if given.report && (given.guided || given.only.is_some()) {
-            return Err("--report publishes whole runs under random plans: leave out --only and --guided".into());
+        if given.report && given.only.is_some() {
+            return Err("--report publishes whole runs: leave out --only".into());
         }
         if given.subjects.is_empty() {
             given.subjects = known;
@@ -72,9 +68,8 @@ impl Arguments {
 
     /// The file with the results of a subject. Experiments have their own, so that they do not replace a whole run.
     pub fn results(&self, subject: &str) -> PathBuf {
-        let guided = if self.guided { "-guided" } else { "" };
         let only = if self.only.is_some() { "-only" } else { "" };
-        self.out.join(format!("{subject}{guided}{only}.tsv"))
+        self.out.join(format!("{subject}{only}.tsv"))
     }
 }
 

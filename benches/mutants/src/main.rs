@@ -44,7 +44,7 @@ fn sweep(copy: &Copy, pattern: &str, folder: &Path, mutants: &[String], argument
     let mut command = Command::new(program);
     command.arg(pattern).arg(folder.join("conversations")).arg(&list).arg(&results);
     let numbers = [copy.version(), arguments.seeds, arguments.jobs as u64, u64::from(arguments.again)];
-    command.args(numbers.map(|number| number.to_string())).args(arguments.guided.then_some("guided"));
+    command.args(numbers.map(|number| number.to_string()));
     loop {
         let status = command.status().map_err(at(program))?;
         if status.success() {

@@ -67,7 +67,19 @@ pub const PROTOCOLS: &[Protocol] = &[
     Protocol {
         pattern: "services",
         folder: "services/src",
-        parts: &["calls", "client.rs", "controller", "instance", "slab.rs"],
+        parts: &[
+            "activator.rs",
+            "calls",
+            "client.rs",
+            "controller",
+            "healing/directory.rs",
+            "healing/guard.rs",
+            "healing/runbook.rs",
+            "healing/watch.rs",
+            "instance",
+            "mesh/control.rs",
+            "slab.rs",
+        ],
     },
     Protocol {
         pattern: "configuration",
@@ -131,6 +143,29 @@ pub const PROTOCOLS: &[Protocol] = &[
         folder: "data/src/shards",
         parts: &["admin.rs", "client.rs", "controller.rs", "disk.rs", "map.rs", "server"],
     },
+    Protocol {
+        pattern: "bft",
+        folder: "security/src/bft",
+        parts: &["evidence.rs", "log.rs", "signer.rs", "validator.rs"],
+    },
+    Protocol {
+        pattern: "chain",
+        folder: "security/src/chain",
+        parts: &["merchant.rs", "miner.rs", "node.rs", "tree.rs"],
+    },
+    Protocol { pattern: "trust", folder: "security/src/trust", parts: &["authority.rs", "control.rs", "proxy.rs"] },
+    Protocol { pattern: "twin", folder: "edge/src/twin", parts: &["broker.rs", "gateway.rs", "mqtt", "shadow.rs"] },
+    Protocol {
+        pattern: "federated",
+        folder: "edge/src/federated",
+        parts: &["client.rs", "learning/aggregate.rs", "masks.rs", "server"],
+    },
+    Protocol {
+        pattern: "quantum",
+        folder: "physics/src/quantum",
+        parts: &["bb84/ends.rs", "chain/news.rs", "chain/node.rs"],
+    },
+    Protocol { pattern: "spiking", folder: "physics/src/spiking", parts: &["processor.rs", "router.rs"] },
 ];
 
 /// Files of these folders that are no protocol.

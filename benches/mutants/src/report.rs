@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn other_rows_and_other_tables_stay() {
-        let page = |rows: &str| format!("text\n\n{HEAD}\n{rows}\n\n| `a` | guided |\n");
+        let page = |rows: &str| format!("text\n\n{HEAD}\n{rows}\n\n| `a` | other |\n");
         let old = page("| `a` † | 1 |\n| `b` | 2 |");
         assert_eq!(with_row(&old, "a", "new".into()), Some(page("new\n| `b` | 2 |")));
         assert_eq!(with_row(&old, "c", "new".into()), Some(page("| `a` † | 1 |\n| `b` | 2 |\nnew")));
