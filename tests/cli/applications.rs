@@ -316,7 +316,24 @@ fn shrinking_leaves_a_test_the_time_that_its_final_check_counts_on() {
         let place = place(test, lost);
         place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
         assert!(place.read("small.toml").contains("crash ="), "{}", place.read("small.toml"));
+        let duration = |file| place.read(file).parse::<toml::Table>().unwrap()["duration"].clone();
+        assert_eq!(duration("small.toml"), duration("s.toml"), "the check keeps its time too");
     }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_service_that_has_recovered_is_in_no_loop_and_a_loop_is_told_by_its_last_end() {
+    let with_worker = |settings: &str| {
+        let worker = format!("duration = '1800ms'\nconfig.services.worker = {{ {settings} }}");
+        run(&place("APP say done", &worker))
+    };
+    let fails_thrice = "echo >>starts; test $(wc -l <starts) -gt 3 || exit 1";
+    let recovered = with_worker(&format!("command = '{fails_thrice}; sleep 99'")).exits(PASSED);
+    says(&recovered, "worker ended by itself (exit status: 1) and was started again");
+    with_worker(&format!("command = '{fails_thrice}', once = true")).exits(PASSED);
+    let looping = with_worker("command = 'echo >>starts; echo start $(wc -l <starts); sleep 0.3; exit 1'");
+    says(&looping.exits(VIOLATED), "worker ended by itself 3 times (exit status: 1): start 3");
 }
 
 #[test]

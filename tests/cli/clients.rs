@@ -102,6 +102,7 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         ("unique-ids", "requests.generate = 'POST /id'", "usual", PASSED, "History"),
         ("lin-kv", keys, "usual", PASSED, "History"),
         ("lin-kv", keys, "loses", VIOLATED, "✗ linearizable"),
+        ("lin-kv", &wrapped, "usual", UNKNOWN, "no read returned a value"),
         ("lin-kv", &wrapped, "omits", PASSED, "History"),
         ("lin-kv", &wrapped, "omits-and-forgets", VIOLATED, "✗ linearizable"),
         ("lock", lock, "usual", PASSED, "with growing tokens"),
@@ -111,6 +112,22 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', '{way}']", *PYTHON);
         let ran = run(kind, &format!("{command}\nconfig.client = {{ protocol = 'http', {client} }}"));
         says(&ran.exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_server_that_fails_all_requests_after_its_restart_does_not_pass() {
+    let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', 'stays-broken']", *PYTHON);
+    let client = "config.client = { protocol = 'http', requests.generate = 'POST /id' }";
+    for fault in ["kill", "terminate"] {
+        let place = place("unique-ids", &format!("{command}\n{client}\nfault = [{{ at = '1s', {fault} = 'n0' }}]"));
+        says(
+            &place.run(&["run", "s.toml", "--no-files"]).exits(PASSED),
+            "no request to n0 succeeded after its restart",
+        );
+        let longer = place.run(&["run", "s.toml", "--no-files", "--set", "duration=7s", "--set", "workload.until=5s"]);
+        says(&longer.exits(UNKNOWN), "requests all failed");
     }
 }
 

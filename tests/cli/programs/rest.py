@@ -1,16 +1,21 @@
 """An HTTP service for all workloads of the built-in client. The argument names the way in which it answers, or its flaw."""
 import itertools
 import json
+import os
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 WAY = sys.argv[1]
 values, elements, jobs = {}, [], []
 ids = itertools.count(1)
+has_restarted = os.path.exists("started")
+os.makedirs("started", exist_ok=True)
 
 
 def handle(words, body):
     match words:
+        case _ if WAY == "stays-broken" and has_restarted:
+            return 500, None
         case ["set"]:
             return 200, {"items": elements[WAY == "loses":]}
         case ["add"]:

@@ -47,6 +47,8 @@ pub(in super::super) struct Life {
     holds: u32,
     is_due: bool,
     launched_at: Option<u64>,
+    /// How often it has started again since its machine got power.
+    pub(in super::super) restarts: u32,
     backoff: Span,
     /// The addresses on which it listens, and whether its log has had the text for `ready`.
     listens: Vec<SocketAddrV4>,
@@ -66,8 +68,16 @@ pub(in super::super) struct Life {
     /// For the final check: whether a service was not ready at its time, and whether it has waited for that one to settle.
     pub(super) has_waited: bool,
     has_settled: bool,
-    /// When and how it has ended without such a reason.
-    pub(in super::super) exits: Vec<(u64, String)>,
+    /// Its ends without such a reason.
+    pub(in super::super) exits: Vec<Exit>,
+}
+
+/// When and how a program has ended, and how long it had run.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(in super::super) struct Exit {
+    pub(in super::super) at: u64,
+    pub(in super::super) how: String,
+    lived: u64,
 }
 
 impl Life {
@@ -79,8 +89,21 @@ impl Life {
     }
 
     /// The exits with a failure.
-    pub(in super::super) fn failures(&self) -> impl Iterator<Item = &(u64, String)> {
-        self.exits.iter().filter(|(_, how)| how != SUCCESS)
+    pub(in super::super) fn failures(&self) -> impl Iterator<Item = &Exit> {
+        self.exits.iter().filter(|exit| exit.how != SUCCESS)
+    }
+
+    /// Whether these failures are behind it: its job is done, or it has run twice as long as before any of them.
+    pub(in super::super) fn has_outlived(&self, failures: &[&Exit], now: u64) -> bool {
+        match self.phase {
+            Phase::Waiting => false,
+            Phase::Running => failures.iter().all(|exit| self.lived(now) / 2 > exit.lived),
+            Phase::Over => self.is_ready,
+        }
+    }
+
+    fn lived(&self, now: u64) -> u64 {
+        now - self.launched_at.unwrap_or_default()
     }
 }
 
@@ -155,6 +178,7 @@ impl Remote {
             None if ctx.disk().has_folder => Boot::AfterPowerFailure,
             None => Boot::New,
         };
+        life.restarts += u32::from(boot == Boot::Again);
         life.phase = Phase::Running;
         life.is_excused = false;
         life.has_disk_error = false;
@@ -209,7 +233,7 @@ impl Remote {
             return self.awaited.map(|(kind, _)| Stop::silent(kind, timeout));
         }
         self.life.unready_since?;
-        if let Some((_, how)) = self.life.exits.last().filter(|(at, _)| Some(*at) >= self.life.unready_since) {
+        if let Some(Exit { how, .. }) = self.life.exits.last().filter(|exit| Some(exit.at) >= self.life.unready_since) {
             return Some(Stop::crash_loop(self.life.exits.len(), how));
         }
         Some(match (self.closed_port(), &self.machine().ready) {
@@ -239,7 +263,8 @@ impl Remote {
         let has_failed =
             self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());
         if has_failed || !self.life.is_excused && !is_done {
-            self.life.exits.push((ctx.steady().as_nanos(), how.clone()));
+            let at = ctx.steady().as_nanos();
+            self.life.exits.push(Exit { at, how: how.clone(), lived: self.life.lived(at) });
         }
         self.transport.end_all(false, ctx);
         self.go_down(ctx);
@@ -267,7 +292,7 @@ impl Remote {
         }
         life.phase = if restarts { Phase::Waiting } else { Phase::Over };
         if restarts {
-            let lived = Span::from_nanos(ctx.steady().as_nanos() - life.launched_at.unwrap_or_default());
+            let lived = Span::from_nanos(life.lived(ctx.steady().as_nanos()));
             let is_failing = !life.is_excused && lived < LONGEST_BACKOFF;
             life.backoff =
                 if is_failing { life.backoff.times(2).clamp(FIRST_BACKOFF, LONGEST_BACKOFF) } else { FIRST_BACKOFF };

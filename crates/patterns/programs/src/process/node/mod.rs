@@ -9,9 +9,10 @@
 //! | `transport/` | a small TCP |
 //! | `session`, `tape` | the real programs and folders of a world, and the record of what they did |
 //! | `setup`, `damage` | how a folder begins, and how a fault damages it |
-//! | `stop` | why the programs of a run were stopped |
+//! | `stop`, `finding` | why the programs of a run were stopped, and what the end of a log says |
 
 mod damage;
+mod finding;
 mod life;
 mod lines;
 mod session;
@@ -20,9 +21,9 @@ mod stop;
 mod tape;
 mod transport;
 
+pub(super) use finding::{LATER, finding};
 pub(super) use life::Phase;
 pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
-pub(super) use stop::finding;
 #[doc(hidden)]
 pub use stop::{Cause, Stop};
 pub(super) use tape::{Entry, Tape, last_of, lock};
@@ -301,7 +302,7 @@ impl Actor<Msg> for Remote {
             _ if *is_ready => words.text("running"),
             _ => words.text("does not listen yet"),
         });
-        if let Some((_, how)) = exits.last() {
+        if let Some(life::Exit { how, .. }) = exits.last() {
             sheet.line("last exit", exits.len(), |words| words.text(how));
         }
         // The kernel may still be closing those of a program that has ended.

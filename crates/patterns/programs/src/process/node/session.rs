@@ -100,7 +100,9 @@ impl Session {
 
     /// Stops all programs because of one. They run the same code, so each would take as long to fail in the same way.
     pub(in super::super) fn stop(&self, node: NodeId, stop: Stop) {
-        let stop = self.stopped.get_or_init(|| stop.at(self.tape.name(node), self.tape.last_lines(node, self.steps())));
+        let (tape, steps) = (&self.tape, self.steps());
+        let explained = || stop.at(tape.name(node), tape.last_lines(node, steps), &tape.last_words(node, steps));
+        let stop = self.stopped.get_or_init(explained);
         self.tape.stop.get_or_init(|| stop.clone());
     }
 

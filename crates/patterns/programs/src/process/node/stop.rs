@@ -2,7 +2,7 @@
 
 use super::super::machines::Job;
 use super::super::message::excerpt;
-use super::super::properties::is_statement;
+use super::finding::finding;
 use faultlab_core::engine::Span;
 use std::net::SocketAddrV4;
 use tether::Trouble;
@@ -36,34 +36,16 @@ pub struct Stop {
 
 const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, and one that refuses to run as root needs a `user`";
 
-/// What the end of a log says about why its program has ended: its last lines, or the message above a stack trace.
-pub(in super::super) fn finding(log: &[String]) -> Option<String> {
-    /// How Go, Rust, Node.js, Java and Python begin or end a stack trace.
-    const TRACES: [&str; 5] = ["goroutine ", "note: run with `RUST_BACKTRACE", "    at ", "\tat ", "Traceback "];
-    let lines: Vec<&str> =
-        log.iter().map(String::as_str).filter(|line| !line.trim().is_empty() && !is_statement(line)).collect();
-    let has_trace = lines.iter().any(|line| TRACES.iter().any(|trace| line.starts_with(trace)));
-    let is_message = |line: &&str| {
-        let first = line.split(' ').next().unwrap_or_default();
-        first == "panic:" || line.starts_with("fatal error:") || first.contains("Error") || first.contains("Exception")
-    };
-    let after_panic = lines.iter().rposition(|line| line.contains(" panicked at ")).map(|index| index + 1);
-    let message =
-        after_panic.or(lines.iter().rposition(is_message).filter(|_| has_trace)).and_then(|index| lines.get(index));
-    let last = || lines[lines.len().saturating_sub(3)..].iter().map(|line| line.trim()).collect::<Vec<_>>().join(" | ");
-    Some(message.map_or_else(last, |line| (*line).to_owned())).filter(|text| !text.is_empty())
-}
-
 impl Stop {
     fn new(cause: Cause, message: String, help: &'static str) -> Self {
         Self { cause, message, help, log: Vec::new() }
     }
 
-    /// The same with the node's name and the end of its log. A program that has ended has usually said why.
-    pub(in super::super) fn at(self, name: String, log: Vec<String>) -> Self {
+    /// The same with the node's name and the end of its log. A program that has ended has usually said why in its `last_words`.
+    pub(in super::super) fn at(self, name: String, log: Vec<String>, last_words: &[String]) -> Self {
         let log = if self.cause == Cause::Diverged { Vec::new() } else { log };
         let has_ended = self.cause == Cause::Down && self.message.starts_with("ended ");
-        let why = finding(&log).filter(|_| has_ended).map(|lines| format!(": {lines}")).unwrap_or_default();
+        let why = finding(last_words).filter(|_| has_ended).map(|lines| format!(": {lines}")).unwrap_or_default();
         Self { message: format!("{name} {}{why}", self.message), log, ..self }
     }
 

@@ -5,8 +5,9 @@
 use super::super::message::excerpt;
 use super::super::wire;
 use super::damage;
+use super::finding::is_fatal;
 use super::life::NO_CONNECTION;
-use super::session::Plan;
+use super::session::{Plan, STARTS_AGAIN};
 use super::stop::Stop;
 use faultlab_core::actor::Cue;
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -90,17 +91,13 @@ pub(in super::super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn is_panic(line: &str) -> bool {
-    line.starts_with("panic: ") || line.starts_with("fatal error: ")
-}
-
 /// The last lines of a log.
 pub(in super::super) fn last_of<'a>(log: impl DoubleEndedIterator<Item = &'a String>) -> Vec<String> {
     let mut log = log.rev();
     let mut last: Vec<String> = log.by_ref().take(LAST_LINES).map(|line| excerpt(line)).collect();
     // Go may print the stacks of many goroutines behind its message.
-    if last.iter().any(|line| line.starts_with("goroutine ")) && !last.iter().any(|line| is_panic(line)) {
-        last.extend(log.find(|line| is_panic(line)).map(|line| excerpt(line)));
+    if last.iter().any(|line| line.starts_with("goroutine ")) && !last.iter().any(|line| is_fatal(line)) {
+        last.extend(log.find(|line| is_fatal(line)).map(|line| excerpt(line)));
     }
     last.reverse();
     last
@@ -174,6 +171,17 @@ impl Tape {
         let entries = lock(&self.entries);
         let log = entries.iter().take(steps).filter(|entry| entry.node == node.0).flat_map(|entry| &entry.step.log);
         last_of(log)
+    }
+
+    /// The same for the last of its programs that has ended. Those before and after it had other things to say.
+    pub(super) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
+        let entries = lock(&self.entries);
+        let own: Vec<&Step> =
+            entries.iter().take(steps).filter(|entry| entry.node == node.0).map(|entry| &*entry.step).collect();
+        let Some(end) = own.iter().rposition(|step| step.trouble.is_some()) else { return Vec::new() };
+        let parts = |step: &&Step| step.trouble.is_some() || step.notes.iter().any(|it| it.starts_with(STARTS_AGAIN));
+        let start = own[..end].iter().rposition(parts).map_or(0, |before| before + 1);
+        last_of(own[start..=end].iter().flat_map(|step| &step.log))
     }
 
     /// How far the run has come, in words.

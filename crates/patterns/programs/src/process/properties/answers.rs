@@ -3,10 +3,11 @@
 use super::super::message::{Directory, Msg};
 use super::super::settings::Load;
 use super::super::workload::{Answer, Audience, Client, Event, Kind};
+use super::recovery::{self, Served};
 use super::wording::{self, STRICTER};
 use super::{Failed, evidence, measures, origins, seat};
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::{Attachment, World};
@@ -85,15 +86,14 @@ pub(in super::super) struct Answers {
     recorder: Recorder,
     /// How many events of each client are recorded.
     recorded: OrderedMap<NodeId, usize>,
-    /// The servers that have answered a request after a restart.
-    recovered: OrderedSet<NodeId>,
+    served: Served,
 }
 
 impl Answers {
     pub(in super::super) fn new(directory: Directory, load: &Load) -> Self {
         let levels = load.isolation.iter().filter_map(|name| Request::default().with_level(name)).collect();
         let recorder = Recorder::named(promise(load.kind).1);
-        Self { directory, kind: load.kind, levels, recorder, recorded: OrderedMap::new(), recovered: OrderedSet::new() }
+        Self { directory, kind: load.kind, levels, recorder, recorded: OrderedMap::new(), served: Served::default() }
     }
 
     /// The property of each workload.
@@ -120,8 +120,8 @@ impl Answers {
                 }
                 Event::Ended(other) => self.recorder.end(process, other.outcome(), Datum::Nil, world.now()),
             }
-            if matches!(event, Event::Ended(Answer::Ok(_))) && world.incarnation(client.server) > 0 {
-                self.recovered.insert(client.server);
+            if matches!(event, Event::Ended(Answer::Ok(_))) {
+                self.served.note(world, client.server);
             }
             if let Event::Ended(Answer::Misfit(why)) = event {
                 findings.violated(&FIT, format!("{name}: {why}"));
@@ -186,14 +186,16 @@ impl Answers {
         if judgement.verdict == Verdict::Unknown {
             findings.unknown(claim.name, &headline);
         } else {
-            untested = evidence::untested(self.kind, history, world, &self.recovered);
-            match evidence::in_answers(self.kind, history, self.directory) {
-                Some(lack) if lack.is_decisive => {
+            untested = evidence::untested(self.kind, history, world, &self.served);
+            let lacks = [recovery::outage(history, world), evidence::in_answers(self.kind, history, self.directory)];
+            for lack in lacks.into_iter().flatten() {
+                if lack.is_decisive {
                     let text = lack.text + self.audience().aside(" (Maelstrom does not check this)");
                     findings.unknown(claim.name, &text);
                     headline = format!("{text} · {headline}");
+                } else {
+                    untested.push(lack.text);
                 }
-                lack => untested.extend(lack.map(|lack| lack.text)),
             }
         }
         if let Some(function) = evidence::never_succeeded(history) {

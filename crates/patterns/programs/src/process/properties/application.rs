@@ -162,7 +162,7 @@ impl Monitor<Msg> for Application {
             else {
                 continue;
             };
-            if let Some((_, how)) = remote.life.failures().next() {
+            if let Some(how) = remote.life.failures().next().map(|exit| &exit.how) {
                 let lines = finding(&session.tape.last_lines(*node, session.steps()))
                     .unwrap_or_else(|| "it gave no reason".into());
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };

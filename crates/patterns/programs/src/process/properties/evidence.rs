@@ -4,6 +4,7 @@ use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg};
 use super::super::workload::{Client, Function, Kind};
 use super::origins::{Event, events, pairs};
+use super::recovery::Served;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
@@ -12,7 +13,7 @@ use faultlab_core::sim::fault::{Action, Fault};
 use faultlab_history::history::{Datum, History, Operation};
 
 /// After so many missed chances it is the node that withholds the evidence. With fewer, the run was too short.
-const ENOUGH_CHANCES: u64 = 10;
+pub(super) const ENOUGH_CHANCES: u64 = 10;
 
 /// Something that a run did not show.
 pub(super) struct Lack {
@@ -43,11 +44,27 @@ impl Evidence {
 pub(super) fn in_answers(kind: Kind, history: &History, directory: Directory) -> Option<Lack> {
     match kind {
         Kind::TxnListAppend | Kind::TxnRwRegister => visible_writes(history, directory),
+        Kind::LinKv => visible_values(history),
         Kind::Kafka => visible_commits(history),
         Kind::Lock => second_grant(history),
         Kind::JobQueue => redelivery(history),
         _ => None,
     }
+}
+
+/// Reads of keys without a value may succeed although all others fail.
+fn visible_values(history: &History) -> Option<Lack> {
+    let mut written = OrderedSet::new();
+    let mut read = Evidence::default();
+    for event in events(history) {
+        match event {
+            ("write", Event::Answered(write, _)) => _ = written.insert(&write.key),
+            ("read", Event::Begun(reader)) => read.chances += u64::from(written.contains(&&reader.key)),
+            ("read", Event::Answered(_, value)) => read.is_found |= *value != Datum::Nil,
+            _ => {}
+        }
+    }
+    read.lack("no read returned a value")
 }
 
 /// The steps of a transaction: whether each reads, its key and its value.
@@ -145,14 +162,13 @@ fn redelivery(history: &History) -> Option<Lack> {
     Evidence { chances: 0, is_found }.lack("no worker abandoned a job, so redelivery was not tested")
 }
 
-/// The servers and faults that the clients did not test. `served` has the servers that answered a request after a restart.
-pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>, served: &OrderedSet<NodeId>) -> Vec<String> {
+/// The servers and faults that the clients did not test.
+pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>, served: &Served) -> Vec<String> {
     let mut warnings = Vec::new();
     let asked: OrderedSet<NodeId> = world.ids().filter_map(|node| Some(world.actor::<Client>(node)?.server)).collect();
-    let has_restarted = |server: &&NodeId| world.incarnation(**server) > 0 && world.is_up(**server);
-    if let Some(server) = asked.iter().filter(has_restarted).find(|server| !served.contains(*server)) {
+    if let Some(server) = asked.iter().find(|server| served.is_untested(world, **server)) {
         let name = &world.info(*server).name;
-        warnings.push(format!("no request to {name} succeeded after its restart, so its recovery was not tested"));
+        warnings.push(format!("no request to {name} succeeded after its restart, so nothing shows that it recovers"));
     }
     let meets = |fault: &Fault, operation: &Operation| {
         let has_begun = operation.ended().is_none_or(|end| end.time >= fault.at);

@@ -1,7 +1,7 @@
 //! What every program must do, whatever its workload. `traffic` stops storms, `races` reads the logs, and `statements` has the
 //! properties that programs state themselves.
 //!
-//! `answers` judges a workload with the help of `origins`, `evidence` and `wording`. `measures` says what it cost, and `witness`
+//! `answers` judges a workload with the help of `origins`, `evidence`, `recovery` and `wording`. `measures` says what it cost, and `witness`
 //! when it failed. `application` judges the test of an application, with its `requests` and the `operations` that it prints.
 
 mod answers;
@@ -11,6 +11,7 @@ mod measures;
 mod operations;
 mod origins;
 mod races;
+mod recovery;
 mod requests;
 mod statements;
 mod traffic;
@@ -116,11 +117,12 @@ fn watch_starts(world: &World<Msg>, session: &Session) {
 fn watch_ends(world: &World<Msg>, session: &Session) {
     let calm = world.fault_free_since().unwrap_or(Time::MAX);
     for (node, service) in services(world) {
-        let recent: Vec<_> = service.life.failures().filter(|(at, _)| calm <= Time::from_nanos(*at)).collect();
-        if let Some((at, how)) = recent.last().filter(|_| recent.len() >= LOOP.0)
-            && Time::from_nanos(*at) + LOOP.1 >= world.now()
+        let recent: Vec<_> = service.life.failures().filter(|exit| calm <= Time::from_nanos(exit.at)).collect();
+        if let Some(last) = recent.last().filter(|_| recent.len() >= LOOP.0)
+            && Time::from_nanos(last.at) + LOOP.1 >= world.now()
+            && !service.life.has_outlived(&recent, world.steady_clock(node).as_nanos())
         {
-            session.stop(node, Stop::crash_loop(recent.len(), how));
+            session.stop(node, Stop::crash_loop(recent.len(), &last.how));
         }
     }
     let is_undisturbed = |node: &NodeId| world.incarnation(*node) == 0;
@@ -186,7 +188,7 @@ impl Monitor<Msg> for Conduct {
 
 /// A service may end and be started again, but its author should know.
 fn restarts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
-    let (_, how) = service.life.exits.last()?;
+    let how = &service.life.exits.last()?.how;
     let hint = if service.job == Job::Service && service.life.failures().next().is_none() {
         "; a job needs once = true"
     } else {

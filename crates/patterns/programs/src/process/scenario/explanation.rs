@@ -1,6 +1,6 @@
 //! What a scenario of programs adds to the report of a run, and how it tells a failure.
 
-use super::super::node::LOST;
+use super::super::node::{LATER, LOST};
 use super::super::properties::{RUNNING, STATED};
 use super::super::services;
 use super::super::settings::FileSystem;
@@ -185,11 +185,12 @@ pub(super) fn kind_of_finding(text: &str) -> Vec<&str> {
         text.split_once("): ").filter(|(head, _)| head.contains("(exit status") || head.contains("(signal"))
     {
         let service = head.split([' ', '-']).next().unwrap_or_default().trim_end_matches(char::is_numeric);
-        let last = lines.rsplit(" | ").next().unwrap_or_default();
-        return [service]
-            .into_iter()
-            .chain(last.split(' ').filter(|word| !word.contains(char::is_numeric)).take(3))
-            .collect();
+        let mut kind = vec![service];
+        for part in lines.split(LATER) {
+            let last = part.rsplit(" | ").next().unwrap_or_default();
+            kind.extend(last.split(' ').filter(|word| !word.contains(char::is_numeric)).take(3));
+        }
+        return kind;
     }
     match text.split_once(": ") {
         _ if text.starts_with("the last reads of ") => vec!["no last reads"],

@@ -164,12 +164,14 @@ impl File {
         let Config { nodes, topology, tolerates, split_writes, .. } = other.config.clone();
         let demands = |load: &Load| (load.kind, load.quiet(), load.timeout(), load.lease, load.isolation.clone());
         let clients = |file: &Self| file.load.clients(&file.config);
+        let time_for_check = |file: &Self| file.finally_at().map(|at| file.duration - at);
         let until = other.config.test.as_ref().and_then(|test| test.until);
         let test = self.config.test.clone().map(|test| Test { until, ..test });
         Config { nodes, topology, tolerates, split_writes, test, ..self.config.clone() } == other.config
             && [None, split_writes].contains(&self.config.split_writes)
-            // A final check may count on all the work that the test does in its time.
+            // A final check may count on all the work that the test does in its time, and needs time of its own.
             && (self.until() >= other.until() || self.finally_at().is_none())
+            && time_for_check(self) >= time_for_check(other)
             // The commands of servers name their peers.
             && (self.config.nodes == nodes || self.config.nodes < nodes && !self.config.has_driver())
             // A new client would ask a server that no client has asked, and that may not be meant for it.

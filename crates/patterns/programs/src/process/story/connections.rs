@@ -172,7 +172,9 @@ impl Story {
             flow.in_flight.pop_front();
             let line = &mut self.lines[line];
             if time.since(line.time) > LATE {
-                line.remark += &format!(" (read {} later)", words::short(time.since(line.time)));
+                // Nobody reads what comes to a client that has closed its connection.
+                let verb = if connection.has_ended && !is_from_client { "arrives" } else { "read" };
+                line.remark += &format!(" ({verb} {} later)", words::short(time.since(line.time)));
             }
             let Kind::Answer(last) = line.kind else { continue };
             if connection.has_ended {

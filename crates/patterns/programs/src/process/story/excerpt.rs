@@ -42,10 +42,7 @@ impl Story {
         let (mut chosen, mut rule) = match (self.about_operations(finding, past), subject) {
             (Some(lines), _) => (lines, "the operations behind the finding, faults and new roles".into()),
             (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
-            (None, None) => (
-                around_end(past, self.is_from_check(finding)),
-                "no request has an id from the finding, so these are the last lines".into(),
-            ),
+            (None, None) => return self.last_lines(past, self.is_from_check(finding)),
         };
         let all = chosen.len();
         thin_out(&mut chosen, past, subject);
@@ -54,6 +51,20 @@ impl Story {
         }
         let mut told = vec![format!("({rule}; the run's story.txt has all)")];
         told.extend(chosen.into_iter().map(|index| self.tell(&past[index])));
+        told
+    }
+
+    /// These lines seem to follow each other, so a gap among them is marked.
+    fn last_lines(&self, past: &[Line], is_final: bool) -> Vec<String> {
+        let rule = "(no request has an id from the finding, so these are the last lines; the run's story.txt has all)";
+        let mut told = vec![rule.to_owned()];
+        let mut next = None;
+        for index in around_end(past, is_final) {
+            if let Some(gap @ 1..) = next.replace(index + 1).map(|next| index - next) {
+                told.push(format!("({gap} more between these)"));
+            }
+            told.push(self.tell(&past[index]));
+        }
         told
     }
 
@@ -102,9 +113,12 @@ impl Story {
             let is_meant = |line: &Line| request_of(line).map_or(mentions(line), |number| requests.contains(&number));
             (0..past.len()).filter(|index| is_meant(&past[*index])).collect()
         };
+        let mut unconnected = BTreeSet::new();
         // What a server asked others while it worked on one of these, as far as there is room.
         for outer in requests.clone().into_iter().map(|number| &self.requests[number]) {
             let end = outer.answered.unwrap_or(outer.begun + CAUSE);
+            let mut failures = self.unconnected.iter().filter(|it| (outer.begun..=end).contains(&it.time));
+            unconnected.extend(failures.find(|it| it.client == outer.server).map(|it| (Some(it.client), it.time)));
             let is_within = |number: &usize| {
                 let inner = &self.requests[*number];
                 inner.client == outer.server && (outer.begun..=end).contains(&inner.begun)
@@ -115,6 +129,8 @@ impl Story {
             }
         }
         let mut chosen = lines_of(&requests);
+        let is_unconnected = |line: &Line| line.kind == Kind::Log && unconnected.contains(&(line.node, line.time));
+        chosen.extend((0..past.len()).filter(|index| is_unconnected(&past[*index])));
         let times: Vec<Time> = chosen.iter().map(|index| past[*index].time).collect();
         let is_near =
             |line: &Line| times.iter().any(|time| line.time <= *time + AFTERMATH && *time <= line.time + CAUSE);
