@@ -215,6 +215,12 @@ pub trait AnyScenario: Send + Sync {
     fn states(&self, options: &RunOptions, window: Interval, last: RecordId) -> States;
     /// What would stand in its file, without what goes without saying.
     fn document(&self) -> Document;
+    /// At least its `[config]`, `[workload]`, `[network]`, `[disk]` and clocks, to compare with those of a plan. Writing the faults of a
+    /// plan would take a tenth as long as its run.
+    #[doc(hidden)]
+    fn settings_document(&self) -> Document {
+        self.document()
+    }
     /// The names of the variants in its file, in their order.
     fn variants(&self) -> Vec<&str> {
         Vec::new()

@@ -171,6 +171,18 @@ impl AnyScenario for Loaded {
         self.write(&self.file)
     }
 
+    fn settings_document(&self) -> Document {
+        let [config, workload] = self.settings.whole_tables();
+        let clocks: Vec<Table> = self.file.clock.iter().map(write::as_table).collect();
+        Document(Table::from_iter([
+            ("config".into(), config.into()),
+            ("workload".into(), workload.into()),
+            ("network".into(), write::as_table(&self.file.network).into()),
+            ("disk".into(), write::as_table(&self.file.disk).into()),
+            ("clock".into(), clocks.into()),
+        ]))
+    }
+
     fn variants(&self) -> Vec<&str> {
         self.variants.iter().map(|variant| variant.name.as_str()).collect()
     }

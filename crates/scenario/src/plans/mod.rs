@@ -161,7 +161,9 @@ fn troubles(
     if plan.disk.sync.distribution().is_zero() {
         drawn.retain(|fault| fault.stall.is_none() && fault.slow.is_none());
     }
-    plan.fault.append(&mut drawn);
+    // A fault is large, so the few of the file move, and not the many that were drawn.
+    drawn.splice(..0, std::mem::take(&mut plan.fault));
+    plan.fault = drawn;
     let clocks = &mut rng(Quantity::Clocks);
     if class >= Class::Swarm && plan.clock.is_empty() && clocks.below(4) > 0 {
         plan.clock = clocks::fast(&targets.servers, tolerance.drift, clocks);

@@ -285,11 +285,17 @@ fn short<S: Settings>(settings: &S) -> Table {
 /// The varied settings, except for those that the file says.
 fn keep<S: Settings>(file: &S, varied: S, said: Option<&Table>) -> S {
     let Some(said) = said else { return varied };
-    reader::made(&mixed(write::as_table(file), write::as_table(&varied), said)).unwrap_or(varied)
+    mixed(write::as_table(file), write::as_table(&varied), said)
+        .and_then(|table| reader::made(&table))
+        .unwrap_or(varied)
 }
 
-fn mixed(file: Table, mut varied: Table, said: &Table) -> Table {
+/// `None` if nothing that the file says was varied.
+fn mixed(file: Table, mut varied: Table, said: &Table) -> Option<Table> {
+    if said.keys().all(|key| file.get(key) == varied.get(key)) {
+        return None;
+    }
     varied.retain(|key, _| !said.contains_key(key));
     varied.extend(file.into_iter().filter(|(key, _)| said.contains_key(key)));
-    varied
+    Some(varied)
 }

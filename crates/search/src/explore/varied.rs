@@ -17,15 +17,15 @@ const TABLES: [&str; 4] = ["config", "workload", "network", "disk"];
 /// The settings that differ from the scenario's in the first [`PLANS`] plans of these seeds, as in `config.nodes`, table by table.
 /// `clock` stands for all clocks.
 pub fn settings(scenario: &dyn AnyScenario, mix: Mix, orders: Orders, seeds: Range<u64>) -> Vec<String> {
-    let file = scenario.document().0;
+    let file = scenario.settings_document().0;
     let mut changed = BTreeSet::new();
     let mut clocks = false;
     for seed in seeds.take(PLANS as usize) {
-        let plan = scenario.draw(mix.class(seed), orders, seed).document().0;
+        let plan = scenario.draw(mix.class(seed), orders, seed).settings_document().0;
         clocks |= plan.get("clock") != file.get("clock");
         for (place, name) in TABLES.into_iter().enumerate() {
             let [before, after] = [&file, &plan].map(|document| document.get(name).and_then(Value::as_table));
-            // A document leaves out what has its default value, so a changed setting may be in only one of the two.
+            // A document may leave out what has its default value, so a changed setting may be in only one of the two.
             for key in before.into_iter().chain(after).flat_map(|table| table.keys()) {
                 if before.and_then(|table| table.get(key)) != after.and_then(|table| table.get(key)) {
                     changed.insert((place, key.clone()));
