@@ -48,6 +48,7 @@ impl Interest {
     }
 
     /// The events that either waits for.
+    #[inline]
     pub fn or(self, other: Self) -> Self {
         let (time, event) = (self.time.min(other.time), self.event.min(other.event));
         Self { time, event, operations: self.operations || other.operations }

@@ -98,14 +98,20 @@ impl<P: Protocol> Judge<P> {
     #[inline]
     pub fn step(&mut self, world: &World<P>, record: RecordId) -> Vec<(&'static str, String)> {
         let mut broken = Vec::new();
-        if self.awaited.covers(world) {
-            self.wake(world, record, &mut broken);
-        } else {
-            for place in &self.constant {
-                self.monitors[*place].step(world, record, &mut self.findings, &mut broken);
-            }
-        }
+        self.step_into(world, record, &mut broken);
         broken
+    }
+
+    /// The same for a loop that keeps one list, and so need not make and drop an empty one for each event.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn step_into(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, String)>) {
+        if self.awaited.covers(world) {
+            return self.wake(world, record, broken);
+        }
+        for place in &self.constant {
+            self.monitors[*place].step(world, record, &mut self.findings, broken);
+        }
     }
 
     /// Shows an event that a monitor has waited for. All monitors keep their order, because that of their findings is part of a trace.

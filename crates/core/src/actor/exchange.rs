@@ -1,5 +1,6 @@
 //! What a node received and did in one step.
 
+use super::context::Effects;
 use super::protocol::{Effect, Input, OpId, Protocol};
 use crate::engine::{NodeId, SpanRange};
 
@@ -25,8 +26,27 @@ impl<P: Protocol> Exchange<P> {
     /// Replaces the input and the effects.
     pub(crate) fn set(&mut self, input: Input<P>, effects: &[Effect<P>]) {
         self.input = input;
+        self.set_effects(effects);
+    }
+
+    #[inline(always)]
+    pub(crate) fn set_effects(&mut self, effects: &[Effect<P>]) {
         self.effects.clear();
-        self.effects.extend(effects.iter().filter(|effect| !matches!(effect, Effect::Write { .. })).cloned());
+        for effect in effects {
+            // With an arm for each frequent kind, its copy is built in the list and not moved there.
+            match *effect {
+                Effect::Write { .. } => {}
+                Effect::Send { to, ref message } => self.add(|| Effect::Send { to, message: message.clone() }),
+                Effect::Arm { timer, after } => self.add(|| Effect::Arm { timer, after }),
+                Effect::Note { name, amount } => self.add(|| Effect::Note { name, amount }),
+                _ => self.add(|| effect.clone()),
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn add(&mut self, effect: impl FnOnce() -> Effect<P>) {
+        Effects::Listed(&mut self.effects).add(effect);
     }
 
     /// The messages that were sent, with their receivers.

@@ -193,6 +193,8 @@ pub enum Input<P: Protocol> {
 
 /// What a node can do.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+// A tag of its own is quicker to read than one that hides among the variants of the message.
+#[repr(u32)]
 pub enum Effect<P: Protocol> {
     /// Hand a message to the network.
     Send {

@@ -43,6 +43,7 @@ impl Clock {
     }
 
     /// What the clock shows and its steady reading, for the price of one.
+    #[inline]
     pub(crate) fn read_both(&self, now: Time) -> (LocalTime, LocalTime) {
         let steady = self.steady(now);
         (LocalTime::from_nanos(steady.saturating_add_signed(self.shift)), LocalTime::from_nanos(steady))
@@ -53,6 +54,7 @@ impl Clock {
         LocalTime::from_nanos(self.steady(now))
     }
 
+    #[inline]
     fn steady(&self, now: Time) -> u64 {
         self.steady.saturating_add(self.counts(now.since(self.since)).as_nanos())
     }
@@ -73,6 +75,7 @@ impl Clock {
     }
 
     /// How much this clock counts while `true_span` of simulated time passes.
+    #[inline]
     pub fn counts(&self, true_span: Span) -> Span {
         let (nanos, rate) = (true_span.as_nanos(), self.rate());
         let rest = nanos % MILLION * rate / MILLION;

@@ -71,6 +71,7 @@ impl SyncQueue {
     }
 
     /// Begins a sync if one is needed and none is under way; returns how long it will take.
+    #[inline]
     pub fn begin(&mut self) -> Option<Span> {
         if self.syncing.is_some() || !self.is_behind() {
             return None;

@@ -75,7 +75,7 @@ impl Quantiles {
 
 impl Distribution {
     /// The length that `bits` stand for.
-    #[inline]
+    #[inline(always)]
     pub fn draw(&self, bits: u64) -> Span {
         match self {
             Self::Constant(span) => *span,

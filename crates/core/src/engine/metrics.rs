@@ -25,22 +25,40 @@ pub struct Histogram {
 
 impl Histogram {
     /// Counts one length of time.
+    #[inline]
     pub fn record(&mut self, span: Span) {
         let value = span.as_nanos();
-        let bucket = Self::bucket(value);
-        if !(self.low..self.low + self.counts.len()).contains(&bucket) {
-            self.reach(bucket);
-        }
-        self.counts[bucket - self.low] += 1;
+        *self.counter(Self::bucket(value)) += 1;
         self.min = if self.count == 0 { value } else { self.min.min(value) };
         self.max = self.max.max(value);
         self.count += 1;
         self.sum += u128::from(value);
     }
 
+    /// Counts all that another has counted.
+    #[doc(hidden)]
+    pub fn add(&mut self, other: &Self) {
+        if other.count == 0 {
+            return;
+        }
+        for (bucket, count) in (other.low..).zip(&other.counts) {
+            *self.counter(bucket) += count;
+        }
+        self.min = if self.count == 0 { other.min } else { self.min.min(other.min) };
+        self.max = self.max.max(other.max);
+        self.count += other.count;
+        self.sum += other.sum;
+    }
+
+    #[inline]
+    fn counter(&mut self, bucket: usize) -> &mut u64 {
+        let index = bucket.wrapping_sub(self.low);
+        if index < self.counts.len() { &mut self.counts[index] } else { self.reach(bucket) }
+    }
+
     /// Makes room for a bucket, whole doublings at a time.
     #[cold]
-    fn reach(&mut self, bucket: usize) {
+    fn reach(&mut self, bucket: usize) -> &mut u64 {
         let octave = bucket / STEPS as usize * STEPS as usize;
         if self.counts.is_empty() {
             self.low = octave;
@@ -49,6 +67,7 @@ impl Histogram {
         self.counts.splice(..0, iter::repeat_n(0, before));
         self.low -= before;
         self.counts.resize(self.counts.len().max(octave + STEPS as usize - self.low), 0);
+        &mut self.counts[bucket - self.low]
     }
 
     /// How many were counted.
@@ -148,15 +167,40 @@ impl Series {
     }
 
     /// The slice that holds `time`; what happens after the end counts to the last.
+    #[inline]
     pub fn at(&mut self, time: Time) -> &mut Bin {
-        let last = self.bins.len() - 1;
-        &mut self.bins.to_mut()[((time.as_nanos() / self.width.as_nanos()) as usize).min(last)]
+        let bins = match &mut self.bins {
+            Cow::Owned(bins) => bins,
+            empty => own(empty),
+        };
+        let last = bins.len() - 1;
+        &mut bins[((time.as_nanos() / self.width.as_nanos()) as usize).min(last)]
     }
+}
+
+#[cold]
+fn own<'a>(bins: &'a mut Cow<'static, [Bin]>) -> &'a mut Vec<Bin> {
+    bins.to_mut()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_sum_of_histograms_is_the_histogram_of_all_values() {
+        let of = |values: &[u64]| {
+            let mut histogram = Histogram::default();
+            values.iter().for_each(|value| histogram.record(Span::from_nanos(*value)));
+            histogram
+        };
+        let values = [5_000, 70, u64::MAX, 3, 5_001];
+        for split in 0..=values.len() {
+            let mut sum = of(&values[..split]);
+            sum.add(&of(&values[split..]));
+            assert_eq!(sum, of(&values));
+        }
+    }
 
     #[test]
     fn quantiles_are_within_three_percent() {

@@ -68,6 +68,7 @@ impl Stream {
     }
 
     /// A number from `0` to `bound - 1`, each equally likely; `0` when there is nothing to choose.
+    #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         if bound <= 1 {
             return 0;

@@ -92,7 +92,7 @@ impl<P: Protocol> Host<P> {
             disk: Disk::new(seed, id, sync),
             held: VecDeque::new(),
             ops: OpenOps::default(),
-            chooser: Chooser { key: Draws::key(seed, Domain::Node, u64::from(id.0)), chosen: 0 },
+            chooser: Chooser::new(Draws::key(seed, Domain::Node, u64::from(id.0))),
             machine: Machine::default(),
             node,
         }
@@ -236,12 +236,22 @@ impl<P: Protocol> Disk<P> {
 /// The node's own randomness: its n-th choice, whatever other nodes do.
 pub(super) struct Chooser {
     key: u64,
-    chosen: u64,
+    /// The number of the next choice, and its draws. They are made ahead, so that a handler does not wait for their hashes.
+    ordinal: u64,
+    next: Draws,
+}
+
+impl Chooser {
+    fn new(key: u64) -> Self {
+        Self { key, ordinal: 1, next: Draws::of(key, 1) }
+    }
 }
 
 impl Choices for Chooser {
     fn choose(&mut self, n: u64) -> u64 {
-        self.chosen += 1;
-        Draws::of(self.key, self.chosen).below(n)
+        let choice = self.next.below(n);
+        self.ordinal += 1;
+        self.next = Draws::of(self.key, self.ordinal);
+        choice
     }
 }

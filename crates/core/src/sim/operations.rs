@@ -30,6 +30,7 @@ pub(super) struct OpenOps {
 
 impl OpenOps {
     /// An operation begins. Its number is higher than that of every earlier one.
+    #[inline]
     pub(super) fn begin(&mut self, op: OpenOp) {
         assert!(self.list.back().is_none_or(|(last, _)| last.id < op.id), "operations begin in their order");
         self.list.push_back((op, false));

@@ -165,6 +165,7 @@ impl Stats {
     }
 
     /// The counter of this name; zero if no node noted it.
+    #[inline]
     pub fn note(&self, name: &str) -> u64 {
         self.notes.iter().find(|(known, _)| *known == name).map_or(0, |(_, amount)| *amount)
     }
@@ -229,6 +230,7 @@ impl Stats {
         }
     }
 
+    #[inline]
     pub(super) fn count_note(&mut self, name: &'static str, amount: u64) {
         *find(&mut self.notes, name) += amount;
     }
@@ -288,7 +290,8 @@ impl Stats {
 /// the end, because the names that are used all the time appear after those of a protocol's start.
 #[inline]
 fn find<'a, V: Default>(table: &'a mut Vec<(&'static str, V)>, name: &'static str) -> &'a mut V {
-    let place = table.iter().rposition(|(known, _)| std::ptr::eq(*known, name));
+    let place = table.iter().rposition(|(known, _)| known.as_ptr() == name.as_ptr());
+    let place = place.filter(|place| table[*place].0.len() == name.len());
     let place = place.unwrap_or_else(|| find_text(table, name));
     &mut table[place].1
 }

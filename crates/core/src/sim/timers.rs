@@ -70,7 +70,7 @@ impl<P: Protocol> Timers<P> {
         self.index.find(hash(&timer), &|place| self.list[place].timer == timer)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn find(&mut self, timer: P::Timer) -> Option<&mut Armed<P>> {
         self.place(timer).map(|place| &mut self.list[place])
     }
@@ -97,6 +97,7 @@ impl<P: Protocol> Timers<P> {
         }
     }
 
+    #[inline]
     pub(super) fn remove(&mut self, timer: P::Timer) -> Option<Armed<P>> {
         self.place(timer).map(|place| self.take(place))
     }

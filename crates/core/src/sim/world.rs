@@ -40,6 +40,8 @@ pub use drive::Injected;
 pub use handle::panic_text;
 
 /// What is going to happen.
+// A tag of its own is quicker to read than one that hides among the variants of the message.
+#[repr(u32)]
 enum Event<P: Protocol> {
     /// A node starts or starts again; the second is the fault that had stopped it.
     Start(NodeId, Option<RecordId>),

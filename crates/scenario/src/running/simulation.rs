@@ -120,6 +120,7 @@ pub(super) fn run<P: Protocol>(
         world.record_into(Box::new(Recorder::new(most)));
     }
     let mut judge = Judge::new(monitors);
+    let mut broken = Vec::new();
     let mut cutoff = Time::MAX;
     let cancellation = Cancellation::current();
     while let Some(step) = world.step()
@@ -139,7 +140,11 @@ pub(super) fn run<P: Protocol>(
                 watch.sample(&world);
             }
         }
-        for (property, text) in judge.step(&world, step.record) {
+        judge.step_into(&world, step.record, &mut broken);
+        if broken.is_empty() {
+            continue;
+        }
+        for (property, text) in broken.drain(..) {
             if run.awaited.is(property) {
                 cutoff = step.time;
             }

@@ -341,8 +341,9 @@ impl Network {
     }
 
     /// Whether a message from `from` would be stopped on its way to `to` just now.
+    #[inline]
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        !self.in_core(from, to) && self.reach.stops(from, to)
+        self.odd && !self.in_core(from, to) && self.reach.stops(from, to)
     }
 
     /// Changes what messages of some links meet until [`close`](Self::close). The number is the caller's; `key` is what the

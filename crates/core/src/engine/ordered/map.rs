@@ -167,12 +167,9 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        if self.len == 0 {
-            return Err((0, 0));
-        }
         let chunks = self.chunks.as_slice();
         let mut chunk = 0;
-        let mut last = chunks.len() - 1;
+        let Some(mut last) = chunks.len().checked_sub(1) else { return Err((0, 0)) };
         while chunk < last {
             let middle = (chunk + last) / 2;
             match chunks[middle].as_slice() {

@@ -80,10 +80,12 @@ impl Front {
     }
 
     /// Adds a key whose sequence number is higher than that of every other key of its time.
-    #[inline]
+    #[inline(always)]
     pub(super) fn insert(&mut self, key: Key) {
         if self.heaped || self.keys.len() > FEW {
-            self.insert_among_many(key.time, key.seq, key.slot);
+            if self.heaped || !self.insert_near_the_end(key) {
+                self.insert_among_many(key.time, key.seq, key.slot);
+            }
             return;
         }
         // One pass of insertion sort without a branch on the times, which nothing could predict: from the first key that
@@ -108,9 +110,6 @@ impl Front {
     fn insert_among_many(&mut self, time: u64, seq: u64, slot: u32) {
         let key = Key { time, seq, slot };
         if !self.heaped {
-            if self.insert_near_the_end(key) {
-                return;
-            }
             // Later times stay in front of it; of equal times it is the last to be popped, thus the first in the array.
             let place = self.keys.partition_point(|other| other.time > key.time);
             if self.keys.len() - place <= MAX_SHIFT {
@@ -134,13 +133,12 @@ impl Front {
             return false;
         }
         self.keys.push(key);
-        let late = &mut self.keys[near..];
-        let mut place = late.len() - 1;
-        while place > 0 && late[place - 1].time <= key.time {
-            late[place] = late[place - 1];
-            place -= 1;
+        let (mut gap, others) = self.keys.split_last_mut().expect("a key was just added");
+        for other in others.iter_mut().rev().take_while(|other| other.time <= key.time) {
+            *gap = *other;
+            gap = other;
         }
-        late[place] = key;
+        *gap = key;
         true
     }
 

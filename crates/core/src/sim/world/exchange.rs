@@ -1,7 +1,7 @@
 //! The record of the last step: what a handler received and did.
 
 use super::World;
-use crate::actor::{Exchange, Input, Protocol};
+use crate::actor::{Exchange, Protocol};
 use crate::engine::NodeId;
 
 impl<P: Protocol> World<P> {
@@ -41,9 +41,10 @@ impl<P: Protocol> World<P> {
     }
 
     /// A handler has returned, and its effects are not carried out yet.
-    pub(super) fn keep_exchange(&mut self, node: NodeId, input: Input<P>) {
+    #[inline(never)]
+    pub(super) fn keep_effects(&mut self, node: NodeId) {
         if let Some(exchange) = &mut self.exchange {
-            exchange.set(input, &self.effects);
+            exchange.set_effects(&self.effects);
             self.exchanged = Some(node);
         }
     }

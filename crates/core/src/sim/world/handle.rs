@@ -179,28 +179,14 @@ impl<P: Protocol> World<P> {
     // Each caller has a copy that knows the kind of input, so that an input is not packed and unpacked.
     #[inline(always)]
     pub(super) fn run_handler(&mut self, node: NodeId, input: Input<P>, id: RecordId) {
-        match self.exchange {
-            None => self.call_actor(node, input, id, |_| {}),
-            Some(_) => self.call_and_keep(node, input, id),
+        if let Some(exchange) = &mut self.exchange {
+            exchange.input = input.clone();
         }
-    }
-
-    #[inline(never)]
-    fn call_and_keep(&mut self, node: NodeId, input: Input<P>, id: RecordId) {
-        self.call_actor(node, input.clone(), id, |world| world.keep_exchange(node, input));
-    }
-
-    /// `returned` sees the effects before they are carried out.
-    #[inline(always)]
-    fn call_actor(&mut self, node: NodeId, input: Input<P>, id: RecordId, returned: impl FnOnce(&mut Self)) {
         let (host, effects) = (&mut self.hosts[node.index()], &mut self.effects);
         let (clock, steady) = host.clocks(self.now);
         let handler = AssertUnwindSafe(|| host.node.handle_at(clock, steady, input, &mut host.chooser, effects));
         match catch_unwind(handler) {
-            Ok(()) => {
-                returned(self);
-                self.after_handler(node, id);
-            }
+            Ok(()) => self.after_handler(node, id),
             Err(payload) => self.panicked(node, payload, id),
         }
     }
@@ -213,10 +199,14 @@ impl<P: Protocol> World<P> {
 
     #[inline(always)]
     fn after_handler(&mut self, node: NodeId, id: RecordId) {
+        if self.exchange.is_some() {
+            self.keep_effects(node);
+        }
         if P::RUNS_PROGRAMS && self.timetable.is_waiting() {
             self.notice_cues(node);
         }
         match self.hosts[node.index()].works {
+            false if self.effects.is_empty() => {}
             false => self.interpret(node, id),
             true => self.work_first(node, id),
         }

@@ -149,7 +149,7 @@ impl Memberships {
 
     /// The membership in force, and the index of its entry.
     pub(super) fn in_force(&self) -> (Index, Parts) {
-        self.later.last().copied().unwrap_or(self.base)
+        *self.later.last().unwrap_or(&self.base)
     }
 
     /// The index of the membership in force, and of the one before it.

@@ -89,6 +89,8 @@ use std::sync::Arc;
 
 /// The part that a server plays just now.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+// Monitors read it after every event, and a tag of its own is quicker to read than one that hides in a field.
+#[repr(u8)]
 enum Role<S: StateMachine> {
     /// Listens to a leader.
     Follower {

@@ -126,9 +126,11 @@ impl Servers {
         let (heard, asked) = (seen.heard, seen.asked);
         seen.heard = core.heard_leader();
         seen.asked = asked || !core.is_follower();
-        let before = mem::replace(&mut seen.standing, standing);
-        let restarted = before.incarnation != standing.incarnation;
-        (before != standing).then_some(Look { world, node, core, disk, restarted, heard, asked, view })
+        if seen.standing == standing {
+            return None;
+        }
+        let restarted = mem::replace(&mut seen.standing, standing).incarnation != standing.incarnation;
+        Some(Look { world, node, core, disk, restarted, heard, asked, view })
     }
 }
 
