@@ -11,6 +11,8 @@ use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 /// One thing that a node did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+// A tag of its own is quicker to read than one that hides in a field.
+#[repr(u8)]
 pub enum NodeEvent {
     /// It began a call.
     Called {

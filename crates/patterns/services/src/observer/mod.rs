@@ -19,7 +19,7 @@ use crate::instance::Instance;
 use crate::mesh;
 use crate::message::Msg;
 use crate::topology::Topology;
-use faultlab_core::actor::Input;
+use faultlab_core::actor::{Effect, Input};
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -40,6 +40,8 @@ pub(crate) struct Observer {
     services: Vec<Watched>,
     /// Ordered by caller and callee. The last slice of each is being filled.
     calls: Vec<Call>,
+    /// By service: where its own begin among them.
+    first_calls: Vec<usize>,
     /// The ends of the calls that are [optional behind a proxy](optional_through_proxies).
     optional: Vec<(usize, usize)>,
     /// By node: its place among the services, unless it is a controller or the like.
@@ -75,6 +77,15 @@ impl Watched {
             queue: 0,
             usual_work,
         }
+    }
+
+    /// Reads the levels of one of its instances.
+    #[inline(always)]
+    fn read(&mut self, meter: &mut Meter, world: &World<Msg>, node: NodeId, instance: Option<&Instance>, at: Time) {
+        self.queue -= meter.queue();
+        meter.read(world, node, instance, at);
+        self.queue += meter.queue();
+        self.now.queue = self.now.queue.max(self.queue);
     }
 
     /// The work on a request is done, so long after the slice began. Work that is longer than a slice counts in all that it has filled.
@@ -119,6 +130,7 @@ impl Observer {
             slice,
             began: Time::ZERO,
             next: Time::ZERO + slice,
+            first_calls: (0..services.len()).map(|from| calls.partition_point(|call| call.from < from)).collect(),
             services,
             calls,
             optional: optional_through_proxies(config)
@@ -135,12 +147,23 @@ impl Observer {
     /// Reads the levels of a node, if it is an instance.
     fn measure(&mut self, world: &World<Msg>, node: NodeId, at: Time) {
         let Some(service) = self.service_of[node.index()].filter(|service| *service != USERS) else { return };
-        let watched = &mut self.services[service];
-        let meter = &mut self.meters[node.index()];
-        watched.queue -= meter.queue();
-        meter.read(world, node, at);
-        watched.queue += meter.queue();
-        watched.now.queue = watched.now.queue.max(watched.queue);
+        self.services[service].read(&mut self.meters[node.index()], world, node, world.actor(node), at);
+    }
+
+    #[inline(never)]
+    fn measure_changed(&mut self, world: &World<Msg>) {
+        world.changed().iter().for_each(|node| self.measure(world, *node, world.now()));
+    }
+
+    /// An instance has taken a step with these effects.
+    fn see_instance(&mut self, world: &World<Msg>, node: NodeId, service: usize, effects: &[Effect<Msg>]) {
+        let Some(instance) = world.actor::<Instance>(node) else { return };
+        self.services[service].count_limits(effects);
+        self.count_work(node, service, &instance.calls.deeds, world.now());
+        self.services[service].read(&mut self.meters[node.index()], world, node, Some(instance), world.now());
+        if !instance.calls.routes.is_empty() || !instance.calls.mishaps.is_empty() {
+            self.count_calls(world, node, service, &instance.calls);
+        }
     }
 
     /// Ends the slice that is being filled.
@@ -161,6 +184,7 @@ impl Observer {
         for (watched, usage) in self.services.iter_mut().zip(&usages) {
             let mut numbers = std::mem::take(&mut watched.now);
             let latency = std::mem::take(&mut watched.latency);
+            watched.whole_latency.add(&latency);
             numbers.p50 = latency.quantile(500);
             numbers.p99 = latency.quantile(990);
             usage.write_to(&mut numbers, length);
@@ -182,6 +206,7 @@ impl Observer {
     }
 
     /// Begins the slice that holds the present moment. What happens at the very end counts to the last slice.
+    #[cold]
     fn catch_up(&mut self, world: &World<Msg>) {
         while self.next <= world.now() && self.next < world.until() {
             self.close(world, self.next);
@@ -196,6 +221,7 @@ impl Observer {
     }
 
     /// A fault has begun or ended. A pause changes no node, so all are read.
+    #[cold]
     fn see_faults(&mut self, world: &World<Msg>) {
         world.ids().for_each(|node| self.measure(world, node, world.now()));
         for (fault, began) in self.faults_began.iter_mut().enumerate() {
@@ -208,23 +234,29 @@ impl Observer {
 
 impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
     fn step(&mut self, world: &World<Msg>) {
-        self.catch_up(world);
-        if let Some((node, exchange)) = world.last_exchange().filter(|(node, _)| world.is_up(*node)) {
-            if let Input::Message { from, message: Msg::Request { attempt, .. } } = &exchange.input {
-                self.callers[from.index()].arrived(*attempt, world.now());
-            }
-            if let Some(instance) = world.actor::<Instance>(node) {
-                self.count_limits(node, &exchange.effects);
-                self.count_work(node, &instance.calls.deeds, world.now());
-                self.count_calls(world, node, &instance.calls);
-            } else if let Some(client) = world.actor::<Client>(node) {
-                self.count_calls(world, node, &client.calls);
-            }
-        } else if world.has_fault_changed() {
-            self.see_faults(world);
+        if self.next <= world.now() {
+            self.catch_up(world);
         }
-        for node in world.changed() {
-            self.measure(world, *node, world.now());
+        let Some((node, exchange)) = world.last_exchange().filter(|(node, _)| world.is_up(*node)) else {
+            if world.has_fault_changed() {
+                self.see_faults(world);
+            }
+            return self.measure_changed(world);
+        };
+        if let Input::Message { from, message: Msg::Request { attempt, .. } } = &exchange.input {
+            self.callers[from.index()].arrived(*attempt, world.now());
+        }
+        match self.service_of[node.index()] {
+            None => {}
+            Some(USERS) => {
+                if let Some(client) = world.actor::<Client>(node) {
+                    self.count_calls(world, node, USERS, &client.calls);
+                }
+            }
+            Some(service) => self.see_instance(world, node, service, &exchange.effects),
+        }
+        if world.changed() != [node] {
+            self.measure_changed(world);
         }
     }
 

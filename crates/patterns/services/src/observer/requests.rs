@@ -40,8 +40,14 @@ struct OpenAttempt {
 pub(super) fn entry<T: Clone + Default>(list: &mut Vec<T>, place: u32) -> &mut T {
     let place = place as usize;
     if place >= list.len() {
-        list.resize(place + 1, T::default());
+        return grow(list, place);
     }
+    &mut list[place]
+}
+
+#[cold]
+fn grow<T: Clone + Default>(list: &mut Vec<T>, place: usize) -> &mut T {
+    list.resize(place + 1, T::default());
     &mut list[place]
 }
 
@@ -60,9 +66,20 @@ impl Caller {
 }
 
 impl Watched {
+    /// Which of its fixed limits an instance reached in its last step.
+    pub(super) fn count_limits(&mut self, effects: &[Effect<Msg>]) {
+        for effect in effects {
+            let Effect::Note { name, amount } = *effect else { continue };
+            if name == LIMITED.name || name == NO_CONNECTION.name {
+                self.now.limited += amount;
+            } else if name == THROTTLED.name {
+                self.now.throttled += amount;
+            }
+        }
+    }
+
     fn ended(&mut self, took: Span, failure: Option<Failure>) {
         self.latency.record(took);
-        self.whole_latency.record(took);
         self.now.waited = self.now.waited + took;
         let errors = &mut self.now.errors;
         match failure {
@@ -78,8 +95,7 @@ impl Watched {
 
 impl Observer {
     /// What an instance did with requests in its last step.
-    pub(super) fn count_work(&mut self, node: NodeId, events: &[NodeEvent], now: Time) {
-        let Some(service) = self.service_of[node.index()] else { return };
+    pub(super) fn count_work(&mut self, node: NodeId, service: usize, events: &[NodeEvent], now: Time) {
         let watched = &mut self.services[service];
         let meter = &mut self.meters[node.index()];
         let mut before = None;
@@ -109,30 +125,17 @@ impl Observer {
         }
     }
 
-    /// Which of its fixed limits an instance reached in its last step.
-    pub(super) fn count_limits(&mut self, node: NodeId, effects: &[Effect<Msg>]) {
-        let Some(service) = self.service_of[node.index()] else { return };
-        let numbers = &mut self.services[service].now;
-        for effect in effects {
-            let Effect::Note { name, amount } = *effect else { continue };
-            if name == LIMITED.name || name == NO_CONNECTION.name {
-                numbers.limited += amount;
-            } else if name == THROTTLED.name {
-                numbers.throttled += amount;
-            }
-        }
-    }
-
     /// The present slice of the calls from one service to another.
+    #[inline(always)]
     fn between(&mut self, from: usize, to: usize) -> &mut CallNumbers {
-        let place = self.calls.binary_search_by_key(&(from, to), |call| (call.from, call.to));
-        let call = &mut self.calls[place.expect("a node calls only what its settings name")];
+        let call = self.calls[self.first_calls[from]..].iter_mut().find(|call| call.to == to);
+        let call = call.filter(|call| call.from == from).expect("a node calls only what its settings name");
         call.slices.last_mut().expect("a slice is being filled")
     }
 
     /// What a client or an instance did with calls in its last step.
-    pub(super) fn count_calls<T: Copy>(&mut self, world: &World<Msg>, node: NodeId, calls: &Calls<T>) {
-        let Some(from) = self.service_of[node.index()] else { return };
+    #[inline(never)]
+    pub(super) fn count_calls<T: Copy>(&mut self, world: &World<Msg>, node: NodeId, from: usize, calls: &Calls<T>) {
         let now = world.now();
         let callee = |route: u32| calls.routes[route as usize].plan.service as usize + 1;
         let target = |route: u32, instance: u32| calls.routes[route as usize].plan.to[instance as usize];
@@ -185,7 +188,9 @@ impl Observer {
                     let open = *entry(&mut caller.attempts, attempt.place);
                     entry(&mut caller.calls, open.call).last_failure = failure;
                     self.attempt_ended(world, target(route, instance), callee(route), open, failure);
-                    self.between(from, callee(route)).failed_requests += u64::from(failure.is_some());
+                    if failure.is_some() {
+                        self.between(from, callee(route)).failed_requests += 1;
+                    }
                 }
                 NodeEvent::Closed { call, status: Some(status) } => {
                     let open = *entry(&mut caller.calls, call.place);

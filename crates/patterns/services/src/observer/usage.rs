@@ -8,21 +8,21 @@ use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_report::graph::Numbers;
 
-/// Levels of an instance at one moment, or their sums over time in nanoseconds.
+/// Levels of an instance at one moment, or their sums over time in nanoseconds. Only the sums need more than 64 bits.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Usage {
+pub(super) struct Usage<N = u128> {
     /// One if it serves, has crashed, or is paused.
-    serving: u128,
-    down: u128,
-    paused: u128,
+    serving: N,
+    down: N,
+    paused: N,
     /// All its workers, those with a request, and those of them that do not wait for calls.
-    workers: u128,
-    occupied: u128,
-    working: u128,
+    workers: N,
+    occupied: N,
+    working: N,
     /// All its cores and the busy ones, in thousandths. Zero without the setting `cores`.
-    cores: u128,
-    computing: u128,
-    queue: u128,
+    cores: N,
+    computing: N,
+    queue: N,
 }
 
 impl Usage {
@@ -30,16 +30,17 @@ impl Usage {
         self.add_times(other, 1);
     }
 
-    fn add_times(&mut self, other: &Self, times: u128) {
-        self.serving += other.serving * times;
-        self.down += other.down * times;
-        self.paused += other.paused * times;
-        self.workers += other.workers * times;
-        self.occupied += other.occupied * times;
-        self.working += other.working * times;
-        self.cores += other.cores * times;
-        self.computing += other.computing * times;
-        self.queue += other.queue * times;
+    fn add_times<N: Copy + Into<u128>>(&mut self, other: &Usage<N>, times: u64) {
+        let times = u128::from(times);
+        self.serving += other.serving.into() * times;
+        self.down += other.down.into() * times;
+        self.paused += other.paused.into() * times;
+        self.workers += other.workers.into() * times;
+        self.occupied += other.occupied.into() * times;
+        self.working += other.working.into() * times;
+        self.cores += other.cores.into() * times;
+        self.computing += other.computing.into() * times;
+        self.queue += other.queue.into() * times;
     }
 
     /// The share of so many workers, or that of the cores if it is higher.
@@ -79,7 +80,7 @@ pub(super) struct Meter {
     worked: usize,
     /// Whether a program ran there when the machine was last up. A crash of an empty machine is no trouble.
     is_present: bool,
-    levels: Usage,
+    levels: Usage<u64>,
     since: Time,
     sums: Usage,
 }
@@ -91,7 +92,7 @@ impl Meter {
 
     /// How many requests wait just now.
     pub(super) fn queue(&self) -> u64 {
-        self.levels.queue as u64
+        self.levels.queue
     }
 
     pub(super) fn is_paused(&self) -> bool {
@@ -104,7 +105,7 @@ impl Meter {
     }
 
     fn advance(&mut self, now: Time) {
-        self.sums.add_times(&self.levels, now.since(self.since).as_nanos().into());
+        self.sums.add_times(&self.levels, now.since(self.since).as_nanos());
         self.since = now;
     }
 
@@ -115,17 +116,18 @@ impl Meter {
     }
 
     /// Reads the levels that hold from `now` on.
-    pub(super) fn read(&mut self, world: &World<Msg>, node: NodeId, now: Time) {
+    #[inline(always)]
+    pub(super) fn read(&mut self, world: &World<Msg>, node: NodeId, instance: Option<&Instance>, now: Time) {
         self.advance(now);
         let was_down = std::mem::take(&mut self.levels).down > 0;
-        let Some(instance) = world.actor::<Instance>(node).filter(|_| world.is_up(node)) else {
+        let Some(instance) = instance.filter(|_| world.is_up(node)) else {
             self.levels.down = self.is_present.into();
             self.is_worked.clear();
             self.worked = 0;
             return;
         };
         self.is_present = instance.phase() != Phase::Absent;
-        self.levels.queue = (instance.queued() + world.waiting(node)) as u128;
+        self.levels.queue = (instance.queued() + world.waiting(node)) as u64;
         if world.is_paused(node) {
             self.levels.paused = self.is_present.into();
             return;
@@ -134,7 +136,7 @@ impl Meter {
             self.levels.down = (was_down && instance.phase() == Phase::Starting).into();
             return;
         }
-        let working = instance.requests().saturating_sub(self.worked).min(instance.busy() as usize) as u128;
+        let working = instance.requests().saturating_sub(self.worked).min(instance.busy() as usize) as u64;
         self.levels.serving = 1;
         self.levels.workers = instance.workers().into();
         self.levels.occupied = instance.busy().into();

@@ -49,7 +49,9 @@ pub(super) struct Caller(Vec<Traffic>);
 
 impl Caller {
     pub(super) fn check(&mut self, routes: &[Route], events: &[NodeEvent], step: &mut Step) {
-        self.0.extend(routes[self.0.len()..].iter().map(|route| Traffic::new(route, step.now)));
+        if self.0.len() < routes.len() {
+            self.0.extend(routes[self.0.len()..].iter().map(|route| Traffic::new(route, step.now)));
+        }
         for event in events {
             let (NodeEvent::Called { route, .. }
             | NodeEvent::Repeats { route, hedge: false, .. }

@@ -64,6 +64,7 @@ impl<'a> Step<'a> {
     }
 
     /// Reports a violation. `what` follows the name of the node.
+    #[cold]
     fn violated(&mut self, property: &Property, what: impl std::fmt::Display) {
         self.findings.violated(property, format!("{} {what}", self.name(self.node)));
     }

@@ -64,14 +64,18 @@ impl Nodes {
 
     fn check(&mut self, step: &mut Step) {
         let Step { world, node, .. } = *step;
-        self.seen.resize_with(world.len(), Seen::default);
+        if self.seen.len() <= node.index() {
+            self.seen.resize_with(world.len(), Seen::default);
+        }
         let seen = &mut self.seen[node.index()];
-        if step.exchange.input == Input::Start {
+        if matches!(step.exchange.input, Input::Start) {
             *seen = Seen::default();
         }
         if let Some(instance) = world.actor::<Instance>(node) {
             seen.requests.check(instance, &self.services[self.service_of[node.index()]], step);
-            seen.caller.check(&instance.calls.routes, &instance.calls.deeds, step);
+            if !instance.calls.routes.is_empty() {
+                seen.caller.check(&instance.calls.routes, &instance.calls.deeds, step);
+            }
             self.piles.step(world, node, instance, matches!(step.received(), Some((_, Msg::Request { .. }))));
             if let Some(backlog) = instance.backlog() {
                 self.tally.step(world, node, backlog);
@@ -79,7 +83,27 @@ impl Nodes {
         } else if let Some(client) = world.actor::<Client>(node) {
             seen.caller.check(&client.calls.routes, &client.calls.deeds, step);
             self.users.check(client, step);
-        } else if let Some(activator) = world.actor::<Activator>(node) {
+        } else {
+            self.check_automation(step);
+        }
+    }
+
+    /// An operation has begun or ended.
+    #[inline(never)]
+    fn saw(&mut self, event: &HistoryEvent<Msg>, world: &World<Msg>, findings: &mut Findings) {
+        if !self.answered && matches!(event, HistoryEvent::Return { outcome: Outcome::Ok, .. }) {
+            self.answered = true;
+            findings.reached(&ANSWERED);
+        }
+        self.tally.saw(event, world);
+        self.recovery.saw(event, self.tally.endpoint(event), world);
+    }
+
+    #[inline(never)]
+    fn check_automation(&mut self, step: &mut Step) {
+        let Step { world, node, .. } = *step;
+        let seen = &mut self.seen[node.index()];
+        if let Some(activator) = world.actor::<Activator>(node) {
             scaling::check_activator(activator, step);
         } else if let Some(controller) = world.actor::<Controller>(node) {
             let new = || Box::new((Release::new(controller), Autoscaler::new(controller)));
@@ -104,12 +128,7 @@ impl Monitor<Msg> for Nodes {
             self.check(&mut Step { world, findings, node, exchange, now: world.steady_clock(node) });
         }
         for event in world.history() {
-            if !self.answered && matches!(event, HistoryEvent::Return { outcome: Outcome::Ok, .. }) {
-                self.answered = true;
-                findings.reached(&ANSWERED);
-            }
-            self.tally.saw(event, world);
-            self.recovery.saw(event, self.tally.endpoint(event), world);
+            self.saw(event, world, findings);
         }
     }
 

@@ -60,9 +60,18 @@ impl Tally {
         }
     }
 
+    #[inline]
     fn outcomes(&mut self, world: &World<Msg>) -> &mut Outcomes {
+        match self.outcomes {
+            Some(ref mut outcomes) => outcomes,
+            None => self.begin(world),
+        }
+    }
+
+    #[cold]
+    fn begin(&mut self, world: &World<Msg>) -> &mut Outcomes {
         let empty = |name: &String| (name.clone(), Series::new(world.until().since(Time::ZERO), SLICES));
-        self.outcomes.get_or_insert_with(|| Outcomes {
+        self.outcomes.insert(Outcomes {
             endpoints: self.endpoints.iter().map(empty).collect(),
             queues: self.queues.iter().map(|(name, _)| empty(name)).collect(),
             ..Outcomes::default()

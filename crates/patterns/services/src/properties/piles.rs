@@ -47,6 +47,7 @@ pub(super) struct Piles {
     period: Option<Span>,
     /// The moments of [`MARKS`]. They need the length of the run, so the first step works them out.
     marks: Option<[Time; MARKS.len()]>,
+    next_mark: Time,
 }
 
 /// Levels rise and fall with a batch job, so they are compared only with those a whole number of its periods before the end.
@@ -73,7 +74,9 @@ impl Piles {
     /// An instance has taken a step.
     #[inline]
     pub(super) fn step(&mut self, world: &World<Msg>, node: NodeId, instance: &Instance, has_request: bool) {
-        self.catch_up(world);
+        if world.now() >= self.next_mark {
+            self.catch_up(world);
+        }
         let level = &mut self.now[node.index()];
         if level.waiting == 0 {
             level.was_empty = world.now();
@@ -82,13 +85,14 @@ impl Piles {
         level.came += u64::from(has_request);
     }
 
-    #[inline]
+    #[cold]
     fn catch_up(&mut self, world: &World<Msg>) {
         self.now.resize(world.len(), Level::default());
         let marks = self.marks.get_or_insert_with(|| marks(world.until(), self.period));
         while marks.get(self.at_marks.len()).is_some_and(|mark| world.now() >= *mark) {
             self.at_marks.push(self.now.clone());
         }
+        self.next_mark = marks.get(self.at_marks.len()).copied().unwrap_or(Time::MAX);
     }
 
     /// The highest pile at the end of a run that was disturbed at this moment.
