@@ -323,6 +323,18 @@ fn shrinking_leaves_a_test_the_time_that_its_final_check_counts_on() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_power_failure_is_named_only_if_it_came_before_the_violation() {
+    let writer = "config.services.writer.command = 'echo x >file; sleep 99'
+        fault = [{ at = '1s', for = '100ms', crash = 'writer' }]";
+    for (delay, is_named) in [(0, false), (2, true)] {
+        let test = format!("sleep {delay} && echo faultlab: always right false && sleep 99");
+        let ran = run(&place(&test, writer)).exits(VIOLATED);
+        assert_eq!(ran.stdout.contains("a power failure took changes back"), is_named, "{}", ran.stdout);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_service_that_has_recovered_is_in_no_loop_and_a_loop_is_told_by_its_last_end() {
     let with_worker = |settings: &str| {
         let worker = format!("duration = '1800ms'\nconfig.services.worker = {{ {settings} }}");

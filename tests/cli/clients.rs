@@ -102,7 +102,6 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         ("unique-ids", "requests.generate = 'POST /id'", "usual", PASSED, "History"),
         ("lin-kv", keys, "usual", PASSED, "History"),
         ("lin-kv", keys, "loses", VIOLATED, "✗ linearizable"),
-        ("lin-kv", &wrapped, "usual", UNKNOWN, "no read returned a value"),
         ("lin-kv", &wrapped, "omits", PASSED, "History"),
         ("lin-kv", &wrapped, "omits-and-forgets", VIOLATED, "✗ linearizable"),
         ("lock", lock, "usual", PASSED, "with growing tokens"),
@@ -113,6 +112,11 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         let ran = run(kind, &format!("{command}\nconfig.client = {{ protocol = 'http', {client} }}"));
         says(&ran.exits(code), message);
     }
+    // With a wrong pointer, only the reads of keys without a value succeed.
+    let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', 'usual']", *PYTHON);
+    let place = place("lin-kv", &format!("{command}\nconfig.client = {{ protocol = 'http', {wrapped} }}"));
+    let ran = place.run(&["run", "s.toml", "--no-files", "--set", "duration=8s", "--set", "workload.until=6s"]);
+    says(&ran.exits(UNKNOWN), "no read returned a value");
 }
 
 #[test]

@@ -64,7 +64,7 @@ pub struct Config {
     /// "gateway" for all, as in "sidecar" or { place = "sidecar", time = "1ms" }.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mesh: Option<Brief<Mesh>>,
-    /// How requests are traced, and which traces are kept: { headers = "w3c", sampler = { ratio = "1%" } }. If left out, nothing is said
+    /// How requests are traced, and which traces are kept: { headers = "w3c", share = "1%" }. If left out, nothing is said
     /// about traces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tracing: Option<Tracing>,

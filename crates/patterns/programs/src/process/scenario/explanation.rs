@@ -28,7 +28,7 @@ impl Scenario {
         if let Some(trace) = &report.trace {
             self.tape.set_faults(faults(trace));
         }
-        if report.violations().next().is_some() && self.has_lost_changes() {
+        if report.violations().next().is_some() && self.has_lost_changes(&report) {
             let disk = self.disk.get_or_init(|| self.mildest_disk(&report, options.trace));
             remarks.push(Remark::new(DISK, disk));
         }
@@ -43,8 +43,15 @@ impl Scenario {
         report
     }
 
-    fn has_lost_changes(&self) -> bool {
-        self.tape.timed().iter().any(|(_, entry)| entry.step.notes.iter().any(|note| note.starts_with(LOST)))
+    /// Whether a power failure took changes back before the first violation. A later one cannot be its cause.
+    fn has_lost_changes(&self, report: &RunReport) -> bool {
+        let times = report.properties.iter().filter_map(|property| match &property.judged.standing {
+            PropertyStatus::Broken(violation) => Some(violation.time),
+            _ => None,
+        });
+        let first = times.min().unwrap_or(Time::MAX);
+        let is_loss = |note: &String| note.starts_with(LOST);
+        self.tape.timed().iter().any(|(time, entry)| *time <= first && entry.step.notes.iter().any(is_loss))
     }
 
     /// Says under which file system a failure shows. It takes another run to find out whether ext4 has it too.
