@@ -2,7 +2,6 @@
 # Measures the test of applications. It needs Go, Python, PostgreSQL and redis-server, and takes about half an hour without arguments.
 #
 #   benches/applications.sh stores   sweeps each way of tests/cli/programs/stores.py: 50 seeds for a wrong one, and 200 for a right one
-#   benches/applications.sh find     finds each bug of examples/shop by a default sweep, and shrinks it
 #   benches/applications.sh pass     sweeps the mended shop with 200 seeds
 #   benches/applications.sh repeat   runs one plan of the shop 100 times, in different shells, folders and limits
 set -euo pipefail
@@ -11,7 +10,7 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 TIMEFORMAT='%R s, and %U s + %S s of processor time'
 
 if [ $# -eq 0 ]; then
-    for task in stores find pass repeat; do "$0" $task; done
+    for task in stores pass repeat; do "$0" $task; done
     exit
 fi
 
@@ -34,16 +33,6 @@ stores)
             --set "config.command=['$python', '-S', 'stores.py', '$way']" 2>/dev/null </dev/null | cut -d';' -f1 || true
     done < <("$python" stores.py)
     ;;
-find)
-    for bug in no-idempotency-key expiring-lock dual-write stale-cache; do
-        time {
-            "$faultlab" sweep "shop.toml#$bug" --fail-fast >sweep.txt 2>&1 || true
-            read -r -a plan < <(grep -o -m1 -- '--seed [0-9]* --class [a-z]*' sweep.txt)
-            "$faultlab" shrink "shop.toml#$bug" "${plan[@]}" --out shrunk.toml >/dev/null 2>&1
-            echo "$bug: ${plan[*]}, $(grep -c '^\[\[fault' shrunk.toml) faults, $(grep '^about' shrunk.toml)"
-        }
-    done
-    ;;
 pass)
     time "$faultlab" sweep 'shop.toml#' --seeds 200
     ;;
@@ -60,7 +49,7 @@ repeat)
     done | sort | uniq -c
     ;;
 *)
-    echo "unknown task \`$1\`: choose stores, find, pass or repeat" >&2
+    echo "unknown task \`$1\`: choose stores, pass or repeat" >&2
     exit 2
     ;;
 esac

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# Measures real servers in simulated time. It needs etcd and redis-server in PATH.
+# Shows that runs of real servers repeat, and what sweeps find in them. It needs etcd and redis-server in PATH.
 #
-#   benches/servers.sh run NAME [RUNS]      runs a scenario as it is written, five times
-#   benches/servers.sh shrink NAME          shrinks its failure
 #   benches/servers.sh repeat NAME [RUNS]   runs a scenario many times beside two busy loops, and counts the different traces
 #   benches/servers.sh find NAME [SECONDS]  sweeps a scenario with random faults until it fails, and shrinks the failure
 #   benches/servers.sh pass NAME [SEEDS]    sweeps a scenario with random faults
@@ -15,8 +13,6 @@ examples=$(cd "${EXAMPLES:-$(dirname "$0")/../examples/servers}" && pwd)
 TIMEFORMAT='%R s, of which %U s and %S s of processor time in programs and in the kernel'
 
 if [ $# -eq 0 ]; then
-    for name in redis sentinel etcd; do "$0" run $name; done
-    for name in 'sentinel#no-wait' 'etcd#serializable'; do "$0" shrink "$name"; done
     for name in redis etcd; do "$0" repeat $name; done
     for name in 'redis#everysec' 'sentinel#no-wait' 'etcd#serializable'; do "$0" find "$name"; done
     for name in redis sentinel etcd; do "$0" pass $name; done
@@ -36,12 +32,6 @@ echo "== $task $name"
 drawn=(--set fault= --set 'expect.violates=[]' "$@")
 
 case $task in
-run)
-    time for _ in $(seq "${count:-5}"); do "$faultlab" run "$file" --no-files --quiet "$@" >/dev/null 2>&1 || true; done
-    ;;
-shrink)
-    time "$faultlab" shrink "$file" --within "${count:-1000}" --out shrunk.toml "$@" 2>&1 | grep '^From '
-    ;;
 repeat)
     # BUSY=0 is for a machine that is busy already.
     for _ in $(seq "${BUSY:-2}"); do
@@ -68,7 +58,7 @@ pass)
     time "$faultlab" sweep "$file" --seeds "${count:-200}" "${drawn[@]}"
     ;;
 *)
-    echo "unknown task \`$task\`: choose run, shrink, repeat, find or pass" >&2
+    echo "unknown task \`$task\`: choose repeat, find or pass" >&2
     exit 2
     ;;
 esac

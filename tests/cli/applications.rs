@@ -329,7 +329,7 @@ fn a_power_failure_is_named_only_if_it_came_before_the_violation() {
     for (delay, is_named) in [(0, false), (2, true)] {
         let test = format!("sleep {delay} && echo faultlab: always right false && sleep 99");
         let ran = run(&place(&test, writer)).exits(VIOLATED);
-        assert_eq!(ran.stdout.contains("a power failure took changes back"), is_named, "{}", ran.stdout);
+        assert_eq!(ran.out.contains("a power failure took changes back"), is_named, "{}", ran.out);
     }
 }
 

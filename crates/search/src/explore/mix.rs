@@ -3,6 +3,9 @@
 //! Heavy faults find what needs a crash at the wrong moment and hide what needs a service in working order; so a sweep
 //! is a mix. The class of a seed follows from the seed and the mix alone: neither the size of a sweep nor the part of it
 //! that is run changes it.
+//!
+//! Give a pattern a mix of its own only if that needs fewer events for bugs that were held out while its shares were chosen. The rarest
+//! bugs need different classes, so shares that are tuned on some may well lose on the others.
 
 use faultlab_core::engine::random::{Domain, Draws};
 use faultlab_scenario::{AnyPattern, Class};

@@ -3,6 +3,9 @@
 //! Each run is single-threaded, and a thread that is free takes the next seed. Outcomes are handed over in the order of
 //! their seeds, through a buffer of fixed size. So the number of threads does not change the results: sums, first
 //! failures and files are equal to the byte.
+//!
+//! Seeds are independent. Continuing copies of a run from rare moments, such as two leaders at once, finds no more for as many events.
+//! Each seed gets a new world too: building and dropping one is about 1 % of a run of Raft.
 
 use super::mix::Mix;
 use super::outcome::Outcome;
