@@ -56,11 +56,14 @@ pub(super) fn in_answers(kind: Kind, history: &History, directory: Directory) ->
 fn visible_values(history: &History) -> Option<Lack> {
     let mut written = OrderedSet::new();
     let mut read = Evidence::default();
-    for event in events(history) {
-        match event {
-            ("write", Event::Answered(write, _)) => _ = written.insert(&write.key),
-            ("read", Event::Begun(reader)) => read.chances += u64::from(written.contains(&&reader.key)),
-            ("read", Event::Answered(_, value)) => read.is_found |= *value != Datum::Nil,
+    for operation in &history.operations {
+        let result = operation.completion.as_ref().filter(|end| end.outcome == Outcome::Ok);
+        match history.function(operation) {
+            "write" if result.is_some() => _ = written.insert(&operation.key),
+            "read" => {
+                read.chances += u64::from(written.contains(&&operation.key));
+                read.is_found |= result.is_some_and(|end| end.value != Datum::Nil);
+            }
             _ => {}
         }
     }
