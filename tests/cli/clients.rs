@@ -16,6 +16,11 @@ workload.pace.rate = '40/s'\nworkload.until = '2s'\nworkload.finish = '1s'\nwork
     Place::with(&[("s.toml", &text)])
 }
 
+/// The setting that starts `rest.py` in one of its ways.
+fn rest(way: &str) -> String {
+    format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', '{way}']", *PYTHON)
+}
+
 fn run(kind: &str, more: &str) -> Ran {
     place(kind, more).run(&["run", "s.toml", "--no-files"])
 }
@@ -108,12 +113,12 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
         ("lock", lock, "loses", VIOLATED, "held twice"),
         ("job-queue", jobs, "usual", PASSED, "no job was lost"),
     ] {
-        let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', '{way}']", *PYTHON);
+        let command = rest(way);
         let ran = run(kind, &format!("{command}\nconfig.client = {{ protocol = 'http', {client} }}"));
         says(&ran.exits(code), message);
     }
     // With a wrong pointer, only the reads of keys without a value succeed.
-    let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', 'usual']", *PYTHON);
+    let command = rest("usual");
     let place = place("lin-kv", &format!("{command}\nconfig.client = {{ protocol = 'http', {wrapped} }}"));
     let ran = place.run(&["run", "s.toml", "--no-files", "--set", "duration=8s", "--set", "workload.until=6s"]);
     says(&ran.exits(UNKNOWN), "no read returned a value");
@@ -122,7 +127,7 @@ fn the_client_of_http_reads_each_form_of_an_answer() {
 #[test]
 #[ignore = "needs Python 3"]
 fn a_server_that_fails_all_requests_after_its_restart_does_not_pass() {
-    let command = format!("config.command = ['{}', '-S', '{FIXTURES}/rest.py', 'stays-broken']", *PYTHON);
+    let command = rest("stays-broken");
     let client = "config.client = { protocol = 'http', requests.generate = 'POST /id' }";
     for fault in ["kill", "terminate"] {
         let place = place("unique-ids", &format!("{command}\n{client}\nfault = [{{ at = '1s', {fault} = 'n0' }}]"));
