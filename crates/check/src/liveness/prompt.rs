@@ -73,9 +73,7 @@ impl Prompt {
         let steady =
             healthy_since.is_some_and(|healthy_since| now.since(healthy_since.max(self.order.1)) >= self.settled);
         if !steady || order.is_none() {
-            if !self.served.is_empty() {
-                self.served.clear();
-            }
+            self.served.clear();
             // It is not judged, but later operations of its client may wait behind it.
             self.open.insert(id, Asked { client, at: now, order: None, judged: false });
             return;

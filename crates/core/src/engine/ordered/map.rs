@@ -41,7 +41,9 @@ impl<K, V> OrderedMap<K, V> {
 
     /// Removes all entries.
     pub fn clear(&mut self) {
-        *self = Self::new();
+        self.chunks.truncate(1);
+        self.chunks.iter_mut().for_each(Vec::clear);
+        self.len = 0;
     }
 
     /// The entries, by their keys.

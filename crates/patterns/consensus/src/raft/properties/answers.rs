@@ -161,7 +161,10 @@ impl Answers {
         revision: Index,
         findings: &mut Findings,
     ) {
-        findings.happened(COMPLETED);
+        // Only the first finding counts.
+        if self.acknowledged == 0 {
+            findings.happened(COMPLETED);
+        }
         let Some(Open { op, floor }) = self.open.remove(&id) else { return };
         self.acknowledged = self.acknowledged.max(revision);
         if revision > self.effects.end() {
