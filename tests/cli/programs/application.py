@@ -7,6 +7,7 @@ import socket
 import subprocess
 import sys
 import time
+import traceback
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from urllib.request import Request, urlopen
@@ -222,6 +223,22 @@ def ignore_stop():
     signal.signal(signal.SIGTERM, signal.SIG_IGN)
     urlopen("http://ledger/")
     time.sleep(1000)
+
+
+def log_tracebacks(*then):
+    """Each traceback quotes a line of source code that would state something."""
+    urlopen("http://ledger/")
+    for check in (
+        lambda: print(f"faultlab: always paid {urlopen('http://ledger:1/').status == 200}"),
+        lambda: urlopen("http://ledger:1/") or print("faultlab: always paid false"),
+        lambda: urlopen("http://ledger:1/") or print(json.dumps({"type": "ok", "f": "read", "value": 7})),
+    ):
+        try:
+            check()
+        except OSError:
+            traceback.print_exc()
+    if then:
+        register(1)
 
 
 def register(read, prefix=""):

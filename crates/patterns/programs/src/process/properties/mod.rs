@@ -1,5 +1,5 @@
 //! What every program must do, whatever its workload. `traffic` stops storms, `races` reads the logs, and `statements` has the
-//! properties that programs state themselves.
+//! properties that programs state themselves, apart from those in `source_code` that they quote.
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence`, `recovery` and `wording`. `measures` says what it cost, and `witness`
 //! when it failed. `application` judges the test of an application, with its `requests` and the `operations` that it prints.
@@ -13,6 +13,7 @@ mod origins;
 mod races;
 mod recovery;
 mod requests;
+mod source_code;
 mod statements;
 mod traffic;
 mod witness;

@@ -1,6 +1,7 @@
 //! The operations that a test prints as lines of JSON, among whatever else it logs.
 
 use super::super::node::Tape;
+use super::source_code;
 use faultlab_core::engine::NodeId;
 use faultlab_history::history::jsonl;
 use serde_json::{Map, Value, json};
@@ -20,7 +21,8 @@ pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
             continue;
         };
         // A logger may put its prefix before the object.
-        for object in entry.step.log.iter().filter_map(|line| Some(&line[line.find('{')?..])) {
+        let objects = entry.step.log.iter().filter_map(|line| Some(line.split_at(line.find('{')?)));
+        for (_, object) in objects.filter(|(before, _)| !source_code::precedes(before)) {
             let Some(Ok(mut event)) =
                 serde_json::Deserializer::from_str(object).into_iter::<Map<String, Value>>().next()
             else {

@@ -9,7 +9,7 @@
 //! The last is what the SDKs of Antithesis write to the file in `ANTITHESIS_SDK_LOCAL_OUTPUT`, which is a part of the log.
 
 use super::super::message::{Msg, excerpt};
-use super::seat;
+use super::{seat, source_code};
 use faultlab_check::{Findings, Kind, Monitor, Property, Remark};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
@@ -50,6 +50,12 @@ struct Statement {
     detail: String,
 }
 
+impl Statement {
+    fn is_violation(&self) -> bool {
+        self.kind == Kind::Always && self.holds == Some(false)
+    }
+}
+
 /// Whether a line of a log is for this monitor, and says nothing that a reader of the story needs.
 pub(in super::super) fn is_statement(line: &str) -> bool {
     let is_quiet =
@@ -60,13 +66,18 @@ pub(in super::super) fn is_statement(line: &str) -> bool {
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
 fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     let is_from_sdk = line.starts_with(ANTITHESIS);
-    let marked = marks(line).filter(move |_| !is_from_sdk).map(|start| {
+    let is_printed = !is_from_sdk && !is_source_code(line);
+    let marked = marks(line).filter(move |_| is_printed).map(|start| {
         // A structured logger has put it in quotes, and its other fields follow.
         let is_end = |(index, _): &(usize, &str)| *index > start && !line[..*index].ends_with('\\');
         let end = line.match_indices('"').find(is_end).filter(|_| line[..start].ends_with('"'));
         &line[start..end.map_or(line.len(), |(index, _)| index)]
     });
     marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
+}
+
+fn is_source_code(line: &str) -> bool {
+    marks(line).next().is_some_and(|start| source_code::precedes(&line[..start]))
 }
 
 /// Where the marks in a line begin.
@@ -85,7 +96,7 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
         let (word, behind) = rest.trim_start().split_once(char::is_whitespace).unwrap_or((rest.trim_start(), ""));
         rest = behind;
         // A logger may put quotes or braces behind its message.
-        word.split(['"', '\\']).next().unwrap_or_default()
+        word.split(['"', '\\']).next().unwrap_or_default().trim_end_matches('\'')
     };
     let kind = match word().to_lowercase().as_str() {
         "always" => Kind::Always,
@@ -93,7 +104,7 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
         _ => return None,
     };
     let name = word().to_owned();
-    let holds = match word().to_lowercase().trim_end_matches([':', ',']) {
+    let holds = match word().to_lowercase().trim_end_matches([':', ',', '\'']) {
         "true" => true,
         "false" => false,
         _ if kind == Kind::Sometimes => true,
@@ -155,6 +166,8 @@ pub(super) struct Statements {
     read: usize,
     /// Each property, and whether a line has checked it.
     known: BTreeMap<String, (Property, bool)>,
+    /// The first line that would be a violation if it were not taken for source code.
+    passed_over: Option<String>,
 }
 
 impl Statements {
@@ -213,6 +226,9 @@ impl Monitor<Msg> for Statements {
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
             let node = &world.info(NodeId(entry.node)).name;
             for line in &entry.step.log {
+                if is_source_code(line) && parse(line).is_some_and(|it| it.is_ok_and(|it| it.is_violation())) {
+                    self.passed_over.get_or_insert_with(|| format!("{node} printed `{}`", excerpt(line.trim())));
+                }
                 for found in statements(line) {
                     match found {
                         Ok(statement) => self.take(node, statement, findings),
@@ -232,6 +248,9 @@ impl Monitor<Msg> for Statements {
         for name in session.plan.violates.iter().filter(is_new).map(|name| intern(name)) {
             findings.declare(Property::always(name, ALWAYS, STATED));
             findings.unknown(name, format!("no program has stated `{name}`"));
+        }
+        if let Some(line) = &self.passed_over {
+            findings.remark(Remark::warning(&[format!("{line}, which was taken for source code and states nothing")]));
         }
         let always = self.known.values().filter(|(property, _)| property.kind == Kind::Always);
         for (property, is_checked) in always {
@@ -257,6 +276,7 @@ mod tests {
             ("faultlab: always paid False order 7", "always paid Some(false) order 7"),
             ("2025/01/01 00:00:01 faultlab: always paid true", "always paid Some(true) "),
             (r#"{"level":"info","msg":"faultlab: sometimes retried"}"#, "sometimes retried Some(true) "),
+            ("event='faultlab: always paid true' level='info'", "always paid Some(true) level='info'"),
             ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
             ("faultlab: sometimes retried false", "sometimes retried Some(false) "),
             (
