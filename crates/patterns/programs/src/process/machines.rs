@@ -9,7 +9,7 @@ use super::command::Command;
 use super::message::Directory;
 use super::settings::{Config, Timing};
 use faultlab_core::engine::NodeId;
-use faultlab_scenario::{SettingProblem, help_for};
+use faultlab_scenario::{SettingProblem, help_for, nearest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -194,6 +194,15 @@ impl Machines {
             hosts.extend(rotated.map(|(other, it)| (it.service.clone(), Directory::address(*other))));
         }
         hosts
+    }
+
+    /// The first word in braces in a node's command that is nearly a placeholder, and that placeholder.
+    pub(super) fn misspelt_placeholder(&self, node: NodeId) -> Option<(&str, String)> {
+        let names: Vec<String> = self.placeholders(node).into_iter().map(|(name, _)| name).collect();
+        let parts = self.get(node).command.iter().flat_map(|word| word.split("${"));
+        let braced = parts.flat_map(|part| part.split('{').skip(1)).filter_map(|rest| Some(rest.split_once('}')?.0));
+        let is_unknown = |word: &&str| names.iter().all(|name| name != word);
+        braced.filter(is_unknown).find_map(|word| Some((word, nearest(word, names.iter().map(String::as_str))?.into())))
     }
 
     /// What `{name}` and the like stand for. Other braces stay.

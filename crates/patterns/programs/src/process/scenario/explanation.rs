@@ -25,6 +25,9 @@ impl Scenario {
         let mut remarks = report.stats.remarks().to_vec();
         remarks.extend(self.replaced_arguments(&remarks));
         remarks.extend(excuse_rare_events(&mut report));
+        if report.verdict != Verdict::Pass {
+            remarks.extend(self.misspelt_placeholder());
+        }
         if let Some(trace) = &report.trace {
             self.tape.set_faults(faults(trace));
         }
@@ -85,6 +88,23 @@ impl Scenario {
             format!("the argument `{word}` names something beside the scenario, so it became that path; for the node's own folder write /var/lib/faultlab/{word}")
         });
         Some(sentences.collect::<Vec<_>>()).filter(|all| !all.is_empty()).map(|all| Remark::warning(&all))
+    }
+
+    /// Braces in a command may be meant as they stand. But a program that logs them has probably got them in place of an address.
+    fn misspelt_placeholder(&self) -> Option<Remark> {
+        let plan = self.tape.plan()?;
+        plan.machines.iter().find_map(|(node, machine)| {
+            let (written, meant) = plan.machines.misspelt_placeholder(node)?;
+            let written = format!("{{{written}}}");
+            let entries = self.tape.timed();
+            let mut log = entries.iter().filter(|(_, entry)| entry.node == node.0).flat_map(|(_, it)| &it.step.log);
+            log.find(|line| line.contains(&written))?;
+            let text = format!(
+                "`{written}` in the command of {} is no placeholder; did you mean `{{{meant}}}`?",
+                machine.name
+            );
+            Some(Remark::warning(&[text]))
+        })
     }
 
     /// The card of a failure. For programs with sockets it tells their requests, and not the segments of their connections.

@@ -41,7 +41,7 @@ impl Story {
         let subject = self.subject(finding, past);
         let (mut chosen, mut rule) = match (self.about_operations(finding, past), subject) {
             (Some(lines), _) => (lines, "the operations behind the finding, faults and new roles".into()),
-            (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults")),
+            (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults near them")),
             (None, None) => return self.last_lines(past, self.is_from_check(finding)),
         };
         let all = chosen.len();

@@ -14,7 +14,7 @@ use connections::Connection;
 use faultlab_core::engine::{NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddrV4;
-use tether::{DiskRequest, Event, Trouble};
+use tether::{Content, DiskRequest, Event, Trouble};
 
 /// A message that takes longer than this to reach its reader has a note.
 const LATE: Span = Span::from_millis(100);
@@ -45,9 +45,15 @@ pub(super) struct Line {
     lead: String,
     content: String,
     remark: String,
+    /// Whether its program has just got a reset.
+    is_after_reset: bool,
 }
 
 impl Line {
+    fn new(time: Time, node: Option<NodeId>, kind: Kind, lead: String, content: String) -> Self {
+        Self { time, node, kind, lead, content, remark: String::new(), is_after_reset: false }
+    }
+
     /// Whether it is the beginning of a fault.
     fn is_fault(&self) -> bool {
         self.node.is_none() && self.content.starts_with("begins")
@@ -135,7 +141,11 @@ impl Story {
         let mut story = Self { names: names.map(|(node, it)| (node, it.name.clone())).collect(), ..Self::default() };
         let entries = tape.timed();
         for ((time, entry), plan) in entries.iter().zip(tape.plan().into_iter().cycle()) {
+            let first = story.lines.len();
             story.read(*time, entry, plan);
+            if entry.events.iter().any(|event| matches!(event, Event::Packet(it) if it.content == Content::Reset)) {
+                story.lines[first..].iter_mut().for_each(|line| line.is_after_reset = true);
+            }
         }
         let end = entries.last().map_or(Time::ZERO, |(time, _)| *time);
         for line in story.connections.values().flat_map(Connection::unread) {
@@ -149,10 +159,11 @@ impl Story {
 
     /// Among the lines of its moment a fault stands behind what it has waited for, and before what it causes.
     fn insert_fault(&mut self, time: Time, content: String) {
-        let fault =
-            Line { time, node: None, kind: Kind::Incident, lead: String::new(), content, remark: String::new() };
+        let is_reset = content.starts_with("begins: reset");
+        let fault = Line::new(time, None, Kind::Incident, String::new(), content);
         let first = self.lines.partition_point(|line| line.time < time);
-        let is_earlier = |line: &&Line| line.node.is_none() || fault.is_fault() && line.kind != Kind::Incident;
+        let is_effect = |line: &Line| line.kind == Kind::Incident || is_reset && line.is_after_reset;
+        let is_earlier = |line: &&Line| line.node.is_none() || fault.is_fault() && !is_effect(line);
         let earlier = self.lines[first..].iter().take_while(|line| line.time == time).take_while(is_earlier).count();
         self.lines.insert(first + earlier, fault);
     }
@@ -169,7 +180,7 @@ impl Story {
     }
 
     fn add(&mut self, time: Time, node: Option<NodeId>, kind: Kind, lead: String, content: String) {
-        self.lines.push(Line { time, node, kind, lead, content, remark: String::new() });
+        self.lines.push(Line::new(time, node, kind, lead, content));
     }
 
     fn read(&mut self, time: Time, entry: &Entry, plan: &Plan) {

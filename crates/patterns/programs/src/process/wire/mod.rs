@@ -94,9 +94,9 @@ impl Decoder {
         let first = request.split([' ', ';']).next().unwrap_or_default().to_lowercase();
         let words: &[&str] = match self.protocol {
             Some(Protocol::Resp) => &["hello", "auth", "client", "select", "ping", "command", "info", "multi", "quit"],
-            Some(Protocol::Postgres) => {
-                &["logs", "asks", "sends", "prepares", "ok", "--", "begin", "commit", "rollback", "set", "show"]
-            }
+            Some(Protocol::Postgres) => &[
+                "logs", "asks", "sends", "prepares", "closes", "ok", "--", "begin", "commit", "rollback", "set", "show",
+            ],
             _ => &[],
         };
         words.contains(&first.as_str()) && !request.contains("; ")
@@ -221,7 +221,11 @@ impl Decoder {
         while let Some((kind, mut body)) = whole(rest, |rest| Some((take(rest, 1)?[0], take_counted(rest)?))) {
             let body = &mut body;
             match (is_request, kind) {
-                (true, b'Q') | (false, b'C') => parts.push(plain(take_until(body, &[0])?)),
+                (true, b'Q') => parts.push(plain(take_until(body, &[0])?)),
+                (false, b'C') => {
+                    let outcome = format!("{} {}", plain(take_until(body, &[0])?), listed(std::mem::take(&mut rows)));
+                    parts.push(outcome.trim_end().into());
+                }
                 (true, b'P') => {
                     let name = plain(take_until(body, &[0])?);
                     let statement = plain(take_until(body, &[0])?);
@@ -229,6 +233,7 @@ impl Decoder {
                     self.statements.insert(name, statement);
                 }
                 (true, b'B') => parts.extend(self.bound(body)),
+                (true, b'C') => prepared = prepared.or_else(|| Some("closes a statement".into())),
                 (true, b'p') => parts.push("sends its password".into()),
                 (false, b'D') => rows.extend(values(body).map(|values| format!("({})", values.join(", ")))),
                 (false, b'E') => {
@@ -375,6 +380,14 @@ mod tests {
         }
     }
 
+    #[test]
+    fn rows_belong_to_their_statement() {
+        let mut decoder = Decoder::default();
+        decoder.read(true, b"\0\0\0\x09\0\x03\0\0\0");
+        let answer = b"D\0\0\0\x0b\0\x01\0\0\0\x017C\0\0\0\x0dSELECT 1\0E\0\0\0\x10SERROR\0Mno\0\0";
+        assert_eq!(decoder.read(false, answer)[0].text, "SELECT 1 (7); ERROR: no");
+    }
+
     /// The examples follow RFC 9112 and the documentation of Redis and PostgreSQL. Each is read whole, and in two pieces.
     #[test]
     fn messages_are_read_wherever_a_packet_ends() {
@@ -408,6 +421,7 @@ mod tests {
                 (true, b"B\0\0\0\x17\0s\0\0\x01\0\x01\0\x01\0\0\0\x04\0\0\x01\0\0\0", "SELECT $1 with (256)"),
                 (false, b"D\0\0\0\x0f\0\x02\0\0\0\x01a\xff\xff\xff\xff", "(a, NULL)"),
                 (false, b"E\0\0\0\x10SERROR\0Mno\0\0", "error ERROR: no"),
+                (true, b"C\0\0\0\x07Ss\0", "closes a statement"),
             ],
             &[(true, b"PUB a\r\n", "PUB a"), (false, b"\x00\x01", "2 bytes")],
         ];
