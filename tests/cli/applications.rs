@@ -56,6 +56,25 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_merged_sweep_is_explained_and_parts_of_other_programs_are_refused() {
+    let place = place("APP say 'faultlab: always paid false order 7'", "");
+    let sweep =
+        |part| place.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm", "--shard", part]).exits(VIOLATED);
+    for part in ["1/1", "1/2", "2/2"] {
+        sweep(part);
+    }
+    let parts = ["merge", "out/process/s/sweep-1of2", "out/process/s/sweep-2of2", "--out", "both"];
+    place.run(&parts).exits(VIOLATED);
+    place.run(&["merge", "out/process/s/sweep-1of1", "--out", "whole"]).exits(VIOLATED);
+    assert_eq!(place.read("both/failure.txt"), place.read("whole/failure.txt"));
+
+    place.write("app.py", place.read("app.py").replace("def say(*lines):", "def say(*lines):\n    time.sleep(1)"));
+    sweep("2/2");
+    says(&place.run(&parts).exits(BAD_INPUT), "the code differs");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn shrinking_does_not_make_faults_overlap() {
     let more = "config.services.ledger.instances = 2
 fault = [{ at = '2050ms', kill = 'ledger-1' }, { at = '2350ms', kill = 'ledger-2' }]";
@@ -79,7 +98,7 @@ fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
         ("", "kill = 'ledger', for = '2s'", &["the connection is refused", "3.000  ledger starts again"]),
         ("", "terminate = 'ledger'", &["ledger ends (signal: SIGTERM)", "ends with b'' after 1s"]),
         (stubborn, "terminate = 'ledger', grace = '1s'", &["ignores SIGTERM", "2.000  ledger gets SIGKILL"]),
-        ("", "reset = 'ledger', peer = 'test', port = 80", &["ConnectionResetError after 1s"]),
+        ("", "reset = 'ledger', peer = 'test', port = 80", &["begins: reset", "ConnectionResetError after 1s"]),
         // The probe at 1 s gets no answer, nor does that at 2 s.
         ("", "crash = 'ledger', for = '3s'", &["TimeoutError after 3s", "4.000  ledger starts again"]),
         ("", "crash = 'ledger', for = '500ms'", &["ConnectionResetError after 2s"]),
@@ -256,6 +275,14 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
         (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
+        ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
+        ("APP log_tracebacks register", register, PASSED, "History"),
+        (
+            r#"bash -xc '"$@"; printf "faultlab: always paid %s\n" true' bash APP say"#,
+            "",
+            PASSED,
+            "test-succeeds, paid",
+        ),
         ("APP ignore_stop", audit, UNKNOWN, "test did not end upon SIGTERM"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
@@ -288,6 +315,7 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
         ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
         ("APP say done", cycle.into(), BAD_INPUT, "wait for each other: a → ledger → a"),
         ("APP say done", "config.services.ledger.after = ['leger']".into(), BAD_INPUT, "did you mean `ledger`"),
+        ("APP {ledgr}", String::new(), VIOLATED, "is no placeholder; did you mean `{ledger}`?"),
         ("APP say 'open", String::new(), BAD_INPUT, "a quote is not closed"),
         ("APP say", String::new(), UNKNOWN, "the test printed nothing"),
         ("echo done", String::new(), UNKNOWN, "no request of the test succeeded"),

@@ -214,7 +214,9 @@ fn header(
     }
     let seeds = seeds(arguments.from, count)?;
     let (file, drawn) = (arguments.file.display().to_string(), (mix, arguments.order));
-    Ok(Header::new(scenario, &file, text, drawn, seeds, (part, parts)))
+    // A probe would start all programs once for each class. Their sweeps are never continued, so only parts need one.
+    let new = if Scenario::of(scenario).is_some() && parts == 1 { Header::unprobed } else { Header::new };
+    Ok(new(scenario, &file, text, drawn, seeds, (part, parts)))
 }
 
 fn folder(arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {

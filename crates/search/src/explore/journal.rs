@@ -24,6 +24,9 @@ const PROBED: u64 = 0;
 /// So many events of each class are probed. Whole runs would cost a short sweep many times its own work.
 const PROBED_EVENTS: u64 = 500;
 
+/// The probe of a sweep that has none.
+const UNPROBED: &str = "none";
+
 /// How two sweeps differ if only their results show it.
 const CODE: &str = "the code differs: the same plans run differently now";
 
@@ -35,7 +38,7 @@ pub struct Header {
     /// The version of Faultlab: another one may draw other plans.
     pub version: String,
     /// How one seed of each class begins, as `DIGEST/EVENTS`: changed code shows here even under the same version. A digest without a
-    /// number is of whole runs.
+    /// number is of whole runs. A sweep of programs that is not one of several parts has `none`.
     pub probe: String,
     /// The scenario's file, as it was named; another name is no other sweep.
     pub file: String,
@@ -67,10 +70,24 @@ impl Header {
         seeds: Range<u64>,
         shard: (u64, u64),
     ) -> Self {
+        let probe = probe(scenario, mix, orders, Some(PROBED_EVENTS));
+        Self { probe, ..Self::unprobed(scenario, file, text, (mix, orders), seeds, shard) }
+    }
+
+    /// The same for a sweep that is neither continued nor combined with others. It takes no run.
+    #[doc(hidden)]
+    pub fn unprobed(
+        scenario: &dyn AnyScenario,
+        file: &str,
+        text: &str,
+        (mix, orders): (Mix, Orders),
+        seeds: Range<u64>,
+        shard: (u64, u64),
+    ) -> Self {
         Self {
             format_version: FORMAT,
             version: env!("CARGO_PKG_VERSION").into(),
-            probe: probe(scenario, mix, orders, Some(PROBED_EVENTS)),
+            probe: UNPROBED.into(),
             file: file.into(),
             pattern: scenario.pattern().into(),
             title: scenario.title().into(),
@@ -86,7 +103,9 @@ impl Header {
     /// The same header of `scenario` with the kind of probe that `stored` has, so that the two can be compared.
     pub fn probed_like(&self, stored: &Self, scenario: &dyn AnyScenario) -> Self {
         let mut header = self.clone();
-        if !stored.probe.contains('/')
+        if stored.probe == UNPROBED {
+            header.probe = UNPROBED.into();
+        } else if !stored.probe.contains('/')
             && let (Ok(mix), Ok(orders)) = (self.mix.parse(), self.order.parse())
         {
             header.probe = probe(scenario, mix, orders, None);
