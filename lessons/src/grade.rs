@@ -29,15 +29,19 @@ pub struct Grade {
 }
 
 impl Folder {
+    /// The trial of each check.
+    pub(crate) fn hidden_trials(&self, version: &str) -> Result<Vec<Trial>, String> {
+        self.syllabus.check.iter().map(|check| self.trial(check, version, HIDDEN..HIDDEN + check.hidden)).collect()
+    }
+
     /// Has `run` try a version with every check.
     ///
     /// # Errors
     /// If the lesson has a mistake.
     pub fn grade(&self, version: &str, mut run: impl FnMut(Trial) -> Result<Finding, String>) -> Result<Grade, String> {
         let mut grade = Grade::new(self.name());
-        for check in &self.syllabus.check {
-            let finding = run(self.trial(check, version, HIDDEN..HIDDEN + check.hidden)?);
-            let passed = match finding {
+        for (check, trial) in self.syllabus.check.iter().zip(self.hidden_trials(version)?) {
+            let passed = match run(trial) {
                 Ok(Finding { verdict, ran, broke }) => {
                     grade.runs += if check.every_order { 0 } else { ran };
                     let what = broke.map_or_else(|| "a limit was reached".into(), |broke| broke.what);

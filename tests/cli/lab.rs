@@ -33,3 +33,15 @@ fn a_reader_passes_a_lesson_in_python() {
     place.write(file, place.read(file) + &solution);
     assert!(place.run(&["lab", "check"]).exits(code::PASSED).out.contains("All checks pass."));
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn checks_that_run_side_by_side_give_the_grade_of_the_same_version_in_rust() {
+    let place = Place::new();
+    let grade = |version| place.run(&["lab", "grade", "commit", "--json", "--as", version]);
+    place.run(&["lab", "start", "commit", "--language", "python"]).exits(code::VIOLATED);
+    let believes_all = "\ndef on_told(committed, leader, agreed):\n    return max(committed, leader)\n";
+    let solution = place.run(&["lab", "solution", "--give-up"]).exits(code::PASSED).out;
+    place.write("exercises/commit.py", place.read("exercises/commit.py") + &solution + believes_all);
+    assert_eq!(grade("yours").exits(code::VIOLATED).out, grade("believes-all").out);
+}

@@ -60,6 +60,11 @@ impl Lab<'_> {
 
 fn grade(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
     match lab.worker(chosen, version) {
+        Ok(worker) if worker.has_hosts() => {
+            // It has compiled the answer for the others.
+            drop(worker);
+            grade_side_by_side(lab, chosen, version)
+        }
         Ok(mut worker) => chosen.grade(version, |trial| worker.trial(trial)),
         Err(why) => {
             let mut grade = Grade::new(chosen.name());
@@ -67,6 +72,21 @@ fn grade(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
             Ok(grade)
         }
     }
+}
+
+/// A host answers one call at a time. So each check gets a host of its own, and the checks share the cores.
+fn grade_side_by_side(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
+    let trials = chosen.hidden_trials(version)?;
+    let try_one = |index: usize| match lab.worker(chosen, version) {
+        Ok(mut worker) => (worker.silent_trial(trials[index].clone()), worker.take_printed()),
+        Err(why) => (Err(why), Vec::new()),
+    };
+    let mut results = parallel::map(trials.len(), parallel::cores(), try_one).into_iter();
+    chosen.grade(version, |_| {
+        let (finding, printed) = results.next().expect("each check has a trial");
+        printed.into_iter().for_each(|text| lab.console.note(text));
+        finding
+    })
 }
 
 impl Grade {

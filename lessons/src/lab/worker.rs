@@ -48,8 +48,20 @@ impl<'a> Lab<'a> {
 }
 
 impl Worker<'_> {
+    /// Whether answers in other languages than Rust do its work.
+    pub(super) fn has_hosts(&self) -> bool {
+        !self.connections.is_empty()
+    }
+
     /// Many runs.
     pub(super) fn trial(&mut self, trial: Trial) -> Result<Finding> {
+        let finding = self.silent_trial(trial);
+        self.note_printed();
+        finding
+    }
+
+    /// The same, where what the answers have printed waits for [`take_printed`](Self::take_printed).
+    pub(super) fn silent_trial(&mut self, trial: Trial) -> Result<Finding> {
         match self.ask(&Job::Trial(trial))? {
             Ok(Reply::Finding(finding)) => Ok(finding),
             Ok(Reply::Shown(_)) => Err("the program answered something else".into()),
@@ -59,7 +71,9 @@ impl Worker<'_> {
 
     /// One run.
     pub(super) fn show(&mut self, showing: Showing) -> Result<Shown> {
-        match self.ask(&Job::Showing(showing))? {
+        let reply = self.ask(&Job::Showing(showing));
+        self.note_printed();
+        match reply? {
             Ok(Reply::Shown(shown)) => Ok(shown),
             Ok(Reply::Finding(_)) => Err("the program answered something else".into()),
             Err(defect) => Err(defect.story),
@@ -67,13 +81,18 @@ impl Worker<'_> {
     }
 
     fn ask(&mut self, job: &Job) -> Result<std::result::Result<Reply, Defect>> {
-        if let Some(program) = &mut self.program {
-            return program.ask(job, self.console);
+        match &mut self.program {
+            Some(program) => program.ask(job, self.console),
+            None => job.run(self.lesson).map(Ok),
         }
-        let reply = job.run(self.lesson);
-        for printed in self.connections.iter().filter_map(Connection::take_printed) {
-            self.console.note(printed);
-        }
-        reply.map(Ok)
+    }
+
+    /// The last lines that each answer in a host has printed.
+    pub(super) fn take_printed(&self) -> Vec<String> {
+        self.connections.iter().filter_map(Connection::take_printed).collect()
+    }
+
+    fn note_printed(&self) {
+        self.take_printed().into_iter().for_each(|text| self.console.note(text));
     }
 }
