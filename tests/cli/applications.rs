@@ -275,6 +275,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
         (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
+        ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "test: --capture=no"),
+        ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (

@@ -301,6 +301,11 @@ fn usual_env(machine: &Machine, config: &Config) -> BTreeMap<String, String> {
         // Otherwise Python's lines would have the wrong time, and be lost in a fault.
         env.insert("PYTHONUNBUFFERED", "1".into());
         env.insert("ANTITHESIS_SDK_LOCAL_OUTPUT", tether::Machine::LOG_FILE.into());
+        if machine.job.is_test() {
+            // These runners would hide what a test that passes has printed or logged, and so its statements.
+            env.insert("PYTEST_ADDOPTS", "--capture=no --show-capture=no -o log_cli=true -o log_cli_level=INFO".into());
+            env.insert("RUST_TEST_NOCAPTURE", "1".into());
+        }
     } else if config.has_disk() {
         env.insert("TMPDIR", ".".into());
     }

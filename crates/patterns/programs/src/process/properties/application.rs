@@ -7,8 +7,8 @@ use super::super::node::{Phase, Remote, Session, Tape, finding};
 use super::evidence::never_succeeded;
 use super::operations::history;
 use super::requests::Requests;
-use super::seat;
 use super::statements::Statements;
+use super::{runners, seat};
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -163,8 +163,7 @@ impl Monitor<Msg> for Application {
                 continue;
             };
             if let Some(how) = remote.life.failures().next().map(|exit| &exit.how) {
-                let lines = finding(&session.tape.last_lines(*node, session.steps()))
-                    .unwrap_or_else(|| "it gave no reason".into());
+                let lines = why_failed(session, *node).unwrap_or_else(|| "it gave no reason".into());
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
                 findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
             }
@@ -233,4 +232,12 @@ impl Monitor<Msg> for Application {
             )]));
         }
     }
+}
+
+/// What the log of a test that has failed says about that.
+fn why_failed(session: &Session, node: NodeId) -> Option<String> {
+    let entries = session.tape.entries(0..session.steps());
+    let own = entries.iter().filter(|entry| entry.node == node.0);
+    let log: Vec<&str> = own.flat_map(|entry| &entry.step.log).map(String::as_str).collect();
+    runners::failure(&log).map(excerpt).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
 }

@@ -2,7 +2,8 @@
 //! properties that programs state themselves, apart from those in `source_code` that they quote.
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence`, `recovery` and `wording`. `measures` says what it cost, and `witness`
-//! when it failed. `application` judges the test of an application, with its `requests` and the `operations` that it prints.
+//! when it failed. `application` judges the test of an application, with its `requests`, the `operations` that it prints, and the reports of
+//! `runners`.
 
 mod answers;
 mod application;
@@ -13,6 +14,7 @@ mod origins;
 mod races;
 mod recovery;
 mod requests;
+mod runners;
 mod source_code;
 mod statements;
 mod traffic;

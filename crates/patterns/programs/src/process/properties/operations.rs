@@ -7,6 +7,10 @@ use faultlab_history::history::jsonl;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
+/// The fields that structured loggers add. Any other field may be a misspelt one, which the judge reports.
+const OF_LOGGERS: [&str; 12] =
+    ["time", "ts", "timestamp", "level", "msg", "message", "error", "pid", "hostname", "logger", "caller", "source"];
+
 /// A file for `faultlab judge`. Each operation gets its time, and its node as a part of its process.
 ///
 /// What looks like an operation and is none, such as a dictionary that Python has printed, stays in it. The judge reports that.
@@ -42,10 +46,7 @@ pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
             } else {
                 waiting.remove(&process);
             }
-            // A structured logger adds fields of its own.
-            event.retain(|key, _| {
-                !["time", "ts", "timestamp", "level", "msg", "message", "error"].contains(&key.as_str())
-            });
+            event.retain(|key, _| !OF_LOGGERS.contains(&key.as_str()));
             event.insert("type".into(), kind.into());
             event.insert("process".into(), process.into());
             event.insert("t".into(), time.as_nanos().into());

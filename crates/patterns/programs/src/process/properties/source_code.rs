@@ -6,6 +6,8 @@
 /// Whether a statement or an operation is quoted source code, by what stands before it on its line.
 pub(super) fn precedes(before: &str) -> bool {
     let is_shell_trace = before.starts_with('+') && before.trim_start_matches('+').starts_with(' ');
+    // A structured logger puts all lines of a traceback into one field.
+    let before = before.rsplit("\\n").next().unwrap_or_default();
     is_shell_trace || is_within_call(before) || opens_literal(before)
 }
 
@@ -22,13 +24,12 @@ fn is_within_call(before: &str) -> bool {
     open.into_iter().any(|index| before[..index].ends_with(char::is_alphanumeric))
 }
 
-/// As behind `line = "`, or in an argument on a line of its own. A structured logger writes `msg="` or `"msg": "`.
+/// As behind `line = "`, or in an argument on a line of its own. A logger writes `msg="`, `"msg": "`, or a quote behind its prefix.
 fn opens_literal(before: &str) -> bool {
     let Some(code) = before.strip_suffix(['"', '\'', '`']) else { return false };
+    let code = code.trim_end_matches('\\');
     let code = code.strip_suffix('f').unwrap_or(code);
-    // Test runners put the number of the line before it, and mark the one that has failed.
-    let is_margin = code.ends_with(' ') && code.chars().all(|it| it.is_ascii_digit() || " >|".contains(it));
-    is_margin || code.ends_with(" = ") || code.ends_with(" return ")
+    ["  ", "\t\t", ", ", " = ", " return "].iter().any(|end| code.ends_with(end))
 }
 
 #[cfg(test)]
@@ -47,6 +48,9 @@ mod tests {
             "    > 12 |     `",
             "    line = f\"",
             "++ printf '",
+            "    assert ask('GET', order) == '10', f\"",
+            "ERROR:root:    \"",
+            r#"{"exception": "Traceback (most recent call last):\n  File \"t.py\", line 9, in f\n    f\""#,
         ] {
             assert!(precedes(code), "{code}");
         }
@@ -62,6 +66,8 @@ mod tests {
             "{\"caller\":\"main.(*Shop).pay\",\"msg\":\"",
             "  \"msg\": \"",
             "level='info' event='",
+            "I0101 00:00:01.000000       1 main.go:10] \"",
+            r#"{"exception": "    check(\nAssertionError: "#,
         ] {
             assert!(!precedes(prefix), "{prefix}");
         }

@@ -50,12 +50,6 @@ struct Statement {
     detail: String,
 }
 
-impl Statement {
-    fn is_violation(&self) -> bool {
-        self.kind == Kind::Always && self.holds == Some(false)
-    }
-}
-
 /// Whether a line of a log is for this monitor, and says nothing that a reader of the story needs.
 pub(in super::super) fn is_statement(line: &str) -> bool {
     let is_quiet =
@@ -66,8 +60,8 @@ pub(in super::super) fn is_statement(line: &str) -> bool {
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
 fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     let is_from_sdk = line.starts_with(ANTITHESIS);
-    let is_printed = !is_from_sdk && !is_source_code(line);
-    let marked = marks(line).filter(move |_| is_printed).map(|start| {
+    let is_printed = move |start: &usize| !is_from_sdk && !source_code::precedes(&line[..*start]);
+    let marked = marks(line).filter(is_printed).map(|start| {
         // A structured logger has put it in quotes, and its other fields follow.
         let is_end = |(index, _): &(usize, &str)| *index > start && !line[..*index].ends_with('\\');
         let end = line.match_indices('"').find(is_end).filter(|_| line[..start].ends_with('"'));
@@ -76,8 +70,10 @@ fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
     marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
 }
 
-fn is_source_code(line: &str) -> bool {
-    marks(line).next().is_some_and(|start| source_code::precedes(&line[..start]))
+/// The first part of a line that would be a violation if it were not taken for source code.
+fn quoted_violation(line: &str) -> Option<&str> {
+    let mut quoted = marks(line).filter(|start| source_code::precedes(&line[..*start])).map(|start| &line[start..]);
+    quoted.find(|text| matches!(parse(text), Some(Ok(Statement { kind: Kind::Always, holds: Some(false), .. }))))
 }
 
 /// Where the marks in a line begin.
@@ -95,8 +91,8 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
     let mut word = || {
         let (word, behind) = rest.trim_start().split_once(char::is_whitespace).unwrap_or((rest.trim_start(), ""));
         rest = behind;
-        // A logger may put quotes or braces behind its message.
-        word.split(['"', '\\']).next().unwrap_or_default().trim_end_matches('\'')
+        // A logger may put quotes, braces or the code of a colour behind its message.
+        word.split(['"', '\\', '\x1b']).next().unwrap_or_default().trim_end_matches('\'')
     };
     let kind = match word().to_lowercase().as_str() {
         "always" => Kind::Always,
@@ -226,8 +222,8 @@ impl Monitor<Msg> for Statements {
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
             let node = &world.info(NodeId(entry.node)).name;
             for line in &entry.step.log {
-                if is_source_code(line) && parse(line).is_some_and(|it| it.is_ok_and(|it| it.is_violation())) {
-                    self.passed_over.get_or_insert_with(|| format!("{node} printed `{}`", excerpt(line.trim())));
+                if let Some(text) = quoted_violation(line) {
+                    self.passed_over.get_or_insert_with(|| format!("{node} printed `{}`", excerpt(text)));
                 }
                 for found in statements(line) {
                     match found {
@@ -277,6 +273,7 @@ mod tests {
             ("2025/01/01 00:00:01 faultlab: always paid true", "always paid Some(true) "),
             (r#"{"level":"info","msg":"faultlab: sometimes retried"}"#, "sometimes retried Some(true) "),
             ("event='faultlab: always paid true' level='info'", "always paid Some(true) level='info'"),
+            ("\x1b[31mfaultlab: always paid false\x1b[0m", "always paid Some(false) "),
             ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
             ("faultlab: sometimes retried false", "sometimes retried Some(false) "),
             (
