@@ -439,6 +439,14 @@ fn a_test_that_is_stopped_does_not_give_up() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_card_follows_the_id_for_which_a_test_has_polled() {
+    let place = place("APP poll job-3", "");
+    run(&place).exits(VIOLATED);
+    tells(&place, "s/failure.txt", &["lines about `job-3`"]);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn requests_that_only_look_alike_are_no_retries() {
     let place = place("APP upload PUT 9", "");
     run(&place).exits(PASSED);

@@ -124,6 +124,12 @@ def count(payments):
     assert len(set(urlopen("http://ledger/", timeout=1).read().split())) >= int(payments), "a payment is missing"
 
 
+def poll(job):
+    for _ in range(50):
+        urlopen(f"http://ledger/{job}")
+    sys.exit(f"{job} was never done")
+
+
 def hold():
     """Keeps a connection open, and says how it ends."""
     connection = socket.create_connection(("ledger", 80))

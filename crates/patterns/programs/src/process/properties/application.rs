@@ -239,5 +239,6 @@ fn why_failed(session: &Session, node: NodeId) -> Option<String> {
     let entries = session.tape.entries(0..session.steps());
     let own = entries.iter().filter(|entry| entry.node == node.0);
     let log: Vec<&str> = own.flat_map(|entry| &entry.step.log).map(String::as_str).collect();
-    runners::failure(&log).map(excerpt).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
+    let reported = runners::failure(&log).map(|message| excerpt(&message));
+    reported.or_else(|| finding(&session.tape.last_lines(node, session.steps())))
 }

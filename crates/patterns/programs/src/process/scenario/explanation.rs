@@ -1,6 +1,6 @@
 //! What a scenario of programs adds to the report of a run, and how it tells a failure.
 
-use super::super::node::{LATER, LOST};
+use super::super::node::LOST;
 use super::super::properties::{RUNNING, STATED};
 use super::super::services;
 use super::super::settings::FileSystem;
@@ -203,26 +203,4 @@ fn faults(trace: &Trace) -> Vec<(Time, String)> {
         }
     }
     told
-}
-
-/// What two findings of one kind have in common. Ids, times and the names of instances differ from run to run.
-pub(super) fn kind_of_finding(text: &str) -> Vec<&str> {
-    // A program has ended. Its last line begins with the name of an exception, or says what it has found.
-    if let Some((head, lines)) =
-        text.split_once("): ").filter(|(head, _)| head.contains("(exit status") || head.contains("(signal"))
-    {
-        let service = head.split([' ', '-']).next().unwrap_or_default().trim_end_matches(char::is_numeric);
-        let mut kind = vec![service];
-        for part in lines.split(LATER) {
-            let last = part.rsplit(" | ").next().unwrap_or_default();
-            kind.extend(last.split(' ').filter(|word| !word.contains(char::is_numeric)).take(3));
-        }
-        return kind;
-    }
-    match text.split_once(": ") {
-        _ if text.starts_with("the last reads of ") => vec!["no last reads"],
-        // The judges begin with the name of the anomaly.
-        Some((anomaly, _)) if !anomaly.contains(' ') => vec![anomaly],
-        _ => Vec::new(),
-    }
 }

@@ -9,6 +9,7 @@
 mod crash_points;
 mod explanation;
 mod file;
+mod findings;
 mod overlaps;
 mod pattern;
 mod plans;

@@ -2,10 +2,9 @@
 
 use super::super::Nodes;
 use super::super::properties::{Answers, Application, Failed};
-use super::explanation::kind_of_finding;
 use super::file::{self, File};
 use super::overlaps::{self, Overlaps};
-use super::{Scenario, refusals};
+use super::{Scenario, findings, refusals};
 use faultlab_check::Property;
 use faultlab_core::engine::{Span, Time};
 use faultlab_scenario::study::Study;
@@ -81,9 +80,10 @@ impl<'a> Candidates<'a> {
 impl AnyPattern for Candidates<'_> {
     described_by_nodes!();
 
-    /// The name of a property that a program states is the kind of its failure.
+    /// The name of a property that a program states says what has failed, whatever the words of its detail are.
     fn is_same_failure(&self, property: &str, one: &str, other: &str) -> bool {
-        self.claims().iter().all(|claim| claim.name != property) || kind_of_finding(one) == kind_of_finding(other)
+        let is_stated = self.claims().iter().all(|claim| claim.name != property);
+        if is_stated { findings::numbers_agree(one, other) } else { findings::are_alike(one, other) }
     }
 
     fn dear_runs(&self) -> Option<&dyn DearRuns> {

@@ -127,7 +127,7 @@ impl Story {
         request.is_decoded = connection.decoder.understands();
         if !request.is_preamble && !self.drivers.contains(&request.client) {
             let earlier = self.asked.insert((request.client, text.clone(), *digest), number);
-            if earlier.is_some_and(|it| !matches!(self.requests[it].outcome, Outcome::Open | Outcome::Answered)) {
+            if earlier.is_some_and(|earlier| self.requests[earlier].has_failed()) {
                 line.remark += " (a retry)";
             }
         }

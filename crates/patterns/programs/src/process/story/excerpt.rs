@@ -56,7 +56,8 @@ impl Story {
 
     /// These lines seem to follow each other, so a gap among them is marked.
     fn last_lines(&self, past: &[Line], is_final: bool) -> Vec<String> {
-        let rule = "(no request has an id from the finding, so these are the last lines; the run's story.txt has all)";
+        let rule =
+            "(no id in the finding singles out requests, so these are the last lines; the run's story.txt has all)";
         let mut told = vec![rule.to_owned()];
         let mut next = None;
         for index in around_end(past, is_final) {
@@ -78,14 +79,12 @@ impl Story {
             .split_once("(exit status: ")
             .map_or(finding, |(_, rest)| rest.split_once(')').map_or(rest, |it| it.1));
         let is_id = |word: &&str| word.contains(char::is_numeric) && self.names.values().all(|name| name != word);
-        let mentions = |word: &str| {
-            past.iter()
-                .filter(|line| matches!(line.kind, Kind::Request(_)) && words(&line.content).any(|it| it == word))
-                .count()
-        };
-        let requests = self.requests.len();
+        // A test may poll for just the thing that is lost, so equal requests count once.
+        let requests = past.iter().filter(|line| matches!(line.kind, Kind::Request(_)));
+        let requests: BTreeSet<&str> = requests.map(|line| line.content.as_str()).collect();
+        let mentions = |word: &str| requests.iter().filter(|request| words(request).any(|it| it == word)).count();
         // A word that many requests have tells none from the others.
-        let is_telling = |word: &&str| (1..=MOST_LINES.max(requests / 4)).contains(&mentions(word));
+        let is_telling = |word: &&str| (1..=MOST_LINES.max(requests.len() / 4)).contains(&mentions(word));
         let candidates: Vec<&str> = words(finding).filter(is_id).take(8).filter(is_telling).collect();
         candidates.iter().find(|word| word.parse::<f64>().is_err()).or(candidates.first()).copied()
     }
@@ -124,7 +123,7 @@ impl Story {
                 inner.client == outer.server && (outer.begun..=end).contains(&inner.begun)
             };
             let more = requests.iter().copied().chain((0..self.requests.len()).filter(is_within)).collect();
-            if lines_of(&more).len() + 6 <= MOST_LINES {
+            if requests.len() < MOST_LINES && lines_of(&more).len() + 6 <= MOST_LINES {
                 requests = more;
             }
         }

@@ -106,6 +106,17 @@ pub(super) struct Request {
     pub(super) outcome: Outcome,
 }
 
+impl Request {
+    /// A client that asks whether something exists yet has its answer in a 404.
+    fn has_failed(&self) -> bool {
+        match self.outcome {
+            Outcome::Open | Outcome::Answered => false,
+            Outcome::Refused => self.method != Some("GET"),
+            Outcome::Error | Outcome::Unanswered => true,
+        }
+    }
+}
+
 /// An attempt to connect that has failed.
 pub(super) struct Unconnected {
     pub(super) client: NodeId,
