@@ -251,6 +251,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ),
         ("APP check_when_stopped", audit, VIOLATED, "test failed (exit status: 1): 7 is lost"),
         ("A=1 APP check_when_stopped", audit, VIOLATED, "7 is lost"),
+        ("APP check_when_stopped", audit, VIOLATED, "it failed after SIGTERM"),
+        ("echo app.py::test_pay && false", "", VIOLATED, "/app.py::test_pay"),
         ("APP say 'faultlab: always a true faultlab: always b false'", "", VIOLATED, "✗ b"),
         (r#"bash -c 'trap true EXIT; "$@"; exit $?' bash APP check_when_stopped"#, audit, VIOLATED, "exit status: 1"),
         ("APP state_when_stopped | cat", audit, VIOLATED, "7 is lost"),

@@ -17,6 +17,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tether::{Launch, Limits};
 
+/// Output and logs appear at once. The cache would lie beside the scenario, where a program cannot write.
+const PYTEST_OPTIONS: &str =
+    "--capture=no --show-capture=no -o log_cli=true -o log_cli_level=INFO -o cache_dir=/run/pytest";
+
 /// The roles that a server's log can give it.
 pub(super) const ROLES: &[&str] = &["leader", "follower", "candidate", "primary", "replica"];
 
@@ -303,7 +307,7 @@ fn usual_env(machine: &Machine, config: &Config) -> BTreeMap<String, String> {
         env.insert("ANTITHESIS_SDK_LOCAL_OUTPUT", tether::Machine::LOG_FILE.into());
         if machine.job.is_test() {
             // These runners would hide what a test that passes has printed or logged, and so its statements.
-            env.insert("PYTEST_ADDOPTS", "--capture=no --show-capture=no -o log_cli=true -o log_cli_level=INFO".into());
+            env.insert("PYTEST_ADDOPTS", PYTEST_OPTIONS.into());
             env.insert("RUST_TEST_NOCAPTURE", "1".into());
         }
     } else if config.has_disk() {

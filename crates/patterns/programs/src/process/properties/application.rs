@@ -15,6 +15,7 @@ use faultlab_core::sim::World;
 use faultlab_history::history::Datum;
 use faultlab_history::judgement::{self, Assessment, NotJudged};
 use faultlab_report::words;
+use tether::Event;
 
 pub(super) const SUCCEEDS: Property = Property::always(
     "test-succeeds",
@@ -224,6 +225,11 @@ impl Monitor<Msg> for Application {
             let text = "it died of SIGTERM and gave no verdict of its own, so only `finally` has checked anything";
             findings.remark(Remark::new("Test", text));
         }
+        let mut failed = remotes(world, Job::Test).filter(|(_, test)| test.life.failures().next().is_some());
+        if failed.any(|(node, _)| has_got_sigterm(session, node)) {
+            let text = "it failed after SIGTERM; if that is only its way to stop, let it end by itself before `until`";
+            findings.remark(Remark::new("Test", text));
+        }
         let early = self.finished.filter(|at| at.since(Time::ZERO).times(2) < session.plan.until);
         if let Some(at) = early.map(|at| at.since(Time::ZERO)) {
             let [at, until] = [at, session.plan.until].map(|time: Span| words::short(time));
@@ -239,6 +245,10 @@ fn why_failed(session: &Session, node: NodeId) -> Option<String> {
     let entries = session.tape.entries(0..session.steps());
     let own = entries.iter().filter(|entry| entry.node == node.0);
     let log: Vec<&str> = own.flat_map(|entry| &entry.step.log).map(String::as_str).collect();
-    let reported = runners::failure(&log).map(|message| excerpt(&message));
-    reported.or_else(|| finding(&session.tape.last_lines(node, session.steps())))
+    runners::failure(&log).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
+}
+
+fn has_got_sigterm(session: &Session, node: NodeId) -> bool {
+    let entries = session.tape.entries(0..session.steps());
+    entries.iter().any(|entry| entry.node == node.0 && entry.events.contains(&Event::Terminate))
 }

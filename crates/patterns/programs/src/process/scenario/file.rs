@@ -269,6 +269,8 @@ fn resolve(document: &mut Document, folder: &Path) -> Vec<(String, String)> {
         let words = command.words();
         let path_of = |word: &str, is_program: bool| {
             let path = Path::new(".").join(folder).join(word);
+            // pytest names one test of a file as `test_shop.py::test_pay`.
+            let file = word.find(".py::").map_or(path.clone(), |end| folder.join(&word[..end + ".py".len()]));
             let is_file = match word {
                 _ if own.iter().any(|name| *name == word.trim_start_matches("./")) && !is_program => false,
                 _ if is_program => word.contains(std::path::is_separator),
@@ -276,9 +278,9 @@ fn resolve(document: &mut Document, folder: &Path) -> Vec<(String, String)> {
                 _ if word.is_empty() || words.windows(2).any(|pair| pair == ["-m", word]) => false,
                 // In an application `data` and `shop` are the node's own folder and a name, whatever lies beside the scenario.
                 _ if config.is_application() && !word.starts_with("./") && !word.starts_with("../") => {
-                    word.contains(['.', '/']) && path.is_file()
+                    word.contains(['.', '/']) && file.is_file()
                 }
-                _ => path.exists(),
+                _ => file.exists(),
             };
             // The path must be spelt the same from every folder, or runs would differ. The file itself may be a link that matters.
             let plain = || Some(path.parent().filter(|_| cfg!(unix))?.canonicalize().ok()?.join(path.file_name()?));
