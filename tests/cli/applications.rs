@@ -279,6 +279,9 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
         ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "test: --capture=no"),
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
+        ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
+        ("APP say 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "test reported a failure: not ok 1 - pays"),
+        ("APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99", "", PASSED, "test had not ended"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (
@@ -421,6 +424,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP fetch 9", &stall("Transfer-Encoding:chunked"), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall(""), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall("Content-Type:text/event-stream"), PASSED, "0 no answer"),
+        ("APP fetch 9", &stall("Content-Type:application/x-ndjson"), PASSED, "0 no answer"),
         ("APP fetch 0", &stall("Content-Length:9"), PASSED, "0 no answer"),
         ("APP wait_for_job", store, PASSED, "1 no answer"),
         ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),

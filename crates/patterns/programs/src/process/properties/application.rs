@@ -188,6 +188,7 @@ impl Monitor<Msg> for Application {
         }
         let requests = Requests::of(world, session);
         findings.remark(requests.remark());
+        judge_unfinished_runners(world, session, findings);
         if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
         } else if let Some(failed) = requests.never_worked(session) {
@@ -240,12 +241,32 @@ impl Monitor<Msg> for Application {
     }
 }
 
-/// What the log of a test that has failed says about that.
-fn why_failed(session: &Session, node: NodeId) -> Option<String> {
+fn read_log<T>(session: &Session, node: NodeId, read: impl FnOnce(&[&str]) -> T) -> T {
     let entries = session.tape.entries(0..session.steps());
     let own = entries.iter().filter(|entry| entry.node == node.0);
-    let log: Vec<&str> = own.flat_map(|entry| &entry.step.log).map(String::as_str).collect();
-    runners::failure(&log).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
+    read(&own.flat_map(|entry| &entry.step.log).map(String::as_str).collect::<Vec<_>>())
+}
+
+/// What the log of a test that has failed says about that.
+fn why_failed(session: &Session, node: NodeId) -> Option<String> {
+    read_log(session, node, runners::failure).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
+}
+
+/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed.
+fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mut Findings) {
+    for (node, test) in remotes(world, Job::Test).filter(|(_, it)| it.life.exits.is_empty() || it.life.was_cut_short) {
+        let name = &world.info(node).name;
+        read_log(session, node, |log| {
+            if let Some(line) = log.iter().find(|line| runners::is_failure(line)) {
+                let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
+                findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
+            } else if test.life.exits.is_empty() && runners::is_runner(&session.plan.machines.get(node).command, log) {
+                findings.remark(Remark::warning(&[format!(
+                    "{name} had not ended, so failures that its runner reports only at the end are missed; let it end by itself"
+                )]));
+            }
+        });
+    }
 }
 
 fn has_got_sigterm(session: &Session, node: NodeId) -> bool {

@@ -5,15 +5,38 @@
 use super::super::message::excerpt;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How a failed assertion of Testify begins.
-const TESTIFY: &str = "Error: ";
-
 /// Words that a failed assertion in Go usually has.
-const ASSERTIONS: [&str; 5] = ["want", " expected", "should", "!=", " test: "];
+const ASSERTIONS: [&str; 4] = ["want", " expected", "should", "!="];
+
+/// What a runner has in its command, or in the first lines of its output.
+const SIGNS: [&str; 6] = ["pytest", ".test", "-test.", "--test", "=== RUN ", "TAP version "];
+
+/// A message of a Go test.
+struct Message<'a> {
+    /// Its file and line.
+    place: &'a str,
+    text: String,
+    is_from_testify: bool,
+}
+
+/// Whether a command with this log seems to be a runner.
+pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
+    let mut texts = command.iter().map(String::as_str).chain(log.iter().copied().take(3));
+    texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
+}
+
+/// Whether a runner says with this line that a test has failed. It then goes on with the next one.
+pub(super) fn is_failure(line: &str) -> bool {
+    let line = line.trim();
+    let is_numbered = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
+    let is_tap = line.strip_prefix("not ok ").is_some_and(is_numbered) && !line.contains(" # TODO");
+    let is_pytest = line.split(' ').any(|word| word == "FAILED") && (line.ends_with("%]") || line.contains(".py::"));
+    is_tap || is_pytest || line.starts_with("--- FAIL: ")
+}
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
 pub(super) fn failure(log: &[&str]) -> Option<String> {
-    let of_node = || tap(log).as_deref().or_else(|| assertion(log)).map(excerpt);
+    let of_node = || tap(log).or_else(|| assertion(log)).as_deref().map(excerpt);
     pytest(log).map(excerpt).or_else(|| go(log)).or_else(of_node)
 }
 
@@ -27,8 +50,7 @@ fn pytest<'a>(log: &[&'a str]) -> Option<&'a str> {
 
 /// The Test Anything Protocol, which `node:test` prints, has the message in a block of YAML.
 fn tap(log: &[&str]) -> Option<String> {
-    let is_failure = |line: &str| line.trim_start().starts_with("not ok ") && !line.contains(" # TODO");
-    let mut lines = log.iter().skip_while(|line| !is_failure(line));
+    let mut lines = log.iter().skip_while(|line| !(line.contains("not ok ") && is_failure(line)));
     let (indent, message) = lines.find_map(|line| line.split_once("error: ").filter(|it| it.0.trim().is_empty()))?;
     if message != "|-" {
         return Some(message.trim_matches('\'').into());
@@ -43,16 +65,16 @@ fn tap(log: &[&str]) -> Option<String> {
 fn go(log: &[&str]) -> Option<String> {
     let messages = messages_of_failed_tests(log);
     let mut counts = BTreeMap::new();
-    messages.iter().for_each(|(place, _)| *counts.entry(place).or_insert(0) += 1);
+    messages.iter().for_each(|message| *counts.entry(message.place).or_insert(0) += 1);
     let is_assertion = |text: &str| ASSERTIONS.iter().any(|word| format!(" {text}").to_lowercase().contains(word));
-    let (_, text) = messages.iter().min_by_key(|(place, text)| (!is_assertion(text), counts[place]))?;
-    let is_sure = messages.len() == 1 || text.starts_with(TESTIFY) && text.contains(" Test: ");
-    let remark = if is_sure { "" } else { " (a guess among the test's messages)" };
-    Some(excerpt(text) + remark).filter(|_| !log.iter().any(|line| line.starts_with("panic: ")))
+    let chosen = messages.iter().min_by_key(|it| (!it.is_from_testify, !is_assertion(&it.text), counts[it.place]))?;
+    let remark =
+        if messages.len() == 1 || chosen.is_from_testify { "" } else { " (a guess among the test's messages)" };
+    Some(excerpt(&chosen.text) + remark).filter(|_| !log.iter().any(|line| line.starts_with("panic: ")))
 }
 
-/// Each with its place in the code. A message follows a line that names its test, such as `=== RUN TestPay`.
-fn messages_of_failed_tests<'a>(log: &[&'a str]) -> Vec<(&'a str, String)> {
+/// A message follows a line that names its test, such as `=== RUN TestPay`, and may go on in lines that are indented further.
+fn messages_of_failed_tests<'a>(log: &[&'a str]) -> Vec<Message<'a>> {
     let test_in = |line: &'a str| line.split_whitespace().nth(2);
     let lines = log.iter().map(|line| line.trim());
     let failed: BTreeSet<&str> = lines.clone().filter(|it| it.starts_with("--- FAIL: ")).filter_map(test_in).collect();
@@ -60,28 +82,39 @@ fn messages_of_failed_tests<'a>(log: &[&'a str]) -> Vec<(&'a str, String)> {
     let mut messages = Vec::new();
     for (index, line) in lines.enumerate() {
         let (place, first) = line.split_once(' ').unwrap_or((line, ""));
-        if place == "===" || place == "---" {
+        if is_heading(line) {
             is_failed = test_in(line).is_some_and(|test| failed.contains(test));
         } else if is_failed && place.contains("_test.go:") && place.ends_with(':') {
             let deeper = " ".repeat(log[index].len() - log[index].trim_start().len() + 1);
-            let more = log[index + 1..].iter().copied().take_while(|line| line.starts_with(&deeper));
+            let more = log[index + 1..].iter().copied().take_while(|line| line.starts_with(&deeper) || line.is_empty());
             let text = on_one_line([first].into_iter().chain(more));
-            // Testify begins with a stack trace.
-            let start = text.find(TESTIFY).filter(|_| text.starts_with("Error Trace:"));
-            messages.push((place, text[start.unwrap_or(0)..].to_owned()));
+            let short = testify(&text);
+            messages.push(Message { place, is_from_testify: short.is_some(), text: short.unwrap_or(text) });
         }
     }
     messages
 }
 
-fn on_one_line<'a>(lines: impl Iterator<Item = &'a str>) -> String {
-    lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
+fn is_heading(line: &str) -> bool {
+    ["=== ", "--- FAIL: ", "--- PASS: ", "--- SKIP: "].iter().any(|heading| line.starts_with(heading))
+}
+
+/// Of Testify's report the test's own message, which has the id, and then the values.
+fn testify(text: &str) -> Option<String> {
+    let (_, rest) = text.strip_prefix("Error Trace: ")?.split_once(" Error: ")?;
+    let error = rest.split(" Diff: ").next()?.split(" Test: ").next()?;
+    Some(rest.split_once(" Messages: ").map_or_else(|| error.into(), |(_, own)| format!("{own}: {error}")))
 }
 
 /// Mocha and the other reporters of `node:test` indent the exception, which `console.error` does not.
-fn assertion<'a>(log: &[&'a str]) -> Option<&'a str> {
-    let mut indented = log.iter().filter(|line| line.starts_with(' ')).map(|line| line.trim());
-    indented.rfind(|line| line.starts_with("AssertionError"))
+fn assertion(log: &[&str]) -> Option<String> {
+    let first =
+        log.iter().rposition(|line| line.starts_with(' ') && line.trim_start().starts_with("AssertionError"))?;
+    Some(on_one_line(log[first..].iter().copied().take_while(|line| !line.trim_start().starts_with("at "))))
+}
+
+fn on_one_line<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+    lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -89,12 +122,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn only_a_runner_says_that_a_test_has_failed() {
+        for line in
+            ["--- FAIL: TestPay (1.13s)", "    not ok 2 - pays", "FAILED    [ 50%]", "test_a.py::test_pay FAILED"]
+        {
+            assert!(is_failure(line), "{line}");
+        }
+        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "test_a.py::test_pay XFAIL [ 50%]"] {
+            assert!(!is_failure(line), "{line}");
+        }
+    }
+
+    #[test]
     fn the_failure_is_not_an_exception_that_the_test_has_handled() {
         let handled = "Traceback (most recent call last):\n  File \"t.py\", line 7\nConnectionRefusedError: refused";
         let chain =
             "E   KeyError: 1\n\nDuring handling\n>   assert credit == 10\nE   AssertionError: lost\nE\nE     - 10";
-        let testify =
-            "    a_test.go:9:\n      Error Trace: a_test.go:9\n      Error: Not equal:\n       1\n      Test: TestPay";
+        let testify = "    a_test.go:9:\n      Error Trace: a_test.go:9\n      Error: Not equal\n\n      Diff:\n      --- Expected\n      Messages: job-1";
         let passing = "=== RUN   TestB\n    a_test.go:20: fine\n--- PASS: TestB (1.00s)\nFAIL";
         for (report, expected) in [
             (format!("=== FAILURES ===\n{chain}\n{handled}\n1 failed in 1.75s"), Some("AssertionError: lost")),
@@ -103,7 +147,7 @@ mod tests {
                 Some("lost: + 7"),
             ),
             ("    not ok 1 - pays\n      error: 'lost'\nnot ok 1 - all\n  error: '1 failed'".into(), Some("lost")),
-            ("✖ pays\n  AssertionError [ERR_ASSERTION]: lost".into(), Some("AssertionError [ERR_ASSERTION]: lost")),
+            ("✖ pays\n  AssertionError [ERR_ASSERTION]: lost\n\n  + 7\n    at t.js".into(), Some("AssertionError [ERR_ASSERTION]: lost + 7")),
             ("--- FAIL: TestPay (1.00s)\n    a_test.go:9: lost\nFAIL".into(), Some("lost")),
             (
                 "--- FAIL: TestPay\n    a_test.go:7: unexpected EOF\n    a_test.go:9: got 2, want 1\n    a_test.go:11: done".into(),
@@ -113,7 +157,7 @@ mod tests {
                 "--- FAIL: TestPay\n    a_test.go:7: paid\n    a_test.go:9: lost\n    a_test.go:7: paid".into(),
                 Some("lost (a guess among the test's messages)"),
             ),
-            (format!("--- FAIL: TestPay\n    a_test.go:7: paid\n{testify}"), Some("Error: Not equal: 1 Test: TestPay")),
+            (format!("--- FAIL: TestPay\n    a_test.go:7: paid\n{testify}"), Some("job-1: Not equal")),
             ("not ok 1 - later # TODO\n  error: 'no'\nnot ok 2 - pays\n  error: 'lost'".into(), Some("lost")),
             (format!("=== RUN   TestA\n    a_test.go:9: lost\n--- FAIL: TestA (1.00s)\n{passing}"), Some("lost")),
             ("E   no runner\n  error: 'logged'".into(), None),

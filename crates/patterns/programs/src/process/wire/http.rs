@@ -7,6 +7,9 @@ use std::collections::BTreeSet;
 /// Parts of the names of those headers that may differ between the attempts of one request.
 const VARYING_HEADERS: [&str; 7] = ["host", "date", "trace", "b3", "retry", "attempt", "timeout"];
 
+/// Parts of the types of content that come event by event.
+const STREAMS: [&str; 5] = ["event-stream", "ndjson", "jsonl", "json-seq", "stream+json"];
+
 /// Where the body of a message of HTTP ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in super::super) enum Body {
@@ -84,6 +87,13 @@ pub(super) fn read(bytes: &mut &[u8], extent: Body) -> Option<Message> {
         is_error: status.is_some_and(|code| code.starts_with(['4', '5'])),
         ..plain(parts.join(" ").as_bytes()).into()
     })
+}
+
+/// Whether the head of an answer announces events that need never end.
+pub(super) fn is_stream(head: &[u8]) -> bool {
+    let answer = Parsed { head: String::from_utf8_lossy(head).to_lowercase(), body: Vec::new() };
+    let has_events = answer.header("content-type").is_some_and(|kind| STREAMS.iter().any(|part| kind.contains(part)));
+    has_events && answer.header("content-length").is_none()
 }
 
 /// An interim answer, such as `100 Continue`, answers no request.

@@ -140,7 +140,7 @@ impl Decoder {
         let is_answer = bytes.starts_with(b"HTTP/");
         let head = &bytes[..find(bytes, b"\r\n\r\n")?];
         // The body of a stream need never end. Its events are shown as they come.
-        let is_stream = is_answer && find(&head.to_ascii_lowercase(), b"text/event-stream").is_some();
+        let is_stream = is_answer && http::is_stream(head);
         let has_no_body = is_stream || is_answer && self.heads.front() == Some(&true);
         let message = http::read(bytes, if has_no_body { Body::None } else { Body::Announced })?;
         if is_answer {
