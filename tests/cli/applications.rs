@@ -277,7 +277,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
         (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
-        ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "test: --capture=no"),
+        ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "--capture=no"),
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
         ("APP say 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "test reported a failure: not ok 1 - pays"),
@@ -294,6 +294,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }
+    let handles_sigterm = run(&place("APP check_when_stopped || echo pytest", audit)).exits(PASSED);
+    assert!(!handles_sigterm.out.contains("had not ended"), "{}", handles_sigterm.out);
     let rare = place("APP say 'faultlab: sometimes refund false'", "");
     let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
     says(&swept, "refund: it never happened");

@@ -17,9 +17,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tether::{Launch, Limits};
 
-/// Output and logs appear at once. The cache would lie beside the scenario, where a program cannot write.
-const PYTEST_OPTIONS: &str =
-    "--capture=no --show-capture=no -o log_cli=true -o log_cli_level=INFO -o cache_dir=/run/pytest";
+/// Output and logs appear at once. The first failure ends the test, so that its exit status is known before `SIGTERM` comes.
+const PYTEST_OPTIONS: &str = "--exitfirst --capture=no --show-capture=no -o log_cli=true -o log_cli_level=INFO";
 
 /// The roles that a server's log can give it.
 pub(super) const ROLES: &[&str] = &["leader", "follower", "candidate", "primary", "replica"];

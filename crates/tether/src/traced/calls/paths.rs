@@ -21,7 +21,7 @@ const DEVICES: [&str; 6] = ["/dev/null", "/dev/zero", "/dev/full", "/dev/random"
 const OWN_SETTINGS: [&str; 3] = ["comm", "coredump_filter", "oom_score_adj"];
 
 /// Runtimes try these and do without them, so a refusal needs no warning.
-const OPTIONAL: [&str; 3] = ["/dev/tty", "__pycache__", "hsperfdata_"];
+const OPTIONAL: [&str; 5] = ["/dev/tty", "__pycache__", "hsperfdata_", ".pytest_cache", "pytest-cache-files-"];
 
 /// A program without a simulated disk may change real files, but not those that configure the real machine.
 const SYSTEM: [&str; 5] = ["/proc", "/sys", "/dev", "/etc", "/boot"];

@@ -254,13 +254,14 @@ fn why_failed(session: &Session, node: NodeId) -> Option<String> {
 
 /// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed.
 fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mut Findings) {
-    for (node, test) in remotes(world, Job::Test).filter(|(_, it)| it.life.exits.is_empty() || it.life.was_cut_short) {
+    let still_runs = |test: &Remote| test.life.phase != Phase::Over;
+    for (node, test) in remotes(world, Job::Test).filter(|(_, test)| still_runs(test) || test.life.was_cut_short) {
         let name = &world.info(node).name;
         read_log(session, node, |log| {
             if let Some(line) = log.iter().find(|line| runners::is_failure(line)) {
                 let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
                 findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
-            } else if test.life.exits.is_empty() && runners::is_runner(&session.plan.machines.get(node).command, log) {
+            } else if still_runs(test) && runners::is_runner(&session.plan.machines.get(node).command, log) {
                 findings.remark(Remark::warning(&[format!(
                     "{name} had not ended, so failures that its runner reports only at the end are missed; let it end by itself"
                 )]));

@@ -25,13 +25,13 @@ pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
     texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
 }
 
-/// Whether a runner says with this line that a test has failed. It then goes on with the next one.
+/// Whether a runner says with this line that a test has failed. It then goes on with the next one, except for pytest.
 pub(super) fn is_failure(line: &str) -> bool {
     let line = line.trim();
     let is_numbered = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
     let is_tap = line.strip_prefix("not ok ").is_some_and(is_numbered) && !line.contains(" # TODO");
-    let is_pytest = line.split(' ').any(|word| word == "FAILED") && (line.ends_with("%]") || line.contains(".py::"));
-    is_tap || is_pytest || line.starts_with("--- FAIL: ")
+    let is_node = line.starts_with("✖ ") && line.ends_with("ms)");
+    is_tap || is_node || line.starts_with("--- FAIL: ")
 }
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
@@ -123,12 +123,10 @@ mod tests {
 
     #[test]
     fn only_a_runner_says_that_a_test_has_failed() {
-        for line in
-            ["--- FAIL: TestPay (1.13s)", "    not ok 2 - pays", "FAILED    [ 50%]", "test_a.py::test_pay FAILED"]
-        {
+        for line in ["--- FAIL: TestPay (1.13s)", "    not ok 2 - pays", "✖ pays (0.33ms)"] {
             assert!(is_failure(line), "{line}");
         }
-        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "test_a.py::test_pay XFAIL [ 50%]"] {
+        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "✖ no answer"] {
             assert!(!is_failure(line), "{line}");
         }
     }

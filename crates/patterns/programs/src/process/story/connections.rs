@@ -1,6 +1,6 @@
 //! Follows the packets of each connection, and finds its requests, their answers, and how it ends.
 
-use super::super::wire::{Decoder, Message};
+use super::super::wire::{CANCEL, Decoder, Message};
 use super::{Kind, LATE, Outcome, Request, Story, Unconnected, node_of};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::words;
@@ -125,6 +125,10 @@ impl Story {
         request.is_preamble = connection.decoder.is_preamble(text);
         request.is_blocking = connection.decoder.is_blocking(text);
         request.is_decoded = connection.decoder.understands();
+        if text == CANCEL {
+            request.outcome = Outcome::Answered;
+            connection.awaited.clear();
+        }
         if !request.is_preamble && !self.drivers.contains(&request.client) {
             let earlier = self.asked.insert((request.client, text.clone(), *digest), number);
             if earlier.is_some_and(|earlier| self.requests[earlier].has_failed()) {

@@ -160,13 +160,17 @@ fn around_end(past: &[Line], is_final: bool) -> BTreeSet<usize> {
     around.chain(past.len().saturating_sub(MOST_LINES / 6)..past.len()).collect()
 }
 
-/// Drops the requests with which a client polls, but for the last of each row.
+/// Drops the requests with which a client polls, but for the last of each row. One with another answer than the next has had an effect.
 fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+    let lines = || chosen.iter().map(|index| &past[*index]);
+    let answers = lines().filter(|line| matches!(line.kind, Kind::Answer(_)));
+    let answers: BTreeMap<_, _> = answers.map(|line| (request_of(line), &line.content)).collect();
+    let answer_to = |line: &Line| answers.get(&request_of(line));
     let mut previous: BTreeMap<Option<NodeId>, &Line> = BTreeMap::new();
     let mut polls = BTreeSet::new();
-    for line in chosen.iter().map(|index| &past[*index]).filter(|line| matches!(line.kind, Kind::Request(_))) {
-        let repeated =
-            previous.insert(line.node, line).filter(|it| it.content == line.content && line.remark.is_empty());
+    for line in lines().filter(|line| matches!(line.kind, Kind::Request(_))) {
+        let is_same = |it: &&Line| it.content == line.content && answer_to(it) == answer_to(line);
+        let repeated = previous.insert(line.node, line).filter(|it| is_same(it) && line.remark.is_empty());
         polls.extend(repeated.filter(|it| it.remark.is_empty()).and_then(request_of));
     }
     chosen.retain(|index| request_of(&past[*index]).is_none_or(|number| !polls.contains(&number)));

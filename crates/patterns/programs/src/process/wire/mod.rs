@@ -22,6 +22,9 @@ const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush",
 /// What follows the length in a first message to PostgreSQL: version 3, or the request for TLS or GSS.
 const POSTGRES_OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
 
+/// PostgreSQL never answers this request, and closes its connection.
+pub(super) const CANCEL: &str = "asks to cancel a statement";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Protocol {
     Http,
@@ -203,7 +206,7 @@ impl Decoder {
             let body = whole(rest, |rest| take_counted(rest))?;
             let text = match body {
                 [0, 3, ..] => "logs in",
-                [4, 210, 22, 46, ..] => "asks to cancel a statement",
+                [4, 210, 22, 46, ..] => CANCEL,
                 _ => "asks for TLS",
             };
             return Some(String::from(text).into());
