@@ -281,7 +281,12 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
         ("APP say 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "test reported a failure: not ok 1 - pays"),
-        ("APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99", "", PASSED, "test had not ended"),
+        (
+            "APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99",
+            "",
+            PASSED,
+            "test did not end by itself",
+        ),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (
@@ -295,7 +300,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         says(&run(&place(test, more)).exits(code), message);
     }
     let handles_sigterm = run(&place("APP check_when_stopped || echo pytest", audit)).exits(PASSED);
-    assert!(!handles_sigterm.out.contains("had not ended"), "{}", handles_sigterm.out);
+    assert!(!handles_sigterm.out.contains("did not end by itself"), "{}", handles_sigterm.out);
     let rare = place("APP say 'faultlab: sometimes refund false'", "");
     let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
     says(&swept, "refund: it never happened");

@@ -188,7 +188,7 @@ impl Monitor<Msg> for Application {
         }
         let requests = Requests::of(world, session);
         findings.remark(requests.remark());
-        judge_unfinished_runners(world, session, findings);
+        let has_reported = judge_unfinished_runners(world, session, findings);
         if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
         } else if let Some(failed) = requests.never_worked(session) {
@@ -221,7 +221,7 @@ impl Monitor<Msg> for Application {
             }
             None => {}
         }
-        let was_cut_short = remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
+        let was_cut_short = !has_reported && remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
         if was_cut_short && self.test.finally.is_some() && self.test.model.is_none() && !self.statements.has_checked() {
             let text = "it died of SIGTERM and gave no verdict of its own, so only `finally` has checked anything";
             findings.remark(Remark::new("Test", text));
@@ -252,22 +252,26 @@ fn why_failed(session: &Session, node: NodeId) -> Option<String> {
     read_log(session, node, runners::failure).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
 }
 
-/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed.
-fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mut Findings) {
-    let still_runs = |test: &Remote| test.life.phase != Phase::Over;
-    for (node, test) in remotes(world, Job::Test).filter(|(_, test)| still_runs(test) || test.life.was_cut_short) {
+/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed. Returns whether one
+/// has said so in its log.
+fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mut Findings) -> bool {
+    let is_unfinished = |test: &Remote| test.life.phase != Phase::Over || test.life.was_cut_short;
+    let mut has_failed = false;
+    for (node, _) in remotes(world, Job::Test).filter(|(_, test)| is_unfinished(test)) {
         let name = &world.info(node).name;
         read_log(session, node, |log| {
             if let Some(line) = log.iter().find(|line| runners::is_failure(line)) {
                 let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
                 findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
-            } else if still_runs(test) && runners::is_runner(&session.plan.machines.get(node).command, log) {
+                has_failed = true;
+            } else if runners::is_runner(&session.plan.machines.get(node).command, log) {
                 findings.remark(Remark::warning(&[format!(
-                    "{name} had not ended, so failures that its runner reports only at the end are missed; let it end by itself"
+                    "{name} did not end by itself, so failures that its runner reports only at the end are missed; let it end before `until`"
                 )]));
             }
         });
     }
+    has_failed
 }
 
 fn has_got_sigterm(session: &Session, node: NodeId) -> bool {

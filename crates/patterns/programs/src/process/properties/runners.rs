@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const ASSERTIONS: [&str; 4] = ["want", " expected", "should", "!="];
 
 /// What a runner has in its command, or in the first lines of its output.
-const SIGNS: [&str; 6] = ["pytest", ".test", "-test.", "--test", "=== RUN ", "TAP version "];
+const SIGNS: [&str; 9] = ["pytest", "mocha", "jest", "vitest", ".test", "-test.", "--test", "=== RUN ", "TAP version "];
 
 /// A message of a Go test.
 struct Message<'a> {
@@ -25,13 +25,15 @@ pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
     texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
 }
 
-/// Whether a runner says with this line that a test has failed. It then goes on with the next one, except for pytest.
+/// Whether a runner says with this line that a test has failed. It may go on, or a thread or a connection may keep it alive.
 pub(super) fn is_failure(line: &str) -> bool {
     let line = line.trim();
     let is_numbered = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
     let is_tap = line.strip_prefix("not ok ").is_some_and(is_numbered) && !line.contains(" # TODO");
     let is_node = line.starts_with("✖ ") && line.ends_with("ms)");
-    is_tap || is_node || line.starts_with("--- FAIL: ")
+    let is_mocha = line.strip_suffix(" failing").is_some_and(|count| count.parse::<u32>().is_ok());
+    let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED") || is_report_of_pytest(line);
+    is_tap || is_node || is_mocha || is_pytest || line.starts_with("--- FAIL: ")
 }
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
@@ -40,9 +42,13 @@ pub(super) fn failure(log: &[&str]) -> Option<String> {
     pytest(log).map(excerpt).or_else(|| go(log)).or_else(of_node)
 }
 
+fn is_report_of_pytest(line: &str) -> bool {
+    line.contains("= FAILURES =") || line.contains("= ERRORS =")
+}
+
 /// pytest marks the lines of an exception with an `E`. Of a chain of exceptions the last one has ended the test.
 fn pytest<'a>(log: &[&'a str]) -> Option<&'a str> {
-    let report = log.iter().position(|line| line.contains("= FAILURES =") || line.contains("= ERRORS ="))?;
+    let report = log.iter().position(|line| is_report_of_pytest(line))?;
     let is_marked = |line: &str| line == "E" || line.starts_with("E  ");
     let first = log[report..].windows(2).rfind(|pair| !is_marked(pair[0]) && is_marked(pair[1]))?[1];
     Some(first[1..].trim())
@@ -123,10 +129,16 @@ mod tests {
 
     #[test]
     fn only_a_runner_says_that_a_test_has_failed() {
-        for line in ["--- FAIL: TestPay (1.13s)", "    not ok 2 - pays", "✖ pays (0.33ms)"] {
+        for line in [
+            "--- FAIL: TestPay (1.13s)",
+            "    not ok 2 - pays",
+            "✖ pays (0.33ms)",
+            "  1 failing",
+            "test_a.py::test_pay FAILED",
+        ] {
             assert!(is_failure(line), "{line}");
         }
-        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "✖ no answer"] {
+        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "✖ no answer", "still failing"] {
             assert!(!is_failure(line), "{line}");
         }
     }

@@ -22,6 +22,9 @@ const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush",
 /// What follows the length in a first message to PostgreSQL: version 3, or the request for TLS or GSS.
 const POSTGRES_OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
 
+/// PostgreSQL's numbers for `bigint`, `smallint` and `integer`.
+const INTEGER_TYPES: [i64; 3] = [20, 21, 23];
+
 /// PostgreSQL never answers this request, and closes its connection.
 pub(super) const CANCEL: &str = "asks to cancel a statement";
 
@@ -48,6 +51,13 @@ impl From<String> for Message {
     }
 }
 
+/// A statement that PostgreSQL has prepared.
+struct Statement {
+    text: String,
+    /// The types of its parameters, if the client has named them.
+    types: Vec<i64>,
+}
+
 /// The two directions of one connection.
 #[derive(Default)]
 pub(super) struct Decoder {
@@ -55,7 +65,7 @@ pub(super) struct Decoder {
     /// The beginnings of a request and of an answer.
     partial: [Vec<u8>; 2],
     /// PostgreSQL's prepared statements, by name.
-    statements: BTreeMap<String, String>,
+    statements: BTreeMap<String, Statement>,
     /// For each request of HTTP that has no answer yet, whether it is a `HEAD`.
     heads: VecDeque<bool>,
     /// Whether only the texts of the messages are wanted.
@@ -231,14 +241,14 @@ impl Decoder {
                 }
                 (true, b'P') => {
                     let name = plain(take_until(body, &[0])?);
-                    let statement = plain(take_until(body, &[0])?);
-                    prepared = Some(format!("prepares {statement}"));
-                    self.statements.insert(name, statement);
+                    let text = plain(take_until(body, &[0])?);
+                    prepared = Some(prepared.map_or(String::new(), |others| others + ", and ") + "prepares " + &text);
+                    self.statements.insert(name, Statement { text, types: take_numbers(body, 4)? });
                 }
                 (true, b'B') => parts.extend(self.bound(body)),
                 (true, b'C') => prepared = prepared.or_else(|| Some("closes a statement".into())),
                 (true, b'p') => parts.push("sends its password".into()),
-                (false, b'D') => rows.extend(values(body).map(|values| format!("({})", values.join(", ")))),
+                (false, b'D') => rows.extend(values(body, &|_| false).map(|values| format!("({})", values.join(", ")))),
                 (false, b'E') => {
                     let message = body.split(|byte| *byte == 0).find_map(|field| field.strip_prefix(b"M"));
                     parts.push(format!("ERROR: {}", plain(message.unwrap_or_default())));
@@ -260,10 +270,15 @@ impl Decoder {
     fn bound(&self, body: &mut &[u8]) -> Option<String> {
         take_until(body, &[0])?;
         let name = plain(take_until(body, &[0])?);
-        let formats = take_number(body, 2)?;
-        take(body, 2 * usize::try_from(formats).ok()?)?;
-        let statement = self.statements.get(&name).map_or("executes a prepared statement", String::as_str);
-        let values = values(body)?;
+        let formats = take_numbers(body, 2)?;
+        let statement = self.statements.get(&name);
+        let is_binary_integer = |index: usize| {
+            // A single format holds for all parameters.
+            let is_binary = formats.get(index).or(formats.first()) == Some(&1);
+            is_binary && statement.and_then(|it| it.types.get(index)).is_some_and(|it| INTEGER_TYPES.contains(it))
+        };
+        let values = values(body, &is_binary_integer)?;
+        let statement = statement.map_or("executes a prepared statement", |statement| &statement.text);
         Some(if values.is_empty() { statement.into() } else { format!("{statement} with ({})", values.join(", ")) })
     }
 }
@@ -333,16 +348,22 @@ fn take_counted<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
     take(bytes, usize::try_from(length - 4).ok()?)
 }
 
-/// The columns of a row, or the parameters of a statement. The type of a binary one is guessed from its length.
-fn values(body: &mut &[u8]) -> Option<Vec<String>> {
+/// Numbers of so many bytes each, behind their count.
+fn take_numbers(bytes: &mut &[u8], length: usize) -> Option<Vec<i64>> {
+    (0..take_number(bytes, 2)?).map(|_| take_number(bytes, length)).collect()
+}
+
+/// The columns of a row, or the parameters of a statement. One that is not known to be an integer is text if it can be, and else its
+/// type is guessed from its length.
+fn values(body: &mut &[u8], is_binary_integer: &dyn Fn(usize) -> bool) -> Option<Vec<String>> {
     let mut values = Vec::new();
-    for _ in 0..take_number(body, 2)? {
+    for index in 0..usize::try_from(take_number(body, 2)?).ok()? {
         let Ok(length) = usize::try_from(take_number(body, 4)?) else {
             values.push("NULL".into());
             continue;
         };
         let mut value = take(body, length)?;
-        values.push(match (printable(value), length) {
+        values.push(match (printable(value).filter(|_| !is_binary_integer(index)), length) {
             (Some(text), _) => text,
             (None, 1 | 2 | 4 | 8) => take_number(&mut value, length)?.to_string(),
             (None, 16) => {
@@ -422,6 +443,8 @@ mod tests {
                 (true, b"\0\0\0\x09\0\x03\0\0\0", "logs in"),
                 (true, b"P\0\0\0\x12s\0SELECT $1\0\0\0", "prepares SELECT $1"),
                 (true, b"B\0\0\0\x17\0s\0\0\x01\0\x01\0\x01\0\0\0\x04\0\0\x01\0\0\0", "SELECT $1 with (256)"),
+                (true, b"P\0\0\0\x16t\0SELECT $1\0\0\x01\0\0\0\x15", "prepares SELECT $1"),
+                (true, b"B\0\0\0\x15\0t\0\0\x01\0\x01\0\x01\0\0\0\x0200\0\0", "SELECT $1 with (12336)"),
                 (false, b"D\0\0\0\x0f\0\x02\0\0\0\x01a\xff\xff\xff\xff", "(a, NULL)"),
                 (false, b"E\0\0\0\x10SERROR\0Mno\0\0", "error ERROR: no"),
                 (true, b"C\0\0\0\x07Ss\0", "closes a statement"),
