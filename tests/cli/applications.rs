@@ -280,7 +280,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "--capture=no"),
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
-        ("APP say 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "test reported a failure: not ok 1 - pays"),
+        ("APP say 'TAP version 13' 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "a failure: not ok 1 - pays"),
+        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", audit, PASSED, "test-succeeds"),
         (
             "APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99",
             "",

@@ -260,11 +260,14 @@ fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mu
     for (node, _) in remotes(world, Job::Test).filter(|(_, test)| is_unfinished(test)) {
         let name = &world.info(node).name;
         read_log(session, node, |log| {
-            if let Some(line) = log.iter().find(|line| runners::is_failure(line)) {
+            let is_runner = runners::is_runner(&session.plan.machines.get(node).command, log);
+            // Go says nothing before its first failure. The other words may also be those of a script.
+            let is_failure = |line: &&&str| runners::is_failure(line) && (is_runner || line.starts_with("--- FAIL: "));
+            if let Some(line) = log.iter().find(is_failure) {
                 let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
                 findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
                 has_failed = true;
-            } else if runners::is_runner(&session.plan.machines.get(node).command, log) {
+            } else if is_runner {
                 findings.remark(Remark::warning(&[format!(
                     "{name} did not end by itself, so failures that its runner reports only at the end are missed; let it end before `until`"
                 )]));

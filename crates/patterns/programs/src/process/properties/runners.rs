@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const ASSERTIONS: [&str; 4] = ["want", " expected", "should", "!="];
 
 /// What a runner has in its command, or in the first lines of its output.
-const SIGNS: [&str; 9] = ["pytest", "mocha", "jest", "vitest", ".test", "-test.", "--test", "=== RUN ", "TAP version "];
+const SIGNS: [&str; 10] =
+    ["pytest", "mocha", "jest", "vitest", ".test", "-test.", "--test", "=== RUN ", "TAP version ", "= test session"];
 
 /// A message of a Go test.
 struct Message<'a> {
@@ -21,16 +22,17 @@ struct Message<'a> {
 
 /// Whether a command with this log seems to be a runner.
 pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
-    let mut texts = command.iter().map(String::as_str).chain(log.iter().copied().take(3));
+    let mut texts = command.iter().map(String::as_str).chain(log.iter().copied().take(8));
     texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
 }
 
 /// Whether a runner says with this line that a test has failed. It may go on, or a thread or a connection may keep it alive.
 pub(super) fn is_failure(line: &str) -> bool {
     let line = line.trim();
-    let is_numbered = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
-    let is_tap = line.strip_prefix("not ok ").is_some_and(is_numbered) && !line.contains(" # TODO");
-    let is_node = line.starts_with("✖ ") && line.ends_with("ms)");
+    let number = line.strip_prefix("not ok ").and_then(|rest| Some(rest.split_once(" - ")?.0));
+    let is_tap = number.is_some_and(|number| number.parse::<u32>().is_ok()) && !line.contains(" # TODO");
+    let time = line.strip_prefix("✖ ").and_then(|rest| rest.strip_suffix("ms)")?.rsplit('(').next());
+    let is_node = time.is_some_and(|time| time.contains('.'));
     let is_mocha = line.strip_suffix(" failing").is_some_and(|count| count.parse::<u32>().is_ok());
     let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED") || is_report_of_pytest(line);
     is_tap || is_node || is_mocha || is_pytest || line.starts_with("--- FAIL: ")
@@ -138,7 +140,14 @@ mod tests {
         ] {
             assert!(is_failure(line), "{line}");
         }
-        for line in ["payment FAILED", "not ok yet", "not ok 1 - later # TODO", "✖ no answer", "still failing"] {
+        for line in [
+            "payment FAILED",
+            "not ok yet",
+            "not ok 1 - later # TODO",
+            "✖ will retry (210ms)",
+            "not ok 503 GET /",
+            "still failing",
+        ] {
             assert!(!is_failure(line), "{line}");
         }
     }

@@ -91,6 +91,7 @@ fn parse(line: &str) -> Option<Result<Statement, ()>> {
     let mut word = || {
         let (word, behind) = rest.trim_start().split_once(char::is_whitespace).unwrap_or((rest.trim_start(), ""));
         rest = behind;
+        let word = word.strip_prefix("\x1b[").and_then(|colour| colour.split_once('m')).map_or(word, |(_, word)| word);
         // A logger may put quotes, braces or the code of a colour behind its message.
         word.split(['"', '\\', '\x1b']).next().unwrap_or_default().trim_end_matches('\'')
     };
@@ -274,6 +275,7 @@ mod tests {
             (r#"{"level":"info","msg":"faultlab: sometimes retried"}"#, "sometimes retried Some(true) "),
             ("event='faultlab: always paid true' level='info'", "always paid Some(true) level='info'"),
             ("\x1b[31mfaultlab: always paid false\x1b[0m", "always paid Some(false) "),
+            ("faultlab: always paid \x1b[33mtrue\x1b[39m", "always paid Some(true) "),
             ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
             ("faultlab: sometimes retried false", "sometimes retried Some(false) "),
             (
