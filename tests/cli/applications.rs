@@ -63,9 +63,9 @@ fn a_merged_sweep_is_explained_and_parts_of_other_programs_are_refused() {
     for part in ["1/1", "1/2", "2/2"] {
         sweep(part);
     }
-    let parts = ["merge", "out/process/s/sweep-1of2", "out/process/s/sweep-2of2", "--out", "both"];
+    let parts = ["merge", "out/process/s/sweep-1of2", "out/process/s/sweep-2of2", "--out", "both", "--yes"];
     place.run(&parts).exits(VIOLATED);
-    place.run(&["merge", "out/process/s/sweep-1of1", "--out", "whole"]).exits(VIOLATED);
+    place.run(&["merge", "out/process/s/sweep-1of1", "--out", "whole", "--yes"]).exits(VIOLATED);
     assert_eq!(place.read("both/failure.txt"), place.read("whole/failure.txt"));
 
     place.write("app.py", place.read("app.py").replace("def say(*lines):", "def say(*lines):\n    time.sleep(1)"));
