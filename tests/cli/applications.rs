@@ -288,6 +288,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
             PASSED,
             "test did not end by itself",
         ),
+        ("APP say '=== RUN   TestPay' && sleep 99", audit, UNKNOWN, "test did not end by itself"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (

@@ -1,7 +1,7 @@
 //! The verdict of an application's test: its exit status, its final check, its history, and whether it has shown anything at all.
 
 use super::super::application::Test;
-use super::super::machines::Job;
+use super::super::machines::{Job, Machine};
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
 use super::evidence::never_succeeded;
@@ -188,7 +188,6 @@ impl Monitor<Msg> for Application {
         }
         let requests = Requests::of(world, session);
         findings.remark(requests.remark());
-        let has_reported = judge_unfinished_runners(world, session, findings);
         if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
         } else if let Some(failed) = requests.never_worked(session) {
@@ -196,6 +195,8 @@ impl Monitor<Msg> for Application {
                 "all of the test's {failed} failed, so the run shows little about them"
             )]));
         }
+        let has_stated = self.test.model.is_some() || self.statements.has_checked();
+        let has_runner = judge_unfinished_runners(world, session, has_stated, findings);
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
             let cure = "run longer, or choose an earlier `until` in [config.test]";
             let why = match check.life.after.first() {
@@ -221,8 +222,8 @@ impl Monitor<Msg> for Application {
             }
             None => {}
         }
-        let was_cut_short = !has_reported && remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
-        if was_cut_short && self.test.finally.is_some() && self.test.model.is_none() && !self.statements.has_checked() {
+        let was_cut_short = !has_runner && remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
+        if was_cut_short && self.test.finally.is_some() && !has_stated {
             let text = "it died of SIGTERM and gave no verdict of its own, so only `finally` has checked anything";
             findings.remark(Remark::new("Test", text));
         }
@@ -252,29 +253,32 @@ fn why_failed(session: &Session, node: NodeId) -> Option<String> {
     read_log(session, node, runners::failure).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
 }
 
-/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed. Returns whether one
-/// has said so in its log.
-fn judge_unfinished_runners(world: &World<Msg>, session: &Session, findings: &mut Findings) -> bool {
+/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed. So the verdict is
+/// unknown, unless the test states what it checks in another way. Returns whether there is such a runner.
+fn judge_unfinished_runners(world: &World<Msg>, session: &Session, has_stated: bool, findings: &mut Findings) -> bool {
     let is_unfinished = |test: &Remote| test.life.phase != Phase::Over || test.life.was_cut_short;
-    let mut has_failed = false;
+    let mut has_runner = false;
     for (node, _) in remotes(world, Job::Test).filter(|(_, test)| is_unfinished(test)) {
-        let name = &world.info(node).name;
+        let Machine { name, command, .. } = session.plan.machines.get(node);
         read_log(session, node, |log| {
-            let is_runner = runners::is_runner(&session.plan.machines.get(node).command, log);
-            // Go says nothing before its first failure. The other words may also be those of a script.
-            let is_failure = |line: &&&str| runners::is_failure(line) && (is_runner || line.starts_with("--- FAIL: "));
-            if let Some(line) = log.iter().find(is_failure) {
-                let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
-                findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
-                has_failed = true;
-            } else if is_runner {
-                findings.remark(Remark::warning(&[format!(
-                    "{name} did not end by itself, so failures that its runner reports only at the end are missed; let it end before `until`"
-                )]));
+            if !runners::is_runner(command, log) {
+                return;
+            }
+            has_runner = true;
+            let doubt = format!(
+                "{name} did not end by itself, so its runner's failures may be missed; let it end before `until`, or run longer"
+            );
+            match runners::first_failure(command, log) {
+                Some(line) => {
+                    let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
+                    findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
+                }
+                None if has_stated => findings.remark(Remark::warning(&[doubt])),
+                None => findings.unknown(SUCCEEDS.name, doubt),
             }
         });
     }
-    has_failed
+    has_runner
 }
 
 fn has_got_sigterm(session: &Session, node: NodeId) -> bool {

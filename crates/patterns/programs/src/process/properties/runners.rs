@@ -10,7 +10,7 @@ const ASSERTIONS: [&str; 4] = ["want", " expected", "should", "!="];
 
 /// What a runner has in its command, or in the first lines of its output.
 const SIGNS: [&str; 10] =
-    ["pytest", "mocha", "jest", "vitest", ".test", "-test.", "--test", "=== RUN ", "TAP version ", "= test session"];
+    ["pytest", "mocha", "jest", "vitest", ".test.", "-test.", "--test", "=== RUN ", "TAP version ", "= test session"];
 
 /// A message of a Go test.
 struct Message<'a> {
@@ -20,27 +20,41 @@ struct Message<'a> {
     is_from_testify: bool,
 }
 
-/// Whether a command with this log seems to be a runner.
+fn has_sign(command: &[String], log: &[&str], sign: &str) -> bool {
+    command.iter().map(String::as_str).chain(log.iter().copied().take(8)).any(|text| text.contains(sign))
+}
+
+/// Whether a command with this log seems to be a runner. Go's says nothing before its first failure.
 pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
-    let mut texts = command.iter().map(String::as_str).chain(log.iter().copied().take(8));
-    texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
+    let is_of_go = command.first().is_some_and(|program| program.ends_with(".test"))
+        || log.iter().any(|line| line.starts_with("--- FAIL: "));
+    is_of_go || SIGNS.iter().any(|sign| has_sign(command, log, sign))
+}
+
+/// The first line with which a runner says that a test has failed.
+pub(super) fn first_failure<'a>(command: &[String], log: &[&'a str]) -> Option<&'a str> {
+    let is_mocha = has_sign(command, log, "mocha");
+    // Mocha numbers the tests that fail, as in `  1) pays`. Under another runner such a line is the test's own.
+    let is_numbered =
+        |line: &str| line.split_once(") ").is_some_and(|(number, _)| number.trim().parse::<u32>().is_ok());
+    let is_of_mocha = |line: &str| line.starts_with("  ") && is_numbered(line) || line.starts_with("not ok ");
+    log.iter().copied().find(|line| is_failure(line) || is_mocha && is_of_mocha(line))
 }
 
 /// Whether a runner says with this line that a test has failed. It may go on, or a thread or a connection may keep it alive.
-pub(super) fn is_failure(line: &str) -> bool {
+fn is_failure(line: &str) -> bool {
     let line = line.trim();
     let number = line.strip_prefix("not ok ").and_then(|rest| Some(rest.split_once(" - ")?.0));
     let is_tap = number.is_some_and(|number| number.parse::<u32>().is_ok()) && !line.contains(" # TODO");
     let time = line.strip_prefix("✖ ").and_then(|rest| rest.strip_suffix("ms)")?.rsplit('(').next());
     let is_node = time.is_some_and(|time| time.contains('.'));
-    let is_mocha = line.strip_suffix(" failing").is_some_and(|count| count.parse::<u32>().is_ok());
     let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED") || is_report_of_pytest(line);
-    is_tap || is_node || is_mocha || is_pytest || line.starts_with("--- FAIL: ")
+    is_tap || is_node || is_report_of_mocha(line) || is_pytest || line.starts_with("--- FAIL: ")
 }
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
 pub(super) fn failure(log: &[&str]) -> Option<String> {
-    let of_node = || tap(log).or_else(|| assertion(log)).as_deref().map(excerpt);
+    let of_node = || tap(log).or_else(|| mocha(log)).or_else(|| assertion(log)).as_deref().map(excerpt);
     pytest(log).map(excerpt).or_else(|| go(log)).or_else(of_node)
 }
 
@@ -114,11 +128,24 @@ fn testify(text: &str) -> Option<String> {
     Some(rest.split_once(" Messages: ").map_or_else(|| error.into(), |(_, own)| format!("{own}: {error}")))
 }
 
-/// Mocha and the other reporters of `node:test` indent the exception, which `console.error` does not.
+fn is_report_of_mocha(line: &str) -> bool {
+    line.trim().strip_suffix(" failing").is_some_and(|count| count.parse::<u32>().is_ok())
+}
+
+/// The title and the message of Mocha's first failure.
+fn mocha(log: &[&str]) -> Option<String> {
+    let report = log.iter().position(|line| is_report_of_mocha(line))?;
+    Some(before_stack(&log[report + 1..]).strip_prefix("1) ")?.into())
+}
+
+/// The other reporters of `node:test` indent the exception, which `console.error` does not.
 fn assertion(log: &[&str]) -> Option<String> {
-    let first =
-        log.iter().rposition(|line| line.starts_with(' ') && line.trim_start().starts_with("AssertionError"))?;
-    Some(on_one_line(log[first..].iter().copied().take_while(|line| !line.trim_start().starts_with("at "))))
+    let is_assertion = |line: &&str| line.starts_with(' ') && line.trim_start().starts_with("AssertionError");
+    Some(before_stack(&log[log.iter().rposition(is_assertion)?..]))
+}
+
+fn before_stack(lines: &[&str]) -> String {
+    on_one_line(lines.iter().copied().take_while(|line| !line.trim_start().starts_with("at ")))
 }
 
 fn on_one_line<'a>(lines: impl Iterator<Item = &'a str>) -> String {
@@ -153,6 +180,13 @@ mod tests {
     }
 
     #[test]
+    fn a_numbered_line_is_a_failure_only_under_mocha() {
+        let log = ["  shop", "    ✔ lists", "    1) pays"];
+        assert_eq!(first_failure(&["bin/mocha".into()], &log), Some("    1) pays"));
+        assert_eq!(first_failure(&["bin/pytest".into()], &log), None);
+    }
+
+    #[test]
     fn the_failure_is_not_an_exception_that_the_test_has_handled() {
         let handled = "Traceback (most recent call last):\n  File \"t.py\", line 7\nConnectionRefusedError: refused";
         let chain =
@@ -179,6 +213,7 @@ mod tests {
             (format!("--- FAIL: TestPay\n    a_test.go:7: paid\n{testify}"), Some("job-1: Not equal")),
             ("not ok 1 - later # TODO\n  error: 'no'\nnot ok 2 - pays\n  error: 'lost'".into(), Some("lost")),
             (format!("=== RUN   TestA\n    a_test.go:9: lost\n--- FAIL: TestA (1.00s)\n{passing}"), Some("lost")),
+            ("  1 failing\n\n  1) pays bk-3:\n      lost\n      at t.js".into(), Some("pays bk-3: lost")),
             ("E   no runner\n  error: 'logged'".into(), None),
         ] {
             let log = format!("{handled}\n{report}");
