@@ -1,6 +1,6 @@
 // The sliders of a figure, and when its runs are made.
 //
-// Results are kept. While a reader looks at one, the neighbouring values of the slider in use are run, so the next step shows at once.
+// Results are kept. While a reader looks at one, the neighbouring values of its sliders are run, so the next step shows at once.
 import { t, translated } from '../shell/language.js';
 import { Refusal } from '../simulator/client.js';
 import { element } from './dom.js';
@@ -52,8 +52,9 @@ export function control(place, sliders, view) {
   const start = sliders.map((slider) => slider.start);
   let wanted = start;
   let shown = start;
-  /** The slider that has the reader's attention, or -1. */
-  let inUse = -1;
+  /** The slider that has the reader's attention, or is the most likely to get it. */
+  let inUse = 0;
+  let isNear = false;
   let isWorking = false;
   /** @type {Map<string, Result | Refusal>} */
   const results = new Map();
@@ -80,7 +81,9 @@ export function control(place, sliders, view) {
 
   /** The next run to make. The still figure's own comes first, since it becomes the grey curve. */
   function next() {
-    const neighbours = inUse < 0 ? [] : [1, -1].map((step) => wanted.with(inUse, wanted[inUse] + step));
+    // A finger gives no warning, as a pointer does. All figures share one worker, so only those near the screen run ahead.
+    const ahead = isNear ? [inUse, ...sliders.keys()] : [];
+    const neighbours = ahead.flatMap((index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step)));
     const exists = (/** @type {number[]} */ choice) => choice.every((value, index) => sliders[index].values[value] !== undefined);
     return [start, wanted, ...neighbours].find((choice) => exists(choice) && !isKnown(choice));
   }
@@ -94,7 +97,6 @@ export function control(place, sliders, view) {
       show();
     }
     isWorking = false;
-    place.dataset.ready = 'yes';
   }
 
   function onChange() {
@@ -125,6 +127,9 @@ export function control(place, sliders, view) {
     figure.classList.remove('is-changed');
   });
   show();
-  const observer = new IntersectionObserver((entries) => entries.some((entry) => entry.isIntersecting) && work(), { rootMargin: '300px' });
+  const observer = new IntersectionObserver((entries) => {
+    isNear = entries[entries.length - 1].isIntersecting;
+    if (isNear) work();
+  }, { rootMargin: '300px' });
   observer.observe(place);
 }

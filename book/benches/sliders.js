@@ -1,0 +1,60 @@
+// How long a reader waits from a slider to its new figure. It needs the site of `book/build`, with the modules of `book/modules/build`.
+// For each live figure it prints a line of JSON with two times in milliseconds:
+//
+// - `step`: the reader has looked at the figure for two seconds, and moves its first slider by one value, without pointing at it before.
+// - `run`: the same move on a page that runs nothing ahead, which is what a jump over several values costs.
+import { chromium } from 'playwright-core';
+import { serve } from '../generator/server.js';
+import { chapters } from '../generator/site.js';
+
+const LOOK = 2_000;
+
+/** Runs in the page. @param {HTMLInputElement} slider */
+async function move(slider) {
+  const figure = /** @type {HTMLElement} */ (slider.closest('figure'));
+  const begun = performance.now();
+  slider.valueAsNumber += slider.value === slider.max ? -1 : 1;
+  slider.dispatchEvent(new Event('input'));
+  do await new Promise(globalThis.requestAnimationFrame);
+  while (figure.ariaBusy === 'true');
+  const problem = figure.querySelector('.problem')?.textContent;
+  if (problem) throw new Error(problem);
+  return Math.round(performance.now() - begun);
+}
+
+/** Runs in the page: no figure learns that it is near the screen. */
+function runNothingAhead() {
+  globalThis.IntersectionObserver.prototype.observe = () => {};
+}
+
+const server = await serve();
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+  args: ['--disable-gpu', '--disable-background-networking'],
+});
+
+/** @param {string} url @param {number} index Which live figure of the page. @param {boolean} runsAhead */
+async function measure(url, index, runsAhead) {
+  const page = await browser.newPage();
+  if (!runsAhead) await page.addInitScript(runNothingAhead);
+  await page.goto(server.url + url);
+  const slider = page.locator('[data-live]').nth(index).locator('input').first();
+  await slider.evaluate((input) => input.scrollIntoView({ block: 'center' }));
+  // The module and the still figure's own run are there in both cases.
+  if (!runsAhead) await slider.dispatchEvent('focus');
+  await page.waitForTimeout(LOOK);
+  const time = await slider.evaluate(move);
+  await page.close();
+  return time;
+}
+
+try {
+  for (const { url, main } of chapters()) {
+    for (const index of (main.match(/ data-live=/g) ?? []).keys()) {
+      console.log(JSON.stringify({ url, index, step: await measure(url, index, true), run: await measure(url, index, false) }));
+    }
+  }
+} finally {
+  await browser.close();
+  server.close();
+}
