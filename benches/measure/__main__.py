@@ -1,4 +1,4 @@
-"""Measures the figures of the book's page on speed, and writes its tables.
+"""Measures the figures of the book's pages on speed, planted bugs and mutants, and writes their tables.
 
     python3 -B benches/measure [PAGE | TABLE]...
 
@@ -16,6 +16,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 import programs
+import scores
 import speed
 from commands import ROOT, Rows
 
@@ -40,6 +41,12 @@ TABLES = [
     Table("speed", "raft-rs", "| commands at a time |", speed.raft_rs),
     Table("speed", "stateright", "| threads |", speed.stateright),
     Table("speed", "histories", "| history |", speed.histories),
+    Table("speed", "sliders", "| move |", speed.sliders),
+    Table("scoreboard", "patterns", "| pattern | bugs found |", scores.patterns),
+    Table("scoreboard", "raft", "| bug | found |", scores.raft),
+    Table("mutants", "scores", "| pattern | seeds |", scores.mutants),
+    Table("mutants", "drawn-files", "| files | runs |", scores.drawn_files),
+    Table("mutants", "alarms", "| pattern | property |", scores.alarms),
 ]
 
 
@@ -68,7 +75,7 @@ def busy_cores() -> float:
 
 def measure(table: Table) -> None:
     print(f"== {table.name}", flush=True)
-    if all(busy_cores() > 0.25 for _ in range(10)):
+    if table.page == "speed" and all(busy_cores() > 0.25 for _ in range(10)):
         sys.exit("the machine is busy, and times would be too long: stop its other work")
     rows = []
     with tempfile.TemporaryDirectory() as folder:
@@ -81,7 +88,7 @@ def measure(table: Table) -> None:
             rows.append(f"| {' | '.join(cells)} |")
             print(rows[-1], flush=True)
         os.chdir(ROOT)
-    if not rows:
+    if not rows and table.name != "alarms":
         sys.exit(f"nothing was measured for `{table.name}`: its program may print another format now")
     write(table, rows)
 

@@ -4,6 +4,8 @@ import json
 import os
 import re
 import shutil
+import statistics
+import sys
 from pathlib import Path
 
 from commands import ROOT, TARGET, Rows, build, median, rows_of, run
@@ -93,3 +95,13 @@ def histories() -> Rows:
         memory = max(int(megabytes) for _, _, megabytes, _ in own)
         decided = sum(verdict == "pass" for *_, verdict in own)
         yield [history, f"{decided} / {len(own)}", f"{min(times):,.0f} ms", f"{max(times):,.0f} ms", f"{memory:,} MB"]
+
+
+def sliders() -> Rows:
+    run("book/modules/build && book/build", ROOT)
+    figures = [json.loads(line) for line in run("node book/benches/sliders.js", ROOT).output.splitlines()]
+    print("the slowest:", *sorted(figures, key=lambda figure: -figure["run"])[:10], sep="\n", file=sys.stderr)
+    for move, key in [("to the next value", "step"), ("to a value that was not run ahead", "run")]:
+        times = [figure[key] for figure in figures]
+        quick = sum(time <= 150 for time in times)
+        yield [move, f"{quick} / {len(times)}", f"{statistics.median(times):,.0f} ms", f"{max(times):,} ms"]
