@@ -1,11 +1,14 @@
 //! Reads the bytes of a connection as the messages of HTTP/1, RESP or PostgreSQL. Other bytes are shown as text or by their length.
 
 pub(super) mod http;
+mod postgres;
 pub(super) mod resp;
+
+pub(super) use postgres::CANCEL;
 
 use faultlab_core::engine::digest::Digest;
 use http::Body;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// Of a long list so many elements are kept. A line shows fewer, but the explanation looks for ids in all of them.
 const SHOWN: usize = 32;
@@ -18,15 +21,6 @@ const METHODS: [&str; 8] = ["GET ", "POST ", "PUT ", "DELETE ", "PATCH ", "HEAD 
 
 /// The commands of Redis that wait for an element.
 const BLOCKING: [&str; 8] = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"];
-
-/// What follows the length in a first message to PostgreSQL: version 3, or the request for TLS or GSS.
-const POSTGRES_OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
-
-/// PostgreSQL's numbers for `bigint`, `smallint` and `integer`.
-const INTEGER_TYPES: [i64; 3] = [20, 21, 23];
-
-/// PostgreSQL never answers this request, and closes its connection.
-pub(super) const CANCEL: &str = "asks to cancel a statement";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Protocol {
@@ -51,21 +45,13 @@ impl From<String> for Message {
     }
 }
 
-/// A statement that PostgreSQL has prepared.
-struct Statement {
-    text: String,
-    /// The types of its parameters, if the client has named them.
-    types: Vec<i64>,
-}
-
 /// The two directions of one connection.
 #[derive(Default)]
 pub(super) struct Decoder {
     protocol: Option<Protocol>,
     /// The beginnings of a request and of an answer.
     partial: [Vec<u8>; 2],
-    /// PostgreSQL's prepared statements, by name.
-    statements: BTreeMap<String, Statement>,
+    postgres: postgres::Conversation,
     /// For each request of HTTP that has no answer yet, whether it is a `HEAD`.
     heads: VecDeque<bool>,
     /// Whether only the texts of the messages are wanted.
@@ -210,76 +196,16 @@ impl Decoder {
         }
     }
 
-    /// All that has arrived whole, as one message: a statement and its parameters, or its rows and its outcome.
     fn postgres(&mut self, is_request: bool, rest: &mut &[u8]) -> Option<Message> {
-        if is_request && rest.first() == Some(&0) {
-            let body = whole(rest, |rest| take_counted(rest))?;
-            let text = match body {
-                [0, 3, ..] => "logs in",
-                [4, 210, 22, 46, ..] => CANCEL,
-                _ => "asks for TLS",
-            };
-            return Some(String::from(text).into());
+        if is_request {
+            return self.postgres.request(rest);
         }
-        if !is_request && matches!(*rest, b"N" | b"S") {
-            let has_tls = std::mem::take(rest) == b"S";
-            self.protocol = Some(if has_tls { Protocol::Other } else { Protocol::Postgres });
-            return Some(String::from(if has_tls { "uses TLS" } else { "has no TLS" }).into());
+        if !matches!(*rest, b"N" | b"S") {
+            return self.postgres.answer(rest);
         }
-        let mut parts = Vec::new();
-        let mut prepared = None;
-        let mut rows = Vec::new();
-        let mut is_error = false;
-        let mut is_complete = false;
-        while let Some((kind, mut body)) = whole(rest, |rest| Some((take(rest, 1)?[0], take_counted(rest)?))) {
-            let body = &mut body;
-            match (is_request, kind) {
-                (true, b'Q') => parts.push(plain(take_until(body, &[0])?)),
-                (false, b'C') => {
-                    let outcome = format!("{} {}", plain(take_until(body, &[0])?), listed(std::mem::take(&mut rows)));
-                    parts.push(outcome.trim_end().into());
-                }
-                (true, b'P') => {
-                    let name = plain(take_until(body, &[0])?);
-                    let text = plain(take_until(body, &[0])?);
-                    prepared = Some(prepared.map_or(String::new(), |others| others + ", and ") + "prepares " + &text);
-                    self.statements.insert(name, Statement { text, types: take_numbers(body, 4)? });
-                }
-                (true, b'B') => parts.extend(self.bound(body)),
-                (true, b'C') => prepared = prepared.or_else(|| Some("closes a statement".into())),
-                (true, b'p') => parts.push("sends its password".into()),
-                (false, b'D') => rows.extend(values(body, &|_| false).map(|values| format!("({})", values.join(", ")))),
-                (false, b'E') => {
-                    let message = body.split(|byte| *byte == 0).find_map(|field| field.strip_prefix(b"M"));
-                    parts.push(format!("ERROR: {}", plain(message.unwrap_or_default())));
-                    is_error = true;
-                }
-                (false, b'Z' | b'R') => is_complete = true,
-                _ => {}
-            }
-        }
-        let text: String = match (parts.is_empty(), rows.is_empty()) {
-            (_, false) => format!("{} {}", parts.join("; "), listed(rows)).trim_start().into(),
-            (false, true) => parts.join("; "),
-            (true, true) => prepared.or(is_complete.then(|| "ok".into()))?,
-        };
-        Some(Message { is_error, ..text.into() })
-    }
-
-    /// The statement of a `Bind` message, with its parameters.
-    fn bound(&self, body: &mut &[u8]) -> Option<String> {
-        take_until(body, &[0])?;
-        let name = plain(take_until(body, &[0])?);
-        let formats = take_numbers(body, 2)?;
-        let statement = self.statements.get(&name);
-        let is_binary_integer = |index: usize| {
-            // A single format holds for all parameters.
-            let is_binary = formats.get(index).or(formats.first()) == Some(&1);
-            is_binary && statement.and_then(|it| it.types.get(index)).is_some_and(|it| INTEGER_TYPES.contains(it))
-        };
-        let values = values(body, &is_binary_integer)?;
-        let statement = statement.map_or("executes a prepared statement", |statement| &statement.text);
-        Some(if values.is_empty() { statement.into() } else { format!("{statement} with ({})", values.join(", ")) })
+        let has_tls = std::mem::take(rest) == b"S";
+        self.protocol = Some(if has_tls { Protocol::Other } else { Protocol::Postgres });
+        Some(String::from(if has_tls { "uses TLS" } else { "has no TLS" }).into())
     }
 }
 
@@ -289,7 +215,7 @@ fn sniff(bytes: &[u8]) -> Protocol {
             Protocol::Http
         }
         [b'*', b'0'..=b'9', ..] => Protocol::Resp,
-        [0, 0, _, _, rest @ ..] if POSTGRES_OPENINGS.iter().any(|opening| rest.starts_with(opening)) => {
+        [0, 0, _, _, rest @ ..] if postgres::OPENINGS.iter().any(|opening| rest.starts_with(opening)) => {
             Protocol::Postgres
         }
         _ => Protocol::Other,
@@ -334,46 +260,6 @@ fn take<'a>(bytes: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
 fn take_until<'a>(bytes: &mut &'a [u8], end: &[u8]) -> Option<&'a [u8]> {
     let taken = take(bytes, find(bytes, end)?);
     take(bytes, end.len()).and(taken)
-}
-
-/// A signed number of so many bytes, the highest first.
-fn take_number(bytes: &mut &[u8], length: usize) -> Option<i64> {
-    let (first, rest) = take(bytes, length)?.split_first()?;
-    Some(rest.iter().fold(i64::from(*first as i8), |number, byte| number << 8 | i64::from(*byte)))
-}
-
-/// Bytes behind their length, which counts its own four bytes.
-fn take_counted<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let length = take_number(bytes, 4)?;
-    take(bytes, usize::try_from(length - 4).ok()?)
-}
-
-/// Numbers of so many bytes each, behind their count.
-fn take_numbers(bytes: &mut &[u8], length: usize) -> Option<Vec<i64>> {
-    (0..take_number(bytes, 2)?).map(|_| take_number(bytes, length)).collect()
-}
-
-/// The columns of a row, or the parameters of a statement. One that is not known to be an integer is text if it can be, and else its
-/// type is guessed from its length.
-fn values(body: &mut &[u8], is_binary_integer: &dyn Fn(usize) -> bool) -> Option<Vec<String>> {
-    let mut values = Vec::new();
-    for index in 0..usize::try_from(take_number(body, 2)?).ok()? {
-        let Ok(length) = usize::try_from(take_number(body, 4)?) else {
-            values.push("NULL".into());
-            continue;
-        };
-        let mut value = take(body, length)?;
-        values.push(match (printable(value).filter(|_| !is_binary_integer(index)), length) {
-            (Some(text), _) => text,
-            (None, 1 | 2 | 4 | 8) => take_number(&mut value, length)?.to_string(),
-            (None, 16) => {
-                let hex = format!("{:032x}", u128::from_be_bytes(value.try_into().ok()?));
-                [&hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..]].join("-")
-            }
-            (None, _) => plain(value),
-        });
-    }
-    Some(values)
 }
 
 #[cfg(test)]
@@ -437,6 +323,7 @@ mod tests {
             &[
                 (true, b"*2\r\n$4\r\nLLEN\r\n$6\r\nmylist\r\n", "LLEN mylist"),
                 (false, b"*3\r\n:1\r\n$-1\r\n*1\r\n+OK\r\n", "1 (nil) [OK]"),
+                (false, b"*2\r\n$3\r\nx y\r\n$-1\r\n", "'x y' (nil)"),
                 (false, b"-ERR unknown\r\n", "error ERR unknown"),
             ],
             &[

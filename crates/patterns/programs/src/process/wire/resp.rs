@@ -1,6 +1,6 @@
 //! The values of RESP2 and RESP3, the protocol of Redis.
 
-use super::{Message, listed, plain, take, take_until};
+use super::{Message, listed, plain, printable, take, take_until};
 
 const DEEPEST: usize = 16;
 
@@ -36,7 +36,7 @@ fn read_within<'a>(bytes: &mut &'a [u8], depth: usize) -> Option<Reply<'a>> {
 impl Reply<'_> {
     pub(super) fn message(&self) -> Message {
         let text = match self {
-            Self::List(items) if !items.is_empty() => listed(items.iter().map(Self::text).collect()),
+            Self::List(items) if !items.is_empty() => listed(items.iter().map(Self::item).collect()),
             other => other.text(),
         };
         Message { is_error: matches!(self, Self::Error(_)), ..text.into() }
@@ -48,7 +48,17 @@ impl Reply<'_> {
                 Some(plain(bytes)).filter(|it| !it.is_empty()).unwrap_or("\"\"".into())
             }
             Self::Nil => "(nil)".into(),
-            Self::List(items) => format!("[{}]", listed(items.iter().map(Self::text).collect())),
+            Self::List(items) => format!("[{}]", listed(items.iter().map(Self::item).collect())),
+        }
+    }
+
+    /// In a list, quotes show where a text with spaces ends.
+    fn item(&self) -> String {
+        match self {
+            Self::Text(bytes) if printable(bytes).is_some_and(|text| text.contains(' ')) => {
+                format!("'{}'", self.text())
+            }
+            _ => self.text(),
         }
     }
 }
