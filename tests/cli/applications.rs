@@ -234,6 +234,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
     let unreachable = r#"'{"antithesis_assert":{"hit":true,"must_hit":false,"assert_type":"reachability","message":"No debt","condition":false}}'"#;
     let register = "config.test.model = 'register'";
     let audit = "config.test.finally = 'APP audit'";
+    let stating_audit = "config.test.finally = 'APP audit && echo faultlab: always paid true'";
+    let load = &format!("{audit}\nconfig.test.load_only = true");
     let read = |answer: &str| format!(r#"APP say '{{"type":"invoke","f":"read"}}' '{answer}' "#);
     for (test, more, code, message) in [
         ("APP say 'faultlab: always paid true'", "", PASSED, "test-succeeds, paid"),
@@ -260,7 +262,13 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP check_when_stopped || true", audit, PASSED, "test-succeeds"),
         ("APP like_npm APP check_when_stopped", audit, VIOLATED, "7 is lost"),
         ("APP sold_out", "", PASSED, "1 succeeded"),
-        ("APP pay", audit, PASSED, "only `finally` has checked anything"),
+        ("APP pay", audit, PASSED, "what it checks at its end is lost"),
+        ("APP pay", stating_audit, PASSED, "what it checks at its end is lost"),
+        ("APP say 'test_a (t.T.test_a) ... FAIL' && sleep 99", audit, VIOLATED, "a failure: test_a (t.T.test_a)"),
+        ("APP say 'running 2 tests' 'test a ... FAILED' && sleep 99", audit, VIOLATED, "a failure: test a"),
+        ("APP say && printf .F && sleep 99", audit, UNKNOWN, "`.F` in its log may be a failure"),
+        ("APP say 'pays [FAILED]' && sleep 99", stating_audit, UNKNOWN, "`pays [FAILED]` in its log may be"),
+        ("APP say 'pays [FAILED]' 'faultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
         ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
         ("APP register 1", "", PASSED, "nothing judges them"),
         (
@@ -281,7 +289,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
         ("APP say 'TAP version 13' 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "a failure: not ok 1 - pays"),
-        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", audit, PASSED, "test-succeeds"),
+        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", load, PASSED, "test-succeeds"),
         (
             "APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99",
             "",
@@ -289,6 +297,10 @@ fn a_test_states_what_must_hold_in_four_ways() {
             "test did not end by itself",
         ),
         ("APP say '=== RUN   TestPay' && sleep 99", audit, UNKNOWN, "test did not end by itself"),
+        ("APP say '= test session' 'a.py::pay FAILED' | cat", "", UNKNOWN, "remove what hides its status"),
+        ("APP pay", "config.test.finally = \"APP audit; echo '--- FAIL: TestA'\"", UNKNOWN, "finally ended with the"),
+        ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
+        ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "a test was skipped"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (
@@ -303,10 +315,38 @@ fn a_test_states_what_must_hold_in_four_ways() {
     }
     let handles_sigterm = run(&place("APP check_when_stopped || echo pytest", audit)).exits(PASSED);
     assert!(!handles_sigterm.out.contains("did not end by itself"), "{}", handles_sigterm.out);
+    let only_load = run(&place("APP pay", load)).exits(PASSED);
+    assert!(!only_load.out.contains("did not end by itself"), "{}", only_load.out);
     let rare = place("APP say 'faultlab: sometimes refund false'", "");
     let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
     says(&swept, "refund: it never happened");
     says(&swept, "in 2 seeds: the test ended after");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_warning_reaches_each_form_of_a_result() {
+    const WARNING: &str = "test did not end by itself";
+    let more = "config.test.finally = 'APP audit'\nvariants.other.seed = 2";
+    let quiet = place("APP pay", more);
+    for command in [
+        "run s.toml --no-files",
+        "run s.toml# --no-files --quiet",
+        "run s.toml# --no-files --json",
+        "sweep s.toml# --seeds 2 --mix calm --quiet",
+        "sweep s.toml# --seeds 2 --mix calm --json --junit",
+    ] {
+        says(&quiet.run(&Vec::from_iter(command.split(' '))).exits(PASSED), WARNING);
+    }
+    assert!(quiet.read("junit.xml").contains(&format!("<system-err>warning: in 2 seeds: {WARNING}")));
+    let annotated = quiet.run(&["run", "s.toml#", "--no-files", "--quiet", "--github"]).exits(PASSED);
+    says(&annotated, &format!("::warning file=s.toml::{WARNING}"));
+
+    let outside = env!("CARGO_TARGET_TMPDIR");
+    let noisy = place(&format!("for name in a b c d e f; do true >{outside}/$name || true; done; APP pay"), more);
+    let swept = noisy.run(&["sweep", "s.toml#", "--seeds", "2", "--mix", "calm"]).exits(PASSED);
+    says(&swept, WARNING);
+    assert_eq!(swept.out.matches("could not change").count(), 1, "{}", swept.out);
 }
 
 #[test]

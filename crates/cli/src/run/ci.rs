@@ -23,8 +23,8 @@ pub(crate) struct Complaint {
 /// What became of a scenario file or a variant.
 #[derive(Clone)]
 pub(crate) enum Outcome {
-    /// It ran; the complaints say why it did not pass.
-    Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint> },
+    /// It ran; the complaints say why it did not pass, and the warnings what weakens a pass.
+    Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint>, warnings: Vec<String> },
     /// It could not run.
     Mistaken(Vec<Complaint>),
 }
@@ -40,13 +40,23 @@ impl Outcome {
                 };
                 let complaints = text::complaints(report).into_iter().map(complaint).collect();
                 let is_unknown = report.verdict == faultlab_check::Verdict::Unknown;
-                Self::Ran { title: report.title.clone(), pattern: report.pattern.into(), is_unknown, complaints }
+                Self::Ran {
+                    title: report.title.clone(),
+                    pattern: report.pattern.into(),
+                    is_unknown,
+                    complaints,
+                    warnings: text::warnings(report),
+                }
             }
             Err(failure) => {
                 let complaint = |(line, message)| Complaint { line, about: "scenario".to_owned(), message };
                 Self::Mistaken(failure.lines().into_iter().map(complaint).collect())
             }
         }
+    }
+
+    fn warnings(&self) -> &[String] {
+        if let Self::Ran { warnings, .. } = self { warnings } else { &[] }
     }
 
     fn complaints(&self) -> &[Complaint] {
@@ -93,6 +103,9 @@ pub(super) fn annotate(path: &Path, outcome: &Outcome) {
         let (file, about) = (property(&file), property(about));
         output::workflow_command(&format!("::{level} file={file},line={line},title={about}::{}", value(message)));
     }
+    for warning in outcome.warnings() {
+        output::workflow_command(&format!("::warning file={}::{}", property(&file), value(warning)));
+    }
 }
 
 /// A text within such an annotation.
@@ -102,8 +115,6 @@ fn value(text: &str) -> String {
 
 /// The JUnit file: a test suite with a test for each scenario and variant.
 pub(crate) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
-    let is_unknown = |outcome: &Outcome| matches!(outcome, Outcome::Ran { is_unknown: true, .. });
-    let is_error = |outcome: &Outcome| matches!(outcome, Outcome::Mistaken(_)) || is_unknown(outcome);
     let errors = runs.iter().filter(|(_, outcome)| is_error(outcome)).count();
     let failures = runs.iter().filter(|(_, outcome)| !is_error(outcome) && !outcome.complaints().is_empty()).count();
     let counts = format!("tests=\"{}\" failures=\"{failures}\" errors=\"{errors}\"", runs.len());
@@ -113,20 +124,31 @@ pub(crate) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
         let name = escaped(&path.display().to_string());
         let class = if let Outcome::Ran { pattern, .. } = outcome { pattern } else { "scenario" };
         let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{name}\"");
-        let complaints = outcome.complaints();
-        if complaints.is_empty() {
-            out.push_str("/>\n");
-            continue;
-        }
-        let element = if is_error(outcome) { "error" } else { "failure" };
-        let said: Vec<String> = complaints.iter().map(|said| format!("{}: {}", said.about, said.message)).collect();
-        let title = if let Outcome::Ran { title, .. } = outcome { format!("{title}\n") } else { String::new() };
-        let file = files::file_of(path).display().to_string();
-        let places = complaints.iter().zip(&said).map(|(at, said)| format!("{file}:{}: {said}", at.line));
-        let body = title + &places.collect::<Vec<_>>().join("\n");
-        let lines: Vec<String> = body.lines().map(escaped).collect();
-        let _ = writeln!(out, ">\n      <{element} message=\"{}\">{}</{element}>", escaped(&said[0]), lines.join("\n"));
-        out.push_str("    </testcase>\n");
+        let elements = String::from_iter(failure_element(path, outcome).into_iter().chain(warnings_element(outcome)));
+        out += &if elements.is_empty() { "/>\n".into() } else { format!(">\n{elements}    </testcase>\n") };
     }
     out + "  </testsuite>\n</testsuites>\n"
+}
+
+fn is_error(outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Mistaken(_) | Outcome::Ran { is_unknown: true, .. })
+}
+
+fn failure_element(path: &Path, outcome: &Outcome) -> Option<String> {
+    let complaints = outcome.complaints();
+    let said: Vec<String> = complaints.iter().map(|said| format!("{}: {}", said.about, said.message)).collect();
+    let message = escaped(said.first()?);
+    let element = if is_error(outcome) { "error" } else { "failure" };
+    let title = if let Outcome::Ran { title, .. } = outcome { format!("{title}\n") } else { String::new() };
+    let file = files::file_of(path).display().to_string();
+    let places = complaints.iter().zip(&said).map(|(at, said)| format!("{file}:{}: {said}", at.line));
+    let body = title + &places.collect::<Vec<_>>().join("\n");
+    let lines: Vec<String> = body.lines().map(escaped).collect();
+    Some(format!("      <{element} message=\"{message}\">{}</{element}>\n", lines.join("\n")))
+}
+
+fn warnings_element(outcome: &Outcome) -> Option<String> {
+    let lines: Vec<String> =
+        outcome.warnings().iter().map(|warning| format!("warning: {}", escaped(warning))).collect();
+    (!lines.is_empty()).then(|| format!("      <system-err>{}</system-err>\n", lines.join("\n")))
 }

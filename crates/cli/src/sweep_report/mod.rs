@@ -103,10 +103,10 @@ impl Shown<'_> {
         lines
     }
 
-    /// The commonest warnings of its runs.
+    /// The warnings of its runs. A rare one may weaken the verdict most, so none is left out.
     fn warnings(&self) -> Vec<String> {
         let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
-        self.tally.warnings().into_iter().take(WARNINGS).map(tell).collect()
+        self.tally.warnings().into_iter().map(tell).collect()
     }
 
     /// The sweep as a test for continuous integration.
@@ -127,6 +127,7 @@ impl Shown<'_> {
             title: self.subject.title.clone(),
             pattern: self.subject.pattern.clone(),
             is_unknown: self.verdict() == Verdict::Unknown,
+            warnings: self.warnings(),
             complaints: complaints
                 .into_iter()
                 .map(|(about, message)| ci::Complaint { line: 1, about, message })
@@ -153,9 +154,6 @@ impl Shown<'_> {
 /// What to make of a sweep whose runs are [idle](Shown::idle).
 const IDLE: &str =
     "so they prove little; try a longer `duration`, timeouts that fit the network, or --mix calm=1,faults=1";
-
-/// So many warnings are printed. The JSON has all.
-const WARNINGS: usize = 4;
 
 /// Every file that a sweep may leave beside its journal.
 const NAMES: [&str; 6] =
@@ -308,7 +306,7 @@ fn line(shown: &Shown<'_>) -> String {
     if let Some(doubt) = shown.doubts().first().filter(|_| shown.verdict() == Verdict::Unknown) {
         let _ = write!(out, "; {doubt}");
     }
-    if let Some(warning) = shown.warnings().first().filter(|_| shown.verdict() == Verdict::Pass) {
+    if let Some(warning) = text::first_warning(&shown.warnings()).filter(|_| shown.verdict() == Verdict::Pass) {
         let _ = write!(out, "; warning {warning}");
     }
     out + "\n"

@@ -62,6 +62,19 @@ pub(super) fn quoted(text: &str) -> String {
     }
 }
 
+/// What weakens the verdict of a run.
+pub(super) fn warnings(report: &RunReport) -> Vec<String> {
+    report.stats.remarks().iter().flat_map(|remark| remark.warnings()).map(String::from).collect()
+}
+
+/// For a result that has only one line.
+pub(super) fn first_warning(warnings: &[String]) -> Option<String> {
+    Some(match warnings.split_first()? {
+        (first, []) => first.clone(),
+        (first, others) => format!("{first}; and {} more", others.len()),
+    })
+}
+
 pub(super) fn verdict(verdict: Verdict) -> String {
     match verdict {
         Verdict::Pass => styled(GOOD, "PASS"),

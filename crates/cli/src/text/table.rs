@@ -1,7 +1,7 @@
 //! Several runs as a table: a row of numbers for each, and below it what broke.
 
 use super::columns::{Column, columns, fit};
-use super::{causes, setting, verdict};
+use super::{causes, first_warning, setting, verdict, warnings};
 use crate::files;
 use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
@@ -27,6 +27,9 @@ pub(crate) fn line(path: &Path, report: &RunReport) -> String {
     let mut why = causes(report);
     if report.verdict == Verdict::Pass && !report.violates.is_empty() {
         why.push(format!("expected violation: {}", first_of(&report.violates)));
+    }
+    if report.verdict == Verdict::Pass {
+        why.extend(first_warning(&warnings(report)).map(|warning| format!("warning: {warning}")));
     }
     let why = if why.is_empty() { String::new() } else { format!("  ({})", one_line(&why.join(", "))) };
     format!("{}{}{why}\n", padded(report.verdict), one_line(&path.display().to_string()))
@@ -165,6 +168,9 @@ impl<'a> Table<'a> {
             (Verdict::Fail, causes) => notes.push(marked(BAD, "✗", &causes)),
             (Verdict::Unknown, causes) => notes.push(marked(DOUBTFUL, "?", &causes)),
             (Verdict::Pass, _) => {}
+        }
+        if report.verdict == Verdict::Pass {
+            notes.extend(warnings(report).iter().map(|warning| marked(DOUBTFUL, "!", warning)));
         }
         notes.extend(run.blame.map(|blame| marked(BAD, "!", blame)));
         notes

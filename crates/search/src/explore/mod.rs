@@ -24,3 +24,4 @@ pub mod study;
 pub mod sweep;
 pub mod tally;
 pub mod varied;
+pub(crate) mod warnings;

@@ -6,10 +6,11 @@
 use super::journal::Header;
 use super::outcome::{Outcome, WARNING};
 use super::statistics::wilson;
+pub use super::warnings::Warning;
+use super::warnings::Warnings;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
-use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{Class, troubles};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -25,23 +26,10 @@ pub struct Tally {
     events: u128,
     idle: u64,
     /// By their texts without digits, which differ from seed to seed.
-    warnings: BTreeMap<String, Warning>,
+    warnings: Warnings,
     /// For each property the first seed under which it was unknown.
     first_unknown: BTreeMap<String, (u64, Class)>,
     our_fault: Option<OurFault>,
-}
-
-/// So many different warnings are counted.
-const MOST_WARNINGS: usize = 64;
-
-/// Something that weakened the verdicts of some seeds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Warning {
-    /// As the first of them had it.
-    pub text: String,
-    /// How many they were.
-    pub seeds: u64,
 }
 
 /// How one measure is spread over seeds.
@@ -143,24 +131,12 @@ impl Tally {
         self.events += u128::from(outcome.events);
         self.idle += u64::from(outcome.is_idle());
         self.measure(outcome);
-        self.add_warnings(outcome);
-    }
-
-    fn add_warnings(&mut self, outcome: &Outcome) {
-        let texts = outcome.counters.keys().filter_map(|name| name.strip_prefix(WARNING));
-        let kinds: BTreeMap<String, &str> = texts.map(|text| (text.replace(char::is_numeric, ""), text)).collect();
-        for (kind, text) in kinds {
-            if self.warnings.len() < MOST_WARNINGS || self.warnings.contains_key(&kind) {
-                self.warnings.entry(kind).or_insert_with(|| Warning { text: text.into(), seeds: 0 }).seeds += 1;
-            }
-        }
+        self.warnings.add(outcome);
     }
 
     /// The warnings of the runs, the commonest first.
     pub fn warnings(&self) -> Vec<&Warning> {
-        let mut warnings: Vec<_> = self.warnings.values().collect();
-        warnings.order_by_key(|warning| std::cmp::Reverse(warning.seeds));
-        warnings
+        self.warnings.commonest_first()
     }
 
     /// The first seed under which a property was unknown, and its class.

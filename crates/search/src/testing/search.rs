@@ -8,6 +8,7 @@ use crate::explore::outcome::Outcome;
 use crate::explore::parallel::cores;
 use crate::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 use crate::explore::sweep::Sweep;
+use crate::explore::warnings::Warnings;
 use faultlab_check::exhaustive::replay::FOLLOWED;
 use faultlab_check::{NO_PANIC, Verdict, former};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -27,8 +28,16 @@ impl Test {
         let scenario = self.scenario_of_this_test()?;
         self.know_properties(&*scenario)?;
         let enough = count.is_none().then_some(from + SEEDS);
-        let mut seen =
-            Seen { test: self, failed: None, unknown: None, happened: OrderedMap::new(), events: 0, end: from, enough };
+        let mut seen = Seen {
+            test: self,
+            failed: None,
+            unknown: None,
+            happened: OrderedMap::new(),
+            warnings: Warnings::default(),
+            events: 0,
+            end: from,
+            enough,
+        };
         let sweep = Sweep { scenario: &*scenario, mix: self.shares(), orders: Orders::default(), jobs: cores() };
         sweep.run(seeds, &|| false, &mut |outcome| seen.hear(outcome));
         if let Some(failed) = seen.failed {
@@ -45,6 +54,9 @@ impl Test {
         }
         if let Some((claim, _)) = seen.happened.iter().find(|(_, happened)| !**happened) {
             return Err(TestFailure::Vacuous { claim: claim.clone(), seeds: seen.end - from });
+        }
+        for warning in seen.warnings.commonest_first() {
+            eprintln!("warning in {} of {} seeds: {}", warning.seeds, seen.end - from, warning.text);
         }
         Ok(Passed { seeds: from..seen.end, events: seen.events })
     }
@@ -247,6 +259,7 @@ struct Seen<'a> {
     failed: Option<Outcome>,
     unknown: Option<Outcome>,
     happened: OrderedMap<String, bool>,
+    warnings: Warnings,
     events: u64,
     /// The seed after the last one that was heard of.
     end: u64,
@@ -258,6 +271,7 @@ impl Seen<'_> {
     /// The first failure ends the sweep; a run that could not be judged is reported only if nothing fails.
     fn hear(&mut self, outcome: Outcome) -> ControlFlow<()> {
         self.events += outcome.events;
+        self.warnings.add(&outcome);
         self.end = outcome.seed + 1;
         for (claim, happened) in outcome.sometimes.iter().filter(|(claim, _)| self.test.counts(claim)) {
             *self.happened.entry(claim.clone()).or_default() |= happened;

@@ -72,6 +72,9 @@ pub(crate) struct Test {
     /// A check of the final state. It runs when the test and all faults have ended. If it fails, its last lines are the finding.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) finally: Option<Command>,
+    /// The test only makes requests, and leaves all checks to `finally` or to the services. So nothing is lost if it is cut off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) load_only: bool,
     /// When random faults end. With `finally`, a test that still runs is stopped then. Default: 2.5 times `settle` before the run ends, which is half of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) until: Option<Span>,
@@ -195,6 +198,9 @@ impl Mistakes {
         if let Some(level) = test.level.as_ref().filter(|level| test.request(level).is_none()) {
             let help = help_for("levels", level, Request::levels().chain(Consistency::ALL.map(|(name, _)| name)));
             self.add(&[TEST, "level"], format!("there is no level `{level}`"), help);
+        }
+        if test.load_only && test.model.is_some() {
+            self.add(&[TEST, "load_only"], "a test with a `model` checks its history", "leave out `load_only`");
         }
         for (key, is_given) in [("level", test.level.is_some()), ("initial", test.initial.is_some())] {
             if is_given && test.model.is_none() {

@@ -166,18 +166,26 @@ impl Tape {
         self.stop.get()
     }
 
-    /// The end of a node's log after so many steps of the run.
+    /// Those of a node among so many steps of the run.
+    pub(in super::super) fn entries_of(&self, node: NodeId, steps: usize) -> Vec<Arc<Entry>> {
+        lock(&self.entries).iter().take(steps).filter(|entry| entry.node == node.0).cloned().collect()
+    }
+
+    /// Gives `read` the lines of a node's log after so many steps of the run.
+    pub(in super::super) fn read_log<T>(&self, node: NodeId, steps: usize, read: impl FnOnce(&[&str]) -> T) -> T {
+        let own = self.entries_of(node, steps);
+        read(&own.iter().flat_map(|entry| &entry.step.log).map(String::as_str).collect::<Vec<_>>())
+    }
+
+    /// The end of that log.
     pub(in super::super) fn last_lines(&self, node: NodeId, steps: usize) -> Vec<String> {
-        let entries = lock(&self.entries);
-        let log = entries.iter().take(steps).filter(|entry| entry.node == node.0).flat_map(|entry| &entry.step.log);
-        last_of(log)
+        last_of(self.entries_of(node, steps).iter().flat_map(|entry| &entry.step.log))
     }
 
     /// The same for the last of its programs that has ended. Those before and after it had other things to say.
     pub(super) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
-        let entries = lock(&self.entries);
-        let own: Vec<&Step> =
-            entries.iter().take(steps).filter(|entry| entry.node == node.0).map(|entry| &*entry.step).collect();
+        let entries = self.entries_of(node, steps);
+        let own: Vec<&Step> = entries.iter().map(|entry| &*entry.step).collect();
         let Some(end) = own.iter().rposition(|step| step.trouble.is_some()) else { return Vec::new() };
         let parts = |step: &&Step| step.trouble.is_some() || step.notes.iter().any(|it| it.starts_with(STARTS_AGAIN));
         let start = own[..end].iter().rposition(parts).map_or(0, |before| before + 1);
@@ -202,7 +210,7 @@ impl Tape {
         Some((NodeId(node), log.skip_while(|line| !is_first(line)).take(most).map(|line| excerpt(line)).collect()))
     }
 
-    /// Each warning once, with the first node that caused it and the last line that this node had logged by then.
+    /// Each warning once, whatever its path, with the first node that caused it and the last line that this node had logged by then.
     pub(in super::super) fn warnings(&self) -> Vec<String> {
         let entries = lock(&self.entries);
         let mut known = Vec::new();
@@ -210,10 +218,12 @@ impl Tape {
         for (place, entry) in entries.iter().enumerate() {
             let is_miss = |note: &&String| note.starts_with(damage::NO_FILE) || *note == NO_CONNECTION;
             for warning in entry.step.warnings.iter().chain(entry.step.notes.iter().filter(is_miss)) {
-                if known.contains(&warning) {
+                // A compiler may try to write to hundreds of files.
+                let kind: Vec<&str> = warning.split(' ').filter(|word| !word.starts_with('/')).collect();
+                if known.contains(&kind) {
                     continue;
                 }
-                known.push(warning);
+                known.push(kind);
                 let mut own = entries[..=place].iter().rev().filter(|earlier| earlier.node == entry.node);
                 let last = own.find_map(|earlier| earlier.step.log.iter().rfind(|line| !line.is_empty()));
                 let log = last.map(|line| format!(" (its log: {})", excerpt(line))).unwrap_or_default();

@@ -1,14 +1,14 @@
 //! The verdict of an application's test: its exit status, its final check, its history, and whether it has shown anything at all.
 
 use super::super::application::Test;
-use super::super::machines::{Job, Machine};
+use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
 use super::evidence::never_succeeded;
 use super::operations::history;
 use super::requests::Requests;
 use super::statements::Statements;
-use super::{runners, seat};
+use super::{logs, runners, seat};
 use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -43,7 +43,7 @@ pub(in super::super) struct Application {
     has_lost_test: bool,
 }
 
-fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
+pub(super) fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
     world
         .ids()
         .filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
@@ -88,9 +88,12 @@ impl Application {
             ));
         }
         (!has_check && !has_finished).then(|| {
+            let (why, cure) = match self.finished {
+                Some(_) => ("printed nothing", ""),
+                None => ("was still running at the end", "run longer, "),
+            };
             format!(
-                "the test {}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`",
-                if self.finished.is_some() { "printed nothing" } else { "was still running at the end" }
+                "the test {why}{last}, so nothing was checked; {cure}print `faultlab: always NAME true|false DETAIL`, or add `finally`"
             )
         })
     }
@@ -195,8 +198,12 @@ impl Monitor<Msg> for Application {
                 "all of the test's {failed} failed, so the run shows little about them"
             )]));
         }
-        let has_stated = self.test.model.is_some() || self.statements.has_checked();
-        let has_runner = judge_unfinished_runners(world, session, has_stated, findings);
+        logs::judge_successes(world, session, self.test.load_only, findings);
+        if !self.test.load_only {
+            let has_stated = self.test.model.is_some()
+                || remotes(world, Job::Test).any(|(node, _)| self.statements.has_checked_on(node));
+            logs::judge_unfinished(world, session, has_stated, findings);
+        }
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
             let cure = "run longer, or choose an earlier `until` in [config.test]";
             let why = match check.life.after.first() {
@@ -222,11 +229,6 @@ impl Monitor<Msg> for Application {
             }
             None => {}
         }
-        let was_cut_short = !has_runner && remotes(world, Job::Test).any(|(_, test)| test.life.was_cut_short);
-        if was_cut_short && self.test.finally.is_some() && !has_stated {
-            let text = "it died of SIGTERM and gave no verdict of its own, so only `finally` has checked anything";
-            findings.remark(Remark::new("Test", text));
-        }
         let mut failed = remotes(world, Job::Test).filter(|(_, test)| test.life.failures().next().is_some());
         if failed.any(|(node, _)| has_got_sigterm(session, node)) {
             let text = "it failed after SIGTERM; if that is only its way to stop, let it end by itself before `until`";
@@ -242,46 +244,12 @@ impl Monitor<Msg> for Application {
     }
 }
 
-fn read_log<T>(session: &Session, node: NodeId, read: impl FnOnce(&[&str]) -> T) -> T {
-    let entries = session.tape.entries(0..session.steps());
-    let own = entries.iter().filter(|entry| entry.node == node.0);
-    read(&own.flat_map(|entry| &entry.step.log).map(String::as_str).collect::<Vec<_>>())
-}
-
 /// What the log of a test that has failed says about that.
 fn why_failed(session: &Session, node: NodeId) -> Option<String> {
-    read_log(session, node, runners::failure).or_else(|| finding(&session.tape.last_lines(node, session.steps())))
-}
-
-/// A runner that still runs, or that has died of `SIGTERM`, has no exit status to tell that a test has failed. So the verdict is
-/// unknown, unless the test states what it checks in another way. Returns whether there is such a runner.
-fn judge_unfinished_runners(world: &World<Msg>, session: &Session, has_stated: bool, findings: &mut Findings) -> bool {
-    let is_unfinished = |test: &Remote| test.life.phase != Phase::Over || test.life.was_cut_short;
-    let mut has_runner = false;
-    for (node, _) in remotes(world, Job::Test).filter(|(_, test)| is_unfinished(test)) {
-        let Machine { name, command, .. } = session.plan.machines.get(node);
-        read_log(session, node, |log| {
-            if !runners::is_runner(command, log) {
-                return;
-            }
-            has_runner = true;
-            let doubt = format!(
-                "{name} did not end by itself, so its runner's failures may be missed; let it end before `until`, or run longer"
-            );
-            match runners::first_failure(command, log) {
-                Some(line) => {
-                    let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
-                    findings.violated(&SUCCEEDS, format!("{name} reported a failure: {why}"));
-                }
-                None if has_stated => findings.remark(Remark::warning(&[doubt])),
-                None => findings.unknown(SUCCEEDS.name, doubt),
-            }
-        });
-    }
-    has_runner
+    let of_runner = session.tape.read_log(node, session.steps(), runners::failure);
+    of_runner.or_else(|| finding(&session.tape.last_lines(node, session.steps())))
 }
 
 fn has_got_sigterm(session: &Session, node: NodeId) -> bool {
-    let entries = session.tape.entries(0..session.steps());
-    entries.iter().any(|entry| entry.node == node.0 && entry.events.contains(&Event::Terminate))
+    session.tape.entries_of(node, session.steps()).iter().any(|entry| entry.events.contains(&Event::Terminate))
 }

@@ -3,11 +3,12 @@
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence`, `recovery` and `wording`. `measures` says what it cost, and `witness`
 //! when it failed. `application` judges the test of an application, with its `requests`, the `operations` that it prints, and the reports of
-//! `runners`.
+//! `runners`. `logs` has the rules for a test whose exit status does not tell all.
 
 mod answers;
 mod application;
 mod evidence;
+mod logs;
 mod measures;
 mod operations;
 mod origins;
@@ -23,6 +24,7 @@ mod wording;
 
 pub(super) use answers::Answers;
 pub(super) use application::Application;
+pub(super) use logs::REPORTED;
 pub(super) use measures::MEASURES;
 pub(super) use operations::history;
 pub(super) use statements::{STATED, is_statement};

@@ -9,8 +9,31 @@ use std::collections::{BTreeMap, BTreeSet};
 const ASSERTIONS: [&str; 4] = ["want", " expected", "should", "!="];
 
 /// What a runner has in its command, or in the first lines of its output.
-const SIGNS: [&str; 10] =
-    ["pytest", "mocha", "jest", "vitest", ".test.", "-test.", "--test", "=== RUN ", "TAP version ", "= test session"];
+const SIGNS: [&str; 8] = ["pytest", "unittest", "mocha", "jest", "vitest", ".test.", "-test.", "--test"];
+
+/// What a runner has only in the first lines of its output.
+const BANNERS: [&str; 3] = ["=== RUN ", "TAP version ", "= test session"];
+
+/// How runners and libraries of assertions say that something has failed. Errors of requests are usually told in other words.
+const ALARMS: [&str; 12] = [
+    "FAIL",
+    "AssertionError",
+    "AssertionFailedError",
+    "ssertion failed",
+    "panicked at",
+    "Failure:",
+    "Failure/Error",
+    "... ERROR",
+    "✖",
+    "✕",
+    "✗",
+    "✘",
+];
+
+/// Tools whose subcommand `test` starts a runner.
+const BUILD_TOOLS: [&str; 6] = ["go", "cargo", "mvn", "gradle", "gradlew", "dotnet"];
+
+const FIRST_LINES: usize = 8;
 
 /// A message of a Go test.
 struct Message<'a> {
@@ -20,25 +43,46 @@ struct Message<'a> {
     is_from_testify: bool,
 }
 
+/// The words of a text, without the folders of paths: where the scenario lies says nothing about its runner.
+fn names(text: &str) -> impl Iterator<Item = &str> {
+    text.split_whitespace().filter_map(|word| word.rsplit('/').next())
+}
+
 fn has_sign(command: &[String], log: &[&str], sign: &str) -> bool {
-    command.iter().map(String::as_str).chain(log.iter().copied().take(8)).any(|text| text.contains(sign))
+    let texts = command.iter().map(String::as_str).chain(log.iter().copied().take(FIRST_LINES));
+    texts.flat_map(names).any(|name| name.contains(sign))
+}
+
+fn has_subcommand_test(command: &[String]) -> bool {
+    let from_tool = command.iter().flat_map(|word| names(word)).skip_while(|name| !BUILD_TOOLS.contains(name));
+    from_tool.take_while(|name| *name != "run").any(|name| name == "test")
+}
+
+fn is_banner(line: &str) -> bool {
+    let count = line.strip_prefix("running ").and_then(|rest| rest.trim_end_matches('s').strip_suffix(" test"));
+    let is_of_rust = count.is_some_and(|count| count.parse::<u32>().is_ok());
+    let is_of_unittest = line.starts_with("test") && line.contains(" (") && line.contains(") ... ");
+    is_of_rust || is_of_unittest || BANNERS.iter().any(|banner| line.contains(banner))
 }
 
 /// Whether a command with this log seems to be a runner. Go's says nothing before its first failure.
 pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
-    let is_of_go = command.first().is_some_and(|program| program.ends_with(".test"))
+    let is_compiled_test = |word: &str| word.ends_with(".test") && !word.contains("://");
+    let is_of_go = command.iter().flat_map(|word| word.split_whitespace()).any(is_compiled_test)
         || log.iter().any(|line| line.starts_with("--- FAIL: "));
-    is_of_go || SIGNS.iter().any(|sign| has_sign(command, log, sign))
+    let has_banner = log.iter().take(FIRST_LINES).any(|line| is_banner(line));
+    is_of_go || has_banner || has_subcommand_test(command) || SIGNS.iter().any(|sign| has_sign(command, log, sign))
 }
 
-/// The first line with which a runner says that a test has failed.
+/// The first line with which a known runner says that a test has failed.
 pub(super) fn first_failure<'a>(command: &[String], log: &[&'a str]) -> Option<&'a str> {
     let is_mocha = has_sign(command, log, "mocha");
     // Mocha numbers the tests that fail, as in `  1) pays`. Under another runner such a line is the test's own.
     let is_numbered =
         |line: &str| line.split_once(") ").is_some_and(|(number, _)| number.trim().parse::<u32>().is_ok());
     let is_of_mocha = |line: &str| line.starts_with("  ") && is_numbered(line) || line.starts_with("not ok ");
-    log.iter().copied().find(|line| is_failure(line) || is_mocha && is_of_mocha(line))
+    let first = log.iter().copied().find(|line| is_failure(line) || is_mocha && is_of_mocha(line));
+    first.filter(|_| is_runner(command, log))
 }
 
 /// Whether a runner says with this line that a test has failed. It may go on, or a thread or a connection may keep it alive.
@@ -49,25 +93,47 @@ fn is_failure(line: &str) -> bool {
     let time = line.strip_prefix("✖ ").and_then(|rest| rest.strip_suffix("ms)")?.rsplit('(').next());
     let is_node = time.is_some_and(|time| time.contains('.'));
     let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED") || is_report_of_pytest(line);
-    is_tap || is_node || is_report_of_mocha(line) || is_pytest || line.starts_with("--- FAIL: ")
+    let is_unittest_or_rust = [" ... FAIL", " ... ERROR", " ... FAILED"].iter().any(|end| line.ends_with(end));
+    is_tap || is_node || is_report_of_mocha(line) || is_pytest || is_unittest_or_rust || line.starts_with("--- FAIL: ")
+}
+
+/// Whether some runner may say with this line that a test has failed. It is a guess, and so no reason for a violation.
+pub(super) fn may_be_failure(line: &str) -> bool {
+    let line = line.trim();
+    // Many print a letter for each test, as in `..F.`.
+    let is_progress = line.contains(['F', 'E']) && line.chars().all(|letter| ".FEsSx".contains(letter));
+    let is_expected = ["XFAIL", " # TODO"].iter().any(|mark| line.contains(mark));
+    let is_alarm = line.starts_with("not ok ") || ALARMS.iter().any(|alarm| line.contains(alarm));
+    is_progress || is_failure(line) || is_alarm && !is_expected
+}
+
+/// Whether a runner says with this line that it has skipped a test.
+pub(super) fn is_skip(line: &str) -> bool {
+    let words: Vec<&str> = line.split([' ', ',']).collect();
+    let is_count =
+        |pair: &[&str]| matches!(pair[0].parse::<u32>(), Ok(1..)) && ["skipped", "pending"].contains(&pair[1]);
+    words.windows(2).any(is_count) || ["--- SKIP: ", " # SKIP", "(skipped="].iter().any(|mark| line.contains(mark))
 }
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
 pub(super) fn failure(log: &[&str]) -> Option<String> {
     let of_node = || tap(log).or_else(|| mocha(log)).or_else(|| assertion(log)).as_deref().map(excerpt);
-    pytest(log).map(excerpt).or_else(|| go(log)).or_else(of_node)
+    pytest(log).as_deref().map(excerpt).or_else(|| go(log)).or_else(of_node)
 }
 
 fn is_report_of_pytest(line: &str) -> bool {
     line.contains("= FAILURES =") || line.contains("= ERRORS =")
 }
 
-/// pytest marks the lines of an exception with an `E`. Of a chain of exceptions the last one has ended the test.
-fn pytest<'a>(log: &[&'a str]) -> Option<&'a str> {
-    let report = log.iter().position(|line| is_report_of_pytest(line))?;
+/// pytest marks the lines of an exception with an `E`. Of a chain of exceptions the last one has ended the test. The name of the test
+/// stands between underscores, and its parameters may be the only id.
+fn pytest(log: &[&str]) -> Option<String> {
+    let report = &log[log.iter().position(|line| is_report_of_pytest(line))?..];
     let is_marked = |line: &str| line == "E" || line.starts_with("E  ");
-    let first = log[report..].windows(2).rfind(|pair| !is_marked(pair[0]) && is_marked(pair[1]))?[1];
-    Some(first[1..].trim())
+    let before = report.windows(2).rposition(|pair| !is_marked(pair[0]) && is_marked(pair[1]))?;
+    let message = report[before + 1][1..].trim();
+    let title = report[..=before].iter().rfind(|line| line.starts_with("__") && line.ends_with("__"));
+    Some(title.map_or_else(|| message.into(), |title| format!("{message} (in {})", title.trim_matches('_').trim())))
 }
 
 /// The Test Anything Protocol, which `node:test` prints, has the message in a block of YAML.
@@ -164,6 +230,8 @@ mod tests {
             "✖ pays (0.33ms)",
             "  1 failing",
             "test_a.py::test_pay FAILED",
+            "test_pay (__main__.Shop.test_pay) ... FAIL",
+            "test pays ... FAILED",
         ] {
             assert!(is_failure(line), "{line}");
         }
@@ -176,6 +244,23 @@ mod tests {
             "still failing",
         ] {
             assert!(!is_failure(line), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_runner_is_known_by_its_name_or_its_first_lines_and_not_by_its_folder() {
+        for (command, log, expected) in [
+            ("/shop/node_modules/jest/bin/jest.js", "", true),
+            ("/jest/buy.js", "reading /jest/orders.json", false),
+            ("python3 -m unittest", "", true),
+            ("./test_pay.py", "test_pay (__main__.Shop.test_pay) ... ok", true),
+            ("cd shop && /usr/local/go/bin/go test ./...", "", true),
+            ("go run ./test", "", false),
+            ("cd shop && ./shop.test", "", true),
+            ("./pay-3f2a", "running 2 tests", true),
+            ("./pay", "running the test", false),
+        ] {
+            assert_eq!(is_runner(&[command.into()], &[log]), expected, "{command}");
         }
     }
 
@@ -214,6 +299,7 @@ mod tests {
             ("not ok 1 - later # TODO\n  error: 'no'\nnot ok 2 - pays\n  error: 'lost'".into(), Some("lost")),
             (format!("=== RUN   TestA\n    a_test.go:9: lost\n--- FAIL: TestA (1.00s)\n{passing}"), Some("lost")),
             ("  1 failing\n\n  1) pays bk-3:\n      lost\n      at t.js".into(), Some("pays bk-3: lost")),
+            ("= FAILURES =\n___ test_pay[102] ___\nE   assert 2 == 3".into(), Some("assert 2 == 3 (in test_pay[102])")),
             ("E   no runner\n  error: 'logged'".into(), None),
         ] {
             let log = format!("{handled}\n{report}");

@@ -163,6 +163,8 @@ pub(super) struct Statements {
     read: usize,
     /// Each property, and whether a line has checked it.
     known: BTreeMap<String, (Property, bool)>,
+    /// The nodes that have checked something that must always hold.
+    checkers: BTreeSet<NodeId>,
     /// The first line that would be a violation if it were not taken for source code.
     passed_over: Option<String>,
 }
@@ -170,7 +172,11 @@ pub(super) struct Statements {
 impl Statements {
     /// Whether a program has checked something that must always hold.
     pub(super) fn has_checked(&self) -> bool {
-        self.known.values().any(|(property, is_checked)| *is_checked && property.kind == Kind::Always)
+        !self.checkers.is_empty()
+    }
+
+    pub(super) fn has_checked_on(&self, node: NodeId) -> bool {
+        self.checkers.contains(&node)
     }
 
     fn take(&mut self, node: &str, statement: Statement, findings: &mut Findings) {
@@ -228,7 +234,12 @@ impl Monitor<Msg> for Statements {
                 }
                 for found in statements(line) {
                     match found {
-                        Ok(statement) => self.take(node, statement, findings),
+                        Ok(statement) => {
+                            if statement.kind == Kind::Always && statement.holds.is_some() {
+                                self.checkers.insert(NodeId(entry.node));
+                            }
+                            self.take(node, statement, findings);
+                        }
                         Err(()) => {
                             let form = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
                             unreadable(format!("{node} printed `{}`; {form}", excerpt(line)), findings);

@@ -96,9 +96,7 @@ impl Scenario {
         plan.machines.iter().find_map(|(node, machine)| {
             let (written, meant) = plan.machines.misspelt_placeholder(node)?;
             let written = format!("{{{written}}}");
-            let entries = self.tape.timed();
-            let mut log = entries.iter().filter(|(_, entry)| entry.node == node.0).flat_map(|(_, it)| &it.step.log);
-            log.find(|line| line.contains(&written))?;
+            self.tape.read_log(node, usize::MAX, |log| log.iter().position(|line| line.contains(&written)))?;
             let text = format!(
                 "`{written}` in the command of {} is no placeholder; did you mean `{{{meant}}}`?",
                 machine.name

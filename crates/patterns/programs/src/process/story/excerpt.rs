@@ -21,10 +21,26 @@ const CAUSE: Span = Span::from_secs(2);
 /// One that comes so soon after a line may have cut short what was to follow.
 const AFTERMATH: Span = Span::from_millis(200);
 
-/// The parts of a text that may name something. A hyphen or a dot within one belongs to it.
+/// A number behind one of these words, or beside one of these operators, is a value and no id.
+const COMPARISONS: [&str; 6] = ["expected", "got", "want", "wanted", "actual", "status"];
+const OPERATORS: [&str; 8] = ["==", "===", "!=", "!==", "<", "<=", ">", ">="];
+
+/// The parts of a text that may name something. A hyphen or a dot within one belongs to it, and `$2` in SQL is not `2`.
 pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
-    let parts = text.split(|character: char| !character.is_alphanumeric() && !"-_.".contains(character));
+    let parts = text.split(|character: char| !character.is_alphanumeric() && !"-_.$".contains(character));
     parts.map(|part| part.trim_matches(['.', '_'])).filter(|part| !part.is_empty())
+}
+
+/// Whether a finding has this word only as a number that it compares.
+fn is_compared(word: &str, finding: &str) -> bool {
+    let parts: Vec<&str> = finding.split_whitespace().collect();
+    let part = |index: usize| parts.get(index).map_or("", |part| part.trim_end_matches(':'));
+    let mut places = (0..parts.len()).filter(|index| words(parts[*index]).any(|it| it == word));
+    word.parse::<f64>().is_ok()
+        && places.all(|index| {
+            let (before, behind) = (part(index.wrapping_sub(1)).to_lowercase(), part(index + 1));
+            COMPARISONS.contains(&&*before) || OPERATORS.contains(&&*before) || OPERATORS.contains(&behind)
+        })
 }
 
 pub(super) fn request_of(line: &Line) -> Option<usize> {
@@ -85,8 +101,8 @@ impl Story {
         let mentions = |word: &str| requests.iter().filter(|request| words(request).any(|it| it == word)).count();
         // A word that many requests have tells none from the others.
         let is_telling = |word: &&str| (1..=MOST_LINES.max(requests.len() / 4)).contains(&mentions(word));
-        let candidates: Vec<&str> = words(finding).filter(is_id).take(8).filter(is_telling).collect();
-        candidates.iter().find(|word| word.parse::<f64>().is_err()).or(candidates.first()).copied()
+        let ids = words(finding).filter(is_id).take(8).filter(|word| !is_compared(word, finding));
+        ids.filter(is_telling).min_by_key(|word| word.parse::<f64>().is_ok())
     }
 
     /// The `COMMIT` or `ROLLBACK` that follows a statement on its connection.
@@ -195,4 +211,22 @@ fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line], subject: Option<&str>) 
     let mut order: Vec<usize> = (0..all.len()).collect();
     order.sort_by_cached_key(|at| (rank(&past[all[*at]]), anchors.iter().map(|anchor| anchor.abs_diff(*at)).min()));
     *chosen = order.into_iter().take(MOST_LINES).map(|at| all[at]).collect();
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_number_that_is_compared_is_no_id() {
+        for (finding, expected) in [
+            ("expected 200, got 404 for order 196", vec!["196"]),
+            ("assert 2 == 1", vec![]),
+            ("order 2: Expected: 2 Actual: 3", vec!["2", "2"]),
+            ("assert 7 in shipped", vec!["7"]),
+        ] {
+            let numbers = words(finding).filter(|word| word.parse::<u32>().is_ok());
+            assert_eq!(Vec::from_iter(numbers.filter(|word| !is_compared(word, finding))), expected);
+        }
+    }
 }

@@ -1,0 +1,78 @@
+//! What the log of a test says where its exit status does not.
+//!
+//! A test that still runs at the end, or that has died of `SIGTERM`, has no status. That of another may be hidden by a pipe, or leave out
+//! a thread. No list of runners is complete, so any program can put a pass in doubt, but only a known runner can fail a run.
+
+use super::super::machines::{Job, Machine};
+use super::super::message::{Msg, excerpt};
+use super::super::node::{Phase, Remote, Session};
+use super::application::{FINAL, SUCCEEDS, remotes};
+use super::runners;
+use faultlab_check::{Findings, Remark};
+use faultlab_core::sim::World;
+
+/// In a finding, it stands between the name of the test and what its runner has said.
+pub(in super::super) const REPORTED: &str = " reported a failure: ";
+
+/// For the instances of the test, and for `finally`, that have ended with the status 0.
+pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_only: bool, findings: &mut Findings) {
+    let has_succeeded =
+        |it: &Remote| !it.life.exits.is_empty() && !it.life.was_cut_short && it.life.failures().count() == 0;
+    let tests = remotes(world, Job::Test).filter(|_| !is_load_only).map(|it| (it, &SUCCEEDS));
+    let checks = tests.chain(remotes(world, Job::Finally).map(|it| (it, &FINAL)));
+    for ((node, _), claim) in checks.filter(|((_, check), _)| has_succeeded(check)) {
+        let Machine { name, command, .. } = session.plan.machines.get(node);
+        session.tape.read_log(node, session.steps(), |log| {
+            let but = |line: &str| format!("{name} ended with the status 0, but `{}` in its log", excerpt(line.trim()));
+            let find = |is_meant: fn(&str) -> bool| log.iter().find(|line| is_meant(line));
+            if let Some(line) = runners::first_failure(command, log) {
+                let why = runners::failure(log).map(|why| format!(" ({why})")).unwrap_or_default();
+                let cure = "remove what hides its status, such as a pipe or `|| true`";
+                findings.unknown(claim.name, format!("{} is a failure{why}; {cure}", but(line)));
+            } else if let Some(line) = find(runners::may_be_failure) {
+                let cure = "a pipe hides a status, and an exception in a thread does not change it";
+                findings.remark(Remark::warning(&[format!("{} may be a failure; {cure}", but(line))]));
+            } else if let Some(line) = find(runners::is_skip).filter(|_| runners::is_runner(command, log)) {
+                findings.remark(Remark::warning(&[format!("{} says that a test was skipped", but(line))]));
+            }
+        });
+    }
+}
+
+/// `has_stated` is whether the test itself has printed an `always` or operations for a model.
+pub(super) fn judge_unfinished(world: &World<Msg>, session: &Session, has_stated: bool, findings: &mut Findings) {
+    let is_unfinished = |test: &Remote| test.life.phase == Phase::Running || test.life.was_cut_short;
+    let mut warnings = Vec::new();
+    for (node, _) in remotes(world, Job::Test).filter(|(_, test)| is_unfinished(test)) {
+        let Machine { name, command, .. } = session.plan.machines.get(node);
+        session.tape.read_log(node, session.steps(), |log| {
+            let is_runner = runners::is_runner(command, log);
+            if let Some(line) = runners::first_failure(command, log) {
+                let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
+                return findings.violated(&SUCCEEDS, format!("{name}{REPORTED}{why}"));
+            }
+            let suspect = log.iter().find(|line| runners::may_be_failure(line));
+            let doubt = doubt(name, suspect.copied(), is_runner);
+            match (is_runner || suspect.is_some(), has_stated) {
+                (true, false) => findings.unknown(SUCCEEDS.name, doubt),
+                (true, true) | (false, false) => warnings.push(doubt),
+                (false, true) => {}
+            }
+        });
+    }
+    // The instances of a test do alike.
+    if let Some(first) = warnings.into_iter().next() {
+        findings.remark(Remark::warning(&[first]));
+    }
+}
+
+fn doubt(name: &str, suspect: Option<&str>, is_runner: bool) -> String {
+    let lost = match suspect {
+        Some(line) => format!("and `{}` in its log may be a failure", excerpt(line.trim())),
+        None if is_runner => "so its runner's failures may be missed".into(),
+        None => "so what it checks at its end is lost".into(),
+    };
+    let other_cure =
+        if is_runner { "run longer" } else { "set `load_only = true` in [config.test] if it checks nothing" };
+    format!("{name} did not end by itself, {lost}; let it end before `until`, or {other_cure}")
+}
