@@ -299,6 +299,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say '=== RUN   TestPay' && sleep 99", audit, UNKNOWN, "test did not end by itself"),
         ("APP say '= test session' 'a.py::pay FAILED' | cat", "", UNKNOWN, "remove what hides its status"),
         ("APP pay", "config.test.finally = \"APP audit; echo '--- FAIL: TestA'\"", UNKNOWN, "finally ended with the"),
+        ("APP absent & APP say done; wait", "", PASSED, "`KeyError: 'absent'` in its log may be a failure"),
         ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
         ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "a test was skipped"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
@@ -321,6 +322,14 @@ fn a_test_states_what_must_hold_in_four_ways() {
     let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
     says(&swept, "refund: it never happened");
     says(&swept, "in 2 seeds: the test ended after");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_card_of_a_history_shows_the_operations_that_its_finding_names() {
+    let place = place("APP register 2", "config.test.model = 'register'");
+    run(&place).exits(VIOLATED);
+    tells(&place, "s/failure.txt", &["the operations behind the finding", "test logs: {"]);
 }
 
 #[test]

@@ -24,12 +24,12 @@ pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_onl
         let Machine { name, command, .. } = session.plan.machines.get(node);
         session.tape.read_log(node, session.steps(), |log| {
             let but = |line: &str| format!("{name} ended with the status 0, but `{}` in its log", excerpt(line.trim()));
-            let find = |is_meant: fn(&str) -> bool| log.iter().find(|line| is_meant(line));
+            let find = |is_meant: fn(&str) -> bool| log.iter().copied().find(|line| is_meant(line));
             if let Some(line) = runners::first_failure(command, log) {
                 let why = runners::failure(log).map(|why| format!(" ({why})")).unwrap_or_default();
                 let cure = "remove what hides its status, such as a pipe or `|| true`";
                 findings.unknown(claim.name, format!("{} is a failure{why}; {cure}", but(line)));
-            } else if let Some(line) = find(runners::may_be_failure) {
+            } else if let Some(line) = find(runners::may_be_failure).or_else(|| runners::first_exception(log)) {
                 let cure = "a pipe hides a status, and an exception in a thread does not change it";
                 findings.remark(Remark::warning(&[format!("{} may be a failure; {cure}", but(line))]));
             } else if let Some(line) = find(runners::is_skip).filter(|_| runners::is_runner(command, log)) {
@@ -51,12 +51,14 @@ pub(super) fn judge_unfinished(world: &World<Msg>, session: &Session, has_stated
                 let why = runners::failure(log).unwrap_or_else(|| excerpt(line.trim()));
                 return findings.violated(&SUCCEEDS, format!("{name}{REPORTED}{why}"));
             }
-            let suspect = log.iter().find(|line| runners::may_be_failure(line));
-            let doubt = doubt(name, suspect.copied(), is_runner);
-            match (is_runner || suspect.is_some(), has_stated) {
-                (true, false) => findings.unknown(SUCCEEDS.name, doubt),
-                (true, true) | (false, false) => warnings.push(doubt),
-                (false, true) => {}
+            let alarm = log.iter().copied().find(|line| runners::may_be_failure(line));
+            // Faults cause exceptions, which many tests handle and log.
+            let suspect = alarm.or_else(|| runners::first_exception(log));
+            let doubt = doubt(name, suspect, is_runner);
+            if !has_stated && (is_runner || alarm.is_some()) {
+                findings.unknown(SUCCEEDS.name, doubt);
+            } else if !has_stated || is_runner || suspect.is_some() {
+                warnings.push(doubt);
             }
         });
     }

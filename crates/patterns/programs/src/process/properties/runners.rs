@@ -107,6 +107,20 @@ pub(super) fn may_be_failure(line: &str) -> bool {
     is_progress || is_failure(line) || is_alarm && !is_expected
 }
 
+/// The first exception that Python, Java, Node.js, Ruby or Go has printed. It may have ended a thread or a child, or have been handled.
+pub(super) fn first_exception<'a>(log: &[&'a str]) -> Option<&'a str> {
+    (0..log.len()).find_map(|index| {
+        let (line, next) = (log[index], log.get(index + 1).copied().unwrap_or_default());
+        if line.ends_with("Traceback (most recent call last):") {
+            // Its frames are indented further than its first line, and its message is not.
+            let indent = |line: &str| line.len() - line.trim_start_matches([' ', '|', '+']).len();
+            return log[index + 1..].iter().copied().find(|other| !other.is_empty() && indent(other) <= indent(line));
+        }
+        let has_frames = next.starts_with([' ', '\t']) && next.trim_start().starts_with("at ");
+        (has_frames || line.starts_with("panic: ") || line.contains("terminated with exception")).then_some(line)
+    })
+}
+
 /// Whether a runner says with this line that it has skipped a test.
 pub(super) fn is_skip(line: &str) -> bool {
     let words: Vec<&str> = line.split([' ', ',']).collect();
@@ -261,6 +275,25 @@ mod tests {
             ("./pay", "running the test", false),
         ] {
             assert_eq!(is_runner(&[command.into()], &[log]), expected, "{command}");
+        }
+    }
+
+    #[test]
+    fn an_exception_is_found_by_its_stack_whatever_its_type() {
+        for (log, expected) in [
+            (
+                "Exception in thread T:\nTraceback (most recent call last):\n  File \"t.py\"\nKeyError: 7\ndone",
+                Some("KeyError: 7"),
+            ),
+            ("  Traceback (most recent call last):\n    File \"t.py\"\n  TypeError: no", Some("  TypeError: no")),
+            (
+                "java.lang.IllegalStateException: lost\n\tat Buy.run(Buy.java:9)",
+                Some("java.lang.IllegalStateException: lost"),
+            ),
+            ("Error: lost\n    at buy (t.js:3:9)", Some("Error: lost")),
+            ("error: refused\nat last it worked", None),
+        ] {
+            assert_eq!(first_exception(&Vec::from_iter(log.lines())), expected);
         }
     }
 

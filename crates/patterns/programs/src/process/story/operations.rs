@@ -22,6 +22,11 @@ fn in_words(line: &str) -> Option<String> {
     Some(fields.fold(kind, |text, (name, value)| format!("{text} {name} {value}")))
 }
 
+/// Whether the test of an application may have printed this line for its history.
+fn is_printed_operation(line: &Line) -> bool {
+    line.kind == Kind::Log && line.content.contains(r#""type""#)
+}
+
 impl Story {
     pub(super) fn read_operation(&mut self, time: Time, entry: &Entry, plan: &Plan) {
         let node = NodeId(entry.node);
@@ -43,12 +48,17 @@ impl Story {
     /// The lines of the operations that a finding names by their times, with the faults and the new roles before them.
     pub(super) fn about_operations(&self, finding: &str, past: &[Line]) -> Option<BTreeSet<usize>> {
         let moments: Vec<Span> = words(finding).filter_map(|word| word.parse().ok()).collect();
-        let is_named = |line: &&Line| {
+        let is_named = |line: &Line| {
             let is_near = |moment: &Span| moment.as_nanos().abs_diff(line.time.as_nanos()) <= NEARBY.as_nanos();
-            matches!(line.kind, Kind::Operation | Kind::Result) && moments.iter().any(is_near)
+            let is_operation = matches!(line.kind, Kind::Operation | Kind::Result) || is_printed_operation(line);
+            is_operation && moments.iter().any(is_near)
+        };
+        let lines_of = |index: usize| match past[index].kind {
+            Kind::Log => self.printed_operation(index, past),
+            _ => self.operation(&past[index], past),
         };
         let mut chosen: BTreeSet<usize> =
-            past.iter().filter(is_named).flat_map(|line| self.operation(line, past)).collect();
+            (0..past.len()).filter(|index| is_named(&past[*index])).flat_map(lines_of).collect();
         chosen.first()?;
         let all: Vec<&Line> = past.iter().filter(|line| line.kind == Kind::Operation).collect();
         chosen.extend(all.iter().filter(|_| all.len() <= FEW).flat_map(|line| self.operation(line, past)));
@@ -57,6 +67,19 @@ impl Story {
         let is_cause = |index: &usize| matches!(past[*index].kind, Kind::Incident | Kind::Role);
         chosen.extend((first_incident..last).filter(is_cause));
         Some(chosen)
+    }
+
+    /// Such a line, with the test's next request if it begins an operation, and else with the last one that has ended.
+    fn printed_operation(&self, index: usize, past: &[Line]) -> Vec<usize> {
+        let is_own = |number: &usize| Some(self.requests[*number].client) == past[index].node;
+        let is_request = |line: &&Line| matches!(line.kind, Kind::Request(_));
+        let request = match past[index].content.contains(r#""invoke""#) {
+            true => past[index..].iter().filter(is_request).filter_map(request_of).find(is_own),
+            false => past[..index].iter().rev().filter(|line| !is_request(line)).filter_map(request_of).find(is_own),
+        };
+        (0..past.len())
+            .filter(|other| *other == index || request.is_some() && request_of(&past[*other]) == request)
+            .collect()
     }
 
     /// The lines of the operation that begins or ends with this one.

@@ -84,6 +84,7 @@ impl Conversation {
                     self.asked.push_back(Asked::Description { statement: take_text(body)? })
                 }
                 b'B' => parts.extend(self.bind(body)),
+                b'E' if parts.is_empty() => prepared = prepared.or_else(|| Some("fetches rows".into())),
                 b'S' => self.asked.push_back(Asked::Readiness),
                 b'C' => prepared = prepared.or_else(|| Some("closes a statement".into())),
                 b'p' => parts.push("sends its password".into()),
