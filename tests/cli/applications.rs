@@ -299,6 +299,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say '=== RUN   TestPay' && sleep 99", audit, UNKNOWN, "test did not end by itself"),
         ("APP say '= test session' 'a.py::pay FAILED' | cat", "", UNKNOWN, "remove what hides its status"),
         ("APP pay", "config.test.finally = \"APP audit; echo '--- FAIL: TestA'\"", UNKNOWN, "finally ended with the"),
+        ("APP say F. 'FAILED (failures=1)' | cat", "", UNKNOWN, "remove what hides its status"),
+        ("APP say 'Ffaultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
         ("APP absent & APP say done; wait", "", PASSED, "`KeyError: 'absent'` in its log may be a failure"),
         ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
         ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "a test was skipped"),

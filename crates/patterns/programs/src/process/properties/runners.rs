@@ -65,13 +65,23 @@ fn is_banner(line: &str) -> bool {
     is_of_rust || is_of_unittest || BANNERS.iter().any(|banner| line.contains(banner))
 }
 
-/// Whether a command with this log seems to be a runner. Go's says nothing before its first failure.
+/// A report of failures that only a runner prints. Some say nothing before it, and a pipe may have cut off what they said.
+fn is_report(line: &str) -> bool {
+    let beginnings = ["--- FAIL: ", "FAILED (failures=", "FAILED (errors=", "test result: FAILED."];
+    is_report_of_pytest(line) || beginnings.iter().any(|beginning| line.starts_with(beginning))
+}
+
+/// Whether a command with this log seems to be a runner.
 pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
     let is_compiled_test = |word: &str| word.ends_with(".test") && !word.contains("://");
-    let is_of_go = command.iter().flat_map(|word| word.split_whitespace()).any(is_compiled_test)
-        || log.iter().any(|line| line.starts_with("--- FAIL: "));
+    let is_of_go = command.iter().flat_map(|word| word.split_whitespace()).any(is_compiled_test);
+    let has_report = log.iter().any(|line| is_report(line));
     let has_banner = log.iter().take(FIRST_LINES).any(|line| is_banner(line));
-    is_of_go || has_banner || has_subcommand_test(command) || SIGNS.iter().any(|sign| has_sign(command, log, sign))
+    is_of_go
+        || has_banner
+        || has_report
+        || has_subcommand_test(command)
+        || SIGNS.iter().any(|sign| has_sign(command, log, sign))
 }
 
 /// The first line with which a known runner says that a test has failed.
@@ -92,16 +102,17 @@ fn is_failure(line: &str) -> bool {
     let is_tap = number.is_some_and(|number| number.parse::<u32>().is_ok()) && !line.contains(" # TODO");
     let time = line.strip_prefix("✖ ").and_then(|rest| rest.strip_suffix("ms)")?.rsplit('(').next());
     let is_node = time.is_some_and(|time| time.contains('.'));
-    let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED") || is_report_of_pytest(line);
+    let is_pytest = line == "FAILED" || line.contains(".py::") && line.contains("FAILED");
     let is_unittest_or_rust = [" ... FAIL", " ... ERROR", " ... FAILED"].iter().any(|end| line.ends_with(end));
-    is_tap || is_node || is_report_of_mocha(line) || is_pytest || is_unittest_or_rust || line.starts_with("--- FAIL: ")
+    is_tap || is_node || is_report_of_mocha(line) || is_pytest || is_unittest_or_rust || is_report(line)
 }
 
 /// Whether some runner may say with this line that a test has failed. It is a guess, and so no reason for a violation.
 pub(super) fn may_be_failure(line: &str) -> bool {
     let line = line.trim();
-    // Many print a letter for each test, as in `..F.`.
-    let is_progress = line.contains(['F', 'E']) && line.chars().all(|letter| ".FEsSx".contains(letter));
+    // Many print a letter for each test, as in `..F.`, and no newline before what the next test states.
+    let letters = line.split_once("faultlab:").map_or(line, |(before, _)| before);
+    let is_progress = letters.contains(['F', 'E']) && letters.chars().all(|letter| ".FEsSx".contains(letter));
     let is_expected = ["XFAIL", " # TODO"].iter().any(|mark| line.contains(mark));
     let is_alarm = line.starts_with("not ok ") || ALARMS.iter().any(|alarm| line.contains(alarm));
     is_progress || is_failure(line) || is_alarm && !is_expected

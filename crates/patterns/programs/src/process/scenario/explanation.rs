@@ -159,7 +159,16 @@ fn folded(line: &str) -> String {
     const INDENT: &str = "             ";
     let Some((limit, _)) = line.char_indices().nth(WIDTH - 4) else { return format!("    {line}") };
     let (first, rest) = line.split_at(line[..limit].rfind(' ').filter(|space| *space > limit / 2).unwrap_or(limit));
-    format!("    {first}\n{INDENT}{}", words::clip(rest.trim_start(), WIDTH - INDENT.len()))
+    let (rest, remarks) = split_remarks(rest);
+    let room = WIDTH - INDENT.len() - remarks.chars().count();
+    format!("    {first}\n{INDENT}{}", (words::clip(rest.trim_start(), room).to_string() + remarks).trim_start())
+}
+
+/// Splits off the short parts in brackets at the end of a text, such as `(too late)`. They matter more than the end of a long body.
+fn split_remarks(text: &str) -> (&str, &str) {
+    const LONGEST: usize = 48;
+    let are_remarks = |start: &usize| text.len() - start <= LONGEST && text[*start..].ends_with(')');
+    text.split_at(text.match_indices(" (").map(|(start, _)| start).find(are_remarks).unwrap_or(text.len()))
 }
 
 /// A program's `sometimes` must happen in some run of a sweep, and need not in this one.
@@ -201,4 +210,16 @@ fn faults(trace: &Trace) -> Vec<(Time, String)> {
         }
     }
     told
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_line_keeps_its_remarks() {
+        let line = folded(&format!("api → test: 500 {}(read 2s later) (too late)", "body ".repeat(80)));
+        assert!(line.ends_with("… (read 2s later) (too late)"), "{line}");
+        assert!(line.lines().all(|part| part.chars().count() <= WIDTH), "{line}");
+    }
 }

@@ -55,12 +55,12 @@ impl Story {
     pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let subject = self.subject(finding, past);
-        let (mut chosen, mut rule) = match (self.about_operations(finding, past), subject) {
-            (Some(lines), _) => (lines, "the operations behind the finding, faults and new roles".into()),
+        let ((mut chosen, left_out), mut rule) = match (self.about_operations(finding, past), subject) {
+            (Some(lines), _) => ((lines, 0), "the operations behind the finding, faults and new roles".into()),
             (None, Some(word)) => (self.about(word, past), format!("lines about `{word}`, and the faults near them")),
             (None, None) => return self.last_lines(past, self.is_from_check(finding)),
         };
-        let all = chosen.len();
+        let all = chosen.len() + left_out;
         thin_out(&mut chosen, past, subject);
         if chosen.len() < all {
             rule += &format!(", without {} of them", all - chosen.len());
@@ -105,22 +105,24 @@ impl Story {
         ids.filter(is_telling).min_by_key(|word| word.parse::<f64>().is_ok())
     }
 
-    /// The `COMMIT` or `ROLLBACK` that follows a statement on its connection.
-    fn end_of_transaction(&self, number: usize, past: &[Line]) -> Option<usize> {
+    /// What follows a statement on its connection, up to its `COMMIT` or `ROLLBACK`. Without one it was a transaction of its own.
+    fn rest_of_transaction(&self, number: usize, past: &[Line]) -> Vec<usize> {
         let is_later = |other: usize| other > number && self.requests[other].socket == self.requests[number].socket;
         let later = past.iter().filter(|line| matches!(line.kind, Kind::Request(other) if is_later(other)));
         let begins_with =
             |line: &Line, word: &str| line.content.get(..word.len()).is_some_and(|it| it.eq_ignore_ascii_case(word));
-        let mut own = later.take(MOST_LINES).take_while(|line| !begins_with(line, "begin"));
-        own.find(|line| begins_with(line, "commit") || begins_with(line, "rollback")).and_then(request_of)
+        let own: Vec<&Line> = later.take(MOST_LINES).take_while(|line| !begins_with(line, "begin")).collect();
+        let end = own.iter().position(|line| begins_with(line, "commit") || begins_with(line, "rollback"));
+        own.into_iter().take(end.map_or(0, |end| end + 1)).filter_map(request_of).collect()
     }
 
-    fn about(&self, word: &str, past: &[Line]) -> BTreeSet<usize> {
+    /// The lines, and how many more would belong to them if there were room.
+    fn about(&self, word: &str, past: &[Line]) -> (BTreeSet<usize>, usize) {
         let mentions = |line: &Line| words(&line.content).any(|it| it == word);
         let asks = past.iter().filter(|line| matches!(line.kind, Kind::Request(_)) && mentions(line));
         let mut requests: BTreeSet<usize> = asks.filter_map(request_of).collect();
-        let ends: Vec<usize> = requests.iter().filter_map(|number| self.end_of_transaction(*number, past)).collect();
-        requests.extend(ends);
+        let rests: Vec<usize> = requests.iter().flat_map(|number| self.rest_of_transaction(*number, past)).collect();
+        requests.extend(rests);
         // A worker learns of a job from an answer. Lists may have the word in all later answers, so only the first few count.
         let answers = past.iter().filter(|line| matches!(line.kind, Kind::Answer(_)) && mentions(line));
         requests.extend(answers.filter_map(request_of).take(MOST_ANSWERS));
@@ -129,6 +131,7 @@ impl Story {
             (0..past.len()).filter(|index| is_meant(&past[*index])).collect()
         };
         let mut unconnected = BTreeSet::new();
+        let mut wanted = requests.clone();
         // What a server asked others while it worked on one of these, as far as there is room.
         for outer in requests.clone().into_iter().map(|number| &self.requests[number]) {
             let end = outer.answered.unwrap_or(outer.begun + CAUSE);
@@ -138,12 +141,14 @@ impl Story {
                 let inner = &self.requests[*number];
                 inner.client == outer.server && (outer.begun..=end).contains(&inner.begun)
             };
-            let more = requests.iter().copied().chain((0..self.requests.len()).filter(is_within)).collect();
-            if requests.len() < MOST_LINES && lines_of(&more).len() + 6 <= MOST_LINES {
-                requests = more;
+            let inner: BTreeSet<usize> = (0..self.requests.len()).filter(is_within).collect();
+            if requests.len() < MOST_LINES && lines_of(&(&requests | &inner)).len() + 6 <= MOST_LINES {
+                requests.extend(&inner);
             }
+            wanted.extend(inner);
         }
         let mut chosen = lines_of(&requests);
+        let left_out = lines_of(&wanted).len() - chosen.len();
         let is_unconnected = |line: &Line| line.kind == Kind::Log && unconnected.contains(&(line.node, line.time));
         chosen.extend((0..past.len()).filter(|index| is_unconnected(&past[*index])));
         let times: Vec<Time> = chosen.iter().map(|index| past[*index].time).collect();
@@ -164,7 +169,7 @@ impl Story {
             .filter(is_cue)
             .collect();
         chosen.extend(cues);
-        chosen
+        (chosen, left_out)
     }
 }
 
