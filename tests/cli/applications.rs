@@ -303,7 +303,9 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say 'Ffaultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
         ("APP absent & APP say done; wait", "", PASSED, "`KeyError: 'absent'` in its log may be a failure"),
         ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
-        ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "a test was skipped"),
+        ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "tests were skipped"),
+        ("APP say 'Ran 0 tests in 0.000s' OK", "", PASSED, "tests were skipped or not found"),
+        ("APP say 'faultlab: always a true' && printf F && sleep 99", "", PASSED, "`F` in its log may be a failure"),
         ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
         ("APP log_tracebacks register", register, PASSED, "History"),
         (

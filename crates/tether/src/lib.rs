@@ -70,6 +70,9 @@ pub struct Step {
     /// The lines of its standard error.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub log: Vec<String>,
+    /// What it has written there since the last whole line, or since the last step if that came later.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub unfinished_log: String,
     /// What its sockets have sent to other machines.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub packets: Vec<Packet>,

@@ -13,6 +13,8 @@ pub(crate) struct Output {
     /// The beginnings of lines whose ends have not come yet.
     partial_output: Vec<u8>,
     partial_log: Vec<u8>,
+    /// How many bytes of that line of the log earlier steps have had.
+    told: usize,
     printed: u64,
     logged: u64,
 }
@@ -24,6 +26,7 @@ impl Output {
             limits,
             partial_output: Vec::new(),
             partial_log: Vec::new(),
+            told: 0,
             printed: 0,
             logged: 0,
         }
@@ -61,6 +64,10 @@ impl Output {
         if wake.is_err() && !self.partial_log.is_empty() {
             split(b"\n", &mut self.partial_log, &mut self.step.log);
         }
+        let told = if self.step.log.is_empty() { self.told } else { 0 };
+        self.step.unfinished_log =
+            String::from_utf8_lossy(self.partial_log.get(told..).unwrap_or_default()).into_owned();
+        self.told = self.partial_log.len();
         match wake {
             Ok(wake) => self.step.wake = wake,
             Err(trouble) => self.step.trouble = Some(trouble),
@@ -98,6 +105,15 @@ mod tests {
                 lines.extend(output.finish(Ok(None)).output);
             }
             assert_eq!(lines, text.lines().collect::<Vec<_>>(), "in writes of {size} bytes");
+        }
+    }
+
+    #[test]
+    fn a_step_has_only_its_own_part_of_an_unfinished_line() {
+        let mut output = Output::new(LIMITS);
+        for (written, expected) in [(".", "."), ("F", "F"), ("", ""), ("\nnext", "next"), ("\n", "")] {
+            output.log(written.as_bytes()).unwrap();
+            assert_eq!(output.finish(Ok(None)).unfinished_log, expected);
         }
     }
 

@@ -171,13 +171,16 @@ impl Tape {
         lock(&self.entries).iter().take(steps).filter(|entry| entry.node == node.0).cloned().collect()
     }
 
-    /// Gives `read` the lines of a node's log after so many steps of the run.
+    /// Gives `read` the lines of a node's log after so many steps of the run. The last may lack its end.
     pub(in super::super) fn read_log<T>(&self, node: NodeId, steps: usize, read: impl FnOnce(&[&str]) -> T) -> T {
         let own = self.entries_of(node, steps);
-        read(&own.iter().flat_map(|entry| &entry.step.log).map(String::as_str).collect::<Vec<_>>())
+        let last_whole = own.iter().rposition(|entry| !entry.step.log.is_empty()).unwrap_or(0);
+        let unfinished: String = own[last_whole..].iter().map(|entry| entry.step.unfinished_log.as_str()).collect();
+        let lines = own.iter().flat_map(|entry| &entry.step.log).chain(Some(&unfinished).filter(|it| !it.is_empty()));
+        read(&lines.map(String::as_str).collect::<Vec<_>>())
     }
 
-    /// The end of that log.
+    /// The last whole lines of that log.
     pub(in super::super) fn last_lines(&self, node: NodeId, steps: usize) -> Vec<String> {
         last_of(self.entries_of(node, steps).iter().flat_map(|entry| &entry.step.log))
     }

@@ -33,7 +33,7 @@ pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_onl
                 let cure = "a pipe hides a status, and an exception in a thread does not change it";
                 findings.remark(Remark::warning(&[format!("{} may be a failure; {cure}", but(line))]));
             } else if let Some(line) = find(runners::is_skip).filter(|_| runners::is_runner(command, log)) {
-                findings.remark(Remark::warning(&[format!("{} says that a test was skipped", but(line))]));
+                findings.remark(Remark::warning(&[format!("{} says that tests were skipped or not found", but(line))]));
             }
         });
     }

@@ -75,7 +75,9 @@ fn is_report(line: &str) -> bool {
 pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
     let is_compiled_test = |word: &str| word.ends_with(".test") && !word.contains("://");
     let is_of_go = command.iter().flat_map(|word| word.split_whitespace()).any(is_compiled_test);
-    let has_report = log.iter().any(|line| is_report(line));
+    let is_total_of_unittest =
+        |line: &str| line.starts_with("Ran ") && (line.contains(" test in ") || line.contains(" tests in "));
+    let has_report = log.iter().any(|line| is_report(line) || is_total_of_unittest(line));
     let has_banner = log.iter().take(FIRST_LINES).any(|line| is_banner(line));
     is_of_go
         || has_banner
@@ -132,12 +134,15 @@ pub(super) fn first_exception<'a>(log: &[&'a str]) -> Option<&'a str> {
     })
 }
 
-/// Whether a runner says with this line that it has skipped a test.
+/// Whether a runner says with this line that it has skipped a test, or has found none.
 pub(super) fn is_skip(line: &str) -> bool {
     let words: Vec<&str> = line.split([' ', ',']).collect();
     let is_count =
         |pair: &[&str]| matches!(pair[0].parse::<u32>(), Ok(1..)) && ["skipped", "pending"].contains(&pair[1]);
-    words.windows(2).any(is_count) || ["--- SKIP: ", " # SKIP", "(skipped="].iter().any(|mark| line.contains(mark))
+    words.windows(2).any(is_count)
+        || ["--- SKIP: ", " # SKIP", "(skipped=", "Ran 0 tests", "no tests to run"]
+            .iter()
+            .any(|mark| line.contains(mark))
 }
 
 /// The message of a failure in the report of pytest, of `go test`, or of a runner for Node.js.
