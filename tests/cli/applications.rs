@@ -469,6 +469,8 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
     let stall = |header: &str| format!("config.services.ledger.command = 'APP stall {header}'");
     let silent = "config.services.w.command = 'sleep 99'";
     let store = "config.services.store = { command = 'APP listen', port = 6379 }";
+    let never_back = "config.services.ledger.command = 'mkdir lock || sleep 99; exec APP serve'
+        fault = [{ at = '1s', kill = 'ledger' }]";
     for (test, more, code, message) in [
         ("APP half_works DELETE ledger", "", UNKNOWN, "its DELETE requests to ledger failed"),
         ("APP upload DELETE 5000000", "", UNKNOWN, "its DELETE requests to ledger failed"),
@@ -491,6 +493,8 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP wait_for_job", store, PASSED, "1 no answer"),
         ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),
         ("APP fetch 0 w", silent, UNKNOWN, "story.txt has its attempts"),
+        ("timeout 5 APP pay || true", never_back, PASSED, "still failed when it ended"),
+        ("APP say done", never_back, PASSED, "ledger was not ready again when the run ended"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

@@ -82,7 +82,7 @@ impl Application {
             return Some(format!("no request of the test succeeded{last}; {cure}"));
         }
         let still_runs = self.test.finally.is_none() && self.finished.is_none();
-        if let Some(failed) = still_runs.then(|| requests.in_vain(world, session)).flatten() {
+        if let Some(failed) = still_runs.then(|| requests.in_vain(world, session, None)).flatten() {
             return Some(format!(
                 "the test still tried in vain when the faults were over: its {failed} failed{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
             ));
@@ -196,6 +196,13 @@ impl Monitor<Msg> for Application {
         } else if let Some(failed) = requests.never_worked(session) {
             findings.remark(Remark::warning(&[format!(
                 "all of the test's {failed} failed, so the run shows little about them"
+            )]));
+        } else if let Some(at) = self.finished.filter(|_| self.test.finally.is_none())
+            && let Some(failed) = requests.in_vain(world, session, Some(at))
+        {
+            // It may have expected these errors, since it has ended without a complaint.
+            findings.remark(Remark::warning(&[format!(
+                "the test's {failed} still failed when it ended, although the faults were over; see in story.txt whether a service is stuck"
             )]));
         }
         logs::judge_successes(world, session, self.test.load_only, findings);

@@ -66,6 +66,9 @@ const NO_RACES: Property = Property::at_end(
 /// A service is in a loop if it has failed so often without a fault, the last time so shortly before the end.
 const LOOP: (usize, Span) = (3, Span::from_millis(2_500));
 
+/// A service that has been starting for less when the run ends was only cut off.
+const USUAL_START: Span = Span::from_millis(500);
+
 pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
     let conduct = Box::new(Conduct { traffic: Traffic::default(), is_application: config.is_application() });
     match &config.test {
@@ -185,10 +188,22 @@ impl Monitor<Msg> for Conduct {
         warnings.extend(
             services(world).filter(|_| session.stopped().is_none()).filter_map(|(node, it)| restarts(world, node, it)),
         );
+        if self.is_application && session.stopped().is_none() {
+            warnings.extend(services(world).filter_map(|(node, service)| still_starts(world, node, service)));
+        }
         if !warnings.is_empty() {
             findings.remark(Remark::warning(&warnings));
         }
     }
+}
+
+/// The run may end before `ready_within` has passed, and then `nodes-keep-running` cannot tell a slow service from a stuck one.
+fn still_starts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
+    service.unready(None)?;
+    let since = world.fault_free_since()?.max(Time::from_nanos(service.life.unready_since?));
+    let cure = "run longer, or lower `ready_within` in [config]";
+    (since + USUAL_START <= world.now())
+        .then(|| format!("{} was not ready again when the run ended, and may be stuck; {cure}", world.info(node).name))
 }
 
 /// A service may end and be started again, but its author should know.

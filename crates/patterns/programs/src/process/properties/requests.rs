@@ -106,13 +106,17 @@ impl Requests {
             .map(|part| part.name)
     }
 
-    /// The requests that have not worked since the last fault, or no longer work at the end.
-    pub(super) fn in_vain(&self, world: &World<Msg>, session: &Session) -> Option<String> {
+    /// The requests that have not worked since the last fault, or no longer work at the end of the run or of a test that has `finished`.
+    pub(super) fn in_vain(&self, world: &World<Msg>, session: &Session, finished: Option<Time>) -> Option<String> {
         let calm = world.fault_free_since().filter(|_| !session.plan.has_endless_fault)?;
+        if finished.is_some_and(|time| time < calm + PATIENCE) {
+            return None;
+        }
+        let end = finished.unwrap_or(world.now());
         let until = Time::ZERO + session.plan.until;
         let is_stuck = |part: &Part, since: Time| {
             let has_recovered = part.last_success() >= Some(calm);
-            part.failing_since(since).is_some_and(|time| !has_recovered || time + part.patience(calm) <= world.now())
+            part.failing_since(since).is_some_and(|time| !has_recovered || time + part.patience(calm) <= end)
         };
         // A test may have finished with one part of the application, so only its attempts after `until` count there.
         let part = self.parts(session).into_iter().find(|part| is_stuck(part, calm.max(until)));
@@ -121,7 +125,8 @@ impl Requests {
             requests: self.own.iter().collect(),
             unconnected: self.unconnected.iter().map(|it| it.time).collect(),
         };
-        part.or(Some(all).filter(|all| is_stuck(all, Time::ZERO))).map(|part| part.name)
+        part.or(Some(all).filter(|all| is_stuck(all, if finished.is_some() { calm } else { Time::ZERO })))
+            .map(|part| part.name)
     }
 }
 
