@@ -56,7 +56,13 @@ pub(crate) fn places(schema: &Value) -> Vec<Place> {
         match target(property) {
             None => places.push(Place { table: String::new(), key: name.clone() }),
             Some(inner) => {
-                places.extend(inner.keys().map(|key| Place { table: name.clone(), key: key.clone() }));
+                for (key, property) in inner {
+                    places.push(Place { table: name.clone(), key: key.clone() });
+                    // A list of tables has no single line to write below.
+                    let nested = target(property).filter(|_| property.get("items").is_none());
+                    let keys = nested.into_iter().flat_map(|table| table.keys());
+                    places.extend(keys.map(|nested| Place { table: format!("{name}.{key}"), key: nested.clone() }));
+                }
             }
         }
     }
@@ -70,12 +76,13 @@ pub(super) fn meant(table: &str, written: &str) -> Option<String> {
     known.map(|(.., meant)| format!("write {meant}"))
 }
 
-/// The other table that has this key.
+/// The other table that has this key. One within this table comes first.
 pub(crate) fn belongs(table: &str, written: &str, places: &[Place]) -> Option<String> {
     // A fault and an expectation have keys of their own for nearly everything.
-    let elsewhere =
-        |place: &&Place| place.key == written && place.table != table && !["fault", "clock"].contains(&&*place.table);
-    let place = places.iter().find(elsewhere)?;
+    let is_general = |place: &&Place| !["fault", "clock"].iter().any(|own| place.table.starts_with(own));
+    let others = || places.iter().filter(|place| place.key == written && place.table != table).filter(is_general);
+    let within = others().find(|place| place.table.split_once('.').is_some_and(|(outer, _)| outer == table));
+    let place = within.or_else(|| others().find(|place| !place.table.contains('.')))?;
     Some(match place.table.as_str() {
         "" => format!("`{written}` belongs at the top of the file, above the first [table]"),
         table => format!("`{written}` belongs to [{table}]: write it below that line"),
