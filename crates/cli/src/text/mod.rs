@@ -64,7 +64,7 @@ pub(super) fn quoted(text: &str) -> String {
 
 /// What weakens the verdict of a run.
 pub(super) fn warnings(report: &RunReport) -> Vec<String> {
-    report.stats.remarks().iter().flat_map(|remark| remark.warnings()).map(String::from).collect()
+    report.stats.warnings().map(String::from).collect()
 }
 
 /// For a result that has only one line.

@@ -141,6 +141,11 @@ impl Stats {
         &self.remarks
     }
 
+    /// What weakens the verdict.
+    pub fn warnings(&self) -> impl Iterator<Item = &str> {
+        self.remarks.iter().flat_map(Remark::warnings)
+    }
+
     /// The same counts with what observers have measured.
     #[doc(hidden)]
     pub fn with_remarks(self, remarks: Vec<Remark>) -> Self {

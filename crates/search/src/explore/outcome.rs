@@ -6,7 +6,7 @@
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* property that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, PropertyStatus, Remark, Verdict};
+use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, Awaited, Class, Cutoff, Orders, RunOptions, RunReport, Status};
@@ -105,7 +105,7 @@ impl Outcome {
         let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
         // A real program may have been stopped by a limit in real time, and another run of the seed would not tell why.
         let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
-        let warnings = stats.remarks().iter().flat_map(Remark::warnings).chain(stops.map(|stop| stop.text.as_str()));
+        let warnings = stats.warnings().chain(stops.map(|stop| stop.text.as_str()));
         let warnings = warnings.map(|text| (format!("{WARNING}{text}"), 1));
         Self {
             seed: report.seed,

@@ -25,7 +25,6 @@ pub struct Tally {
     measures: BTreeMap<String, Measured>,
     events: u128,
     idle: u64,
-    /// By their texts without digits, which differ from seed to seed.
     warnings: Warnings,
     /// For each property the first seed under which it was unknown.
     first_unknown: BTreeMap<String, (u64, Class)>,
