@@ -289,7 +289,14 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
         ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
         ("APP say 'TAP version 13' 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "a failure: not ok 1 - pays"),
+        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", audit, UNKNOWN, "may be a failure"),
         ("APP say 'not ok 503 - retrying' FAILED && sleep 99", load, PASSED, "test-succeeds"),
+        (
+            "APP say && if [ {number} = 2 ]; then echo 'panic: lost'; fi && sleep 99",
+            &format!("{audit}\nconfig.test.instances = 2"),
+            PASSED,
+            "test-2 did not end by itself, and `panic: lost`",
+        ),
         (
             "APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99",
             "",
@@ -302,6 +309,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP say F. 'FAILED (failures=1)' | cat", "", UNKNOWN, "remove what hides its status"),
         ("APP say 'Ffaultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
         ("APP absent & APP say done; wait", "", PASSED, "`KeyError: 'absent'` in its log may be a failure"),
+        ("APP pay", "config.test.finally = 'APP audit | tee log'", PASSED, "that is the status of `tee`"),
+        ("APP say 'faultlab: always a true' && sleep 99", "", PASSED, "test has asked and printed nothing since"),
         ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
         ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "tests were skipped"),
         ("APP say 'Ran 0 tests in 0.000s' OK", "", PASSED, "tests were skipped or not found"),
@@ -333,7 +342,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
 fn a_card_of_a_history_shows_the_operations_that_its_finding_names() {
     let place = place("APP register 2", "config.test.model = 'register'");
     run(&place).exits(VIOLATED);
-    tells(&place, "s/failure.txt", &["the operations behind the finding", "test logs: {"]);
+    tells(&place, "s/failure.txt", &["the operations behind the finding", "test → ledger: GET /", "test logs: {"]);
 }
 
 #[test]
@@ -382,6 +391,13 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
         ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
         ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
         ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
+        ("APP pay", "config.until = '2s'".into(), BAD_INPUT, "`until` belongs to [config.test]"),
+        (
+            "APP pay",
+            "config.test.model = 'set'\nconfig.test.load_only = true".into(),
+            BAD_INPUT,
+            "leave out `load_only`",
+        ),
         ("APP say done", cycle.into(), BAD_INPUT, "wait for each other: a → ledger → a"),
         ("APP say done", "config.services.ledger.after = ['leger']".into(), BAD_INPUT, "did you mean `ledger`"),
         ("APP {ledgr}", String::new(), VIOLATED, "is no placeholder; did you mean `{ledger}`?"),

@@ -251,6 +251,7 @@ def register(read, prefix=""):
     urlopen("http://ledger/")
     for function, value, answer in ("write", 1, None), ("read", None, int(read)):
         print(prefix + json.dumps({"type": "invoke", "f": function, "value": value}))
+        urlopen("http://ledger/")
         time.sleep(0.1)
         print(prefix + json.dumps({"type": "ok", "value": answer}))
 

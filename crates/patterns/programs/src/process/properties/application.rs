@@ -204,6 +204,8 @@ impl Monitor<Msg> for Application {
             findings.remark(Remark::warning(&[format!(
                 "the test's {failed} still failed when it ended, although the faults were over; see in story.txt whether a service is stuck"
             )]));
+        } else if let Some(silence) = silence(world, session, &requests) {
+            findings.remark(Remark::warning(&[silence]));
         }
         logs::judge_successes(world, session, self.test.load_only, findings);
         if !self.test.load_only {
@@ -249,6 +251,21 @@ impl Monitor<Msg> for Application {
             )]));
         }
     }
+}
+
+/// A test may wait for ever without a request that shows it: for a lock, or for a message that was lost.
+fn silence(world: &World<Msg>, session: &Session, requests: &Requests) -> Option<String> {
+    let entries = session.tape.timed();
+    let last_line = |test: NodeId| entries.iter().rfind(|(_, it)| it.node == test.0 && !it.step.log.is_empty());
+    let running = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);
+    let signs =
+        running.filter_map(|(test, _)| Some((requests.last_of(test).max(last_line(test).map(|it| it.0))?, test)));
+    let (last, test) = signs.min()?;
+    let is_for_a_quarter = world.now().since(last).times(4) >= world.now().since(Time::ZERO);
+    is_for_a_quarter.then(|| {
+        let (name, last) = (&world.info(test).name, words::short(last.since(Time::ZERO)));
+        format!("{name} has asked and printed nothing since {last}, and may wait for something that was lost; give its waits a timeout, or let it end")
+    })
 }
 
 /// What the log of a test that has failed says about that.

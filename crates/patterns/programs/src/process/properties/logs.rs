@@ -14,6 +14,9 @@ use faultlab_core::sim::World;
 /// In a finding, it stands between the name of the test and what its runner has said.
 pub(in super::super) const REPORTED: &str = " reported a failure: ";
 
+/// Programs that are put behind a pipe to keep or to shorten a log.
+const FILTERS: [&str; 6] = ["tee", "cat", "tail", "head", "sed", "ts"];
+
 /// For the instances of the test, and for `finally`, that have ended with the status 0.
 pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_only: bool, findings: &mut Findings) {
     let has_succeeded =
@@ -34,9 +37,23 @@ pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_onl
                 findings.remark(Remark::warning(&[format!("{} may be a failure; {cure}", but(line))]));
             } else if let Some(line) = find(runners::is_skip).filter(|_| runners::is_runner(command, log)) {
                 findings.remark(Remark::warning(&[format!("{} says that tests were skipped or not found", but(line))]));
+            } else if let Some(filter) = filter_in(command) {
+                let why = format!("that is the status of `{filter}`, and hides that of the program before it");
+                findings
+                    .remark(Remark::warning(&[format!("{name} ended with the status 0, but {why}; remove the pipe")]));
             }
         });
     }
+}
+
+/// A program that ends a pipeline of a script, and succeeds whatever it reads.
+fn filter_in(command: &[String]) -> Option<&'static str> {
+    let scripts = command.iter().filter(|script| !script.contains("pipefail"));
+    // What `$(..)` prints is used, and a check follows.
+    let pipelines = scripts.flat_map(|script| script.split(['\n', ';']).flat_map(|list| list.split("&&")));
+    let mut ends =
+        pipelines.filter(|it| !it.contains("$(")).filter_map(|it| it.rsplit_once('|')?.1.split_whitespace().next());
+    ends.find_map(|program| FILTERS.into_iter().find(|filter| *filter == program))
 }
 
 /// `has_stated` is whether the test itself has printed an `always` or operations for a model.
@@ -58,13 +75,13 @@ pub(super) fn judge_unfinished(world: &World<Msg>, session: &Session, has_stated
             if !has_stated && (is_runner || alarm.is_some()) {
                 findings.unknown(SUCCEEDS.name, doubt);
             } else if !has_stated || is_runner || suspect.is_some() {
-                warnings.push(doubt);
+                warnings.push((suspect.is_none(), doubt));
             }
         });
     }
-    // The instances of a test do alike.
-    if let Some(first) = warnings.into_iter().next() {
-        findings.remark(Remark::warning(&[first]));
+    // One warning stands for all instances, and it is one that quotes a line if there is such.
+    if let Some((_, warning)) = warnings.into_iter().min_by_key(|(has_no_suspect, _)| *has_no_suspect) {
+        findings.remark(Remark::warning(&[warning]));
     }
 }
 
@@ -77,4 +94,22 @@ fn doubt(name: &str, suspect: Option<&str>, is_runner: bool) -> String {
     let other_cure =
         if is_runner { "run longer" } else { "set `load_only = true` in [config.test] if it checks nothing" };
     format!("{name} did not end by itself, {lost}; let it end before `until`, or {other_cure}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pipe_hides_a_status_unless_its_end_is_a_check() {
+        for (script, expected) in [
+            ("audit 2>&1 |tee log && echo done", Some("tee")),
+            ("audit | grep -v DEBUG | tail -3", Some("tail")),
+            ("audit | tee log | grep -q ok", None),
+            ("test $(redis-cli keys a | head -1 ) = a", None),
+            ("set -o pipefail; audit | tee log", None),
+        ] {
+            assert_eq!(filter_in(&["sh".into(), script.into()]), expected, "{script}");
+        }
+    }
 }

@@ -108,13 +108,16 @@ fn services(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
     remotes.filter(|(_, remote)| remote.job.is_service())
 }
 
-/// Stops the run if a service takes too long to get ready. A fault may hold it up, so the time counts from the end of the last one.
+/// Since when a service has had time to get ready. A fault may hold it up, so the time counts from the end of the last one.
+fn starting_since(world: &World<Msg>, service: &Remote) -> Option<Time> {
+    Some(Time::from_nanos(service.life.unready_since?).max(world.fault_free_since()?))
+}
+
+/// Stops the run if a service takes too long to get ready.
 fn watch_starts(world: &World<Msg>, session: &Session) {
-    let Some(calm) = world.fault_free_since() else { return };
     let timeout = session.plan.config.ready_within;
     for (node, service) in services(world) {
-        let is_late =
-            service.life.unready_since.is_some_and(|since| calm.max(Time::from_nanos(since)) + timeout <= world.now());
+        let is_late = starting_since(world, service).is_some_and(|since| since + timeout <= world.now());
         if let Some(stop) = service.unready(Some(timeout)).filter(|_| is_late) {
             session.stop(node, stop);
         }
@@ -200,7 +203,7 @@ impl Monitor<Msg> for Conduct {
 /// The run may end before `ready_within` has passed, and then `nodes-keep-running` cannot tell a slow service from a stuck one.
 fn still_starts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
     service.unready(None)?;
-    let since = world.fault_free_since()?.max(Time::from_nanos(service.life.unready_since?));
+    let since = starting_since(world, service)?;
     let cure = "run longer, or lower `ready_within` in [config]";
     (since + USUAL_START <= world.now())
         .then(|| format!("{} was not ready again when the run ended, and may be stuck; {cure}", world.info(node).name))

@@ -55,6 +55,12 @@ impl Requests {
         self.own.is_empty() && self.unconnected.is_empty()
     }
 
+    /// When an instance of the test has last asked something, or got an answer.
+    pub(super) fn last_of(&self, test: NodeId) -> Option<Time> {
+        let requests = self.own.iter().filter(|it| it.client == test).map(|it| it.answered.unwrap_or(it.begun));
+        requests.chain(self.unconnected.iter().filter(|it| it.client == test).map(|it| it.time)).max()
+    }
+
     pub(super) fn remark(&self) -> Remark {
         let succeeded = self.count(|it| it.outcome == Outcome::Answered && it.is_decoded);
         let undecoded = self.count(|it| it.outcome == Outcome::Answered && !it.is_decoded);
@@ -109,10 +115,11 @@ impl Requests {
     /// The requests that have not worked since the last fault, or no longer work at the end of the run or of a test that has `finished`.
     pub(super) fn in_vain(&self, world: &World<Msg>, session: &Session, finished: Option<Time>) -> Option<String> {
         let calm = world.fault_free_since().filter(|_| !session.plan.has_endless_fault)?;
-        if finished.is_some_and(|time| time < calm + PATIENCE) {
-            return None;
-        }
-        let end = finished.unwrap_or(world.now());
+        let (end, first_counted) = match finished {
+            Some(time) if time < calm + PATIENCE => return None,
+            Some(time) => (time, calm),
+            None => (world.now(), Time::ZERO),
+        };
         let until = Time::ZERO + session.plan.until;
         let is_stuck = |part: &Part, since: Time| {
             let has_recovered = part.last_success() >= Some(calm);
@@ -125,8 +132,7 @@ impl Requests {
             requests: self.own.iter().collect(),
             unconnected: self.unconnected.iter().map(|it| it.time).collect(),
         };
-        part.or(Some(all).filter(|all| is_stuck(all, if finished.is_some() { calm } else { Time::ZERO })))
-            .map(|part| part.name)
+        part.or(Some(all).filter(|all| is_stuck(all, first_counted))).map(|part| part.name)
     }
 }
 

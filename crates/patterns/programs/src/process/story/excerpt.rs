@@ -5,8 +5,8 @@
 
 use super::super::application::FINALLY;
 use super::super::node::LOST;
-use super::{Kind, Line, Story};
-use faultlab_core::engine::{NodeId, Span, Time};
+use super::{Kind, Line, Request, Story};
+use faultlab_core::engine::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most lines of an excerpt.
@@ -61,7 +61,7 @@ impl Story {
             (None, None) => return self.last_lines(past, self.is_from_check(finding)),
         };
         let all = chosen.len() + left_out;
-        thin_out(&mut chosen, past, subject);
+        thin_out(&mut chosen, past, &self.requests, subject);
         if chosen.len() < all {
             rule += &format!(", without {} of them", all - chosen.len());
         }
@@ -182,25 +182,30 @@ fn around_end(past: &[Line], is_final: bool) -> BTreeSet<usize> {
 }
 
 /// Drops the requests with which a client polls, but for the last of each row. One with another answer than the next has had an effect.
-fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line]) {
+fn drop_polls(chosen: &mut BTreeSet<usize>, past: &[Line], requests: &[Request]) {
     let lines = || chosen.iter().map(|index| &past[*index]);
     let answers = lines().filter(|line| matches!(line.kind, Kind::Answer(_)));
     let answers: BTreeMap<_, _> = answers.map(|line| (request_of(line), &line.content)).collect();
     let answer_to = |line: &Line| answers.get(&request_of(line));
-    let mut previous: BTreeMap<Option<NodeId>, &Line> = BTreeMap::new();
+    // Equal statements on two connections to a database may be the race that is sought. A client of HTTP may open one for each poll.
+    let session_of = |line: &Line| {
+        let request = request_of(line).map(|number| &requests[number]);
+        (line.node, request.filter(|it| it.method.is_none()).map(|it| it.socket))
+    };
+    let mut previous = BTreeMap::new();
     let mut polls = BTreeSet::new();
     for line in lines().filter(|line| matches!(line.kind, Kind::Request(_))) {
         let is_same = |it: &&Line| it.content == line.content && answer_to(it) == answer_to(line);
-        let repeated = previous.insert(line.node, line).filter(|it| is_same(it) && line.remark.is_empty());
+        let repeated = previous.insert(session_of(line), line).filter(|it| is_same(it) && line.remark.is_empty());
         polls.extend(repeated.filter(|it| it.remark.is_empty()).and_then(request_of));
     }
     chosen.retain(|index| request_of(&past[*index]).is_none_or(|number| !polls.contains(&number)));
 }
 
 /// Of too many lines the most telling kinds stay, and of one kind those nearest to a request without an answer or to a fault.
-fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line], subject: Option<&str>) {
+fn thin_out(chosen: &mut BTreeSet<usize>, past: &[Line], requests: &[Request], subject: Option<&str>) {
     if chosen.len() > MOST_LINES {
-        drop_polls(chosen, past);
+        drop_polls(chosen, past, requests);
     }
     let is_trouble = |line: &Line| matches!(line.kind, Kind::NoAnswer(_)) || line.is_fault();
     let rank = |line: &Line| match line.kind {

@@ -16,7 +16,6 @@ pub(in super::super) const CANCEL: &str = "asks to cancel a statement";
 const BINARY: i64 = 1;
 
 /// A prepared statement. Its types are PostgreSQL's numbers for them, as far as the client or the server has named them.
-#[derive(Default)]
 struct Statement {
     text: String,
     parameters: Vec<i64>,
