@@ -279,6 +279,12 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ),
         (r#"APP say '{"msg":"faultlab: always paid false order 7","worker":2}'"#, "", VIOLATED, "test: order 7 "),
         ("APP register 1", register, PASSED, "History"),
+        (
+            r#"APP say '{"type":"invoke","f":"write","value":1}' '{"type":"ok"}' "#,
+            register,
+            PASSED,
+            "the test only writes",
+        ),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
         (&read(r#"{"type":"info"}' '{"type":"invoke","f":"read"}' '{"type":"ok"}"#), register, PASSED, "History"),

@@ -4,7 +4,7 @@ use super::super::application::Test;
 use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
 use super::super::node::{Phase, Remote, Session, Tape, finding};
-use super::evidence::never_succeeded;
+use super::evidence::{never_succeeded, one_sided};
 use super::operations::history;
 use super::requests::Requests;
 use super::statements::Statements;
@@ -126,6 +126,11 @@ impl Application {
         if let Some(function) = idle {
             return findings
                 .unknown(FITS.name, format!("no `{function}` of the test succeeded, so its history shows little"));
+        }
+        if let Some(verb) = history.as_ref().and_then(one_sided) {
+            let warning =
+                format!("the test only {verb}, so its history cannot show a lost write; let it read and write");
+            findings.remark(Remark::warning(&[warning]));
         }
         match judged.judgement.verdict {
             Verdict::Fail => findings.violated(&FITS, headline),

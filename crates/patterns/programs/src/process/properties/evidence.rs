@@ -209,6 +209,14 @@ pub(super) fn never_succeeded(history: &History) -> Option<&str> {
     (0..).zip(&history.functions).find(|(function, _)| !succeeded(*function)).map(|(_, name)| &**name)
 }
 
+/// What all operations of a history do, if they only read or only write. Such a history cannot show that a write was lost.
+pub(super) fn one_sided(history: &History) -> Option<&'static str> {
+    const READS: &[&str] = &["read", "get", "contains"];
+    const WRITES: &[&str] = &["write", "put", "append", "add", "enqueue", "delete", "remove", "transfer"];
+    let has_only = |names: &[&str]| history.functions.iter().all(|function| names.contains(&&**function));
+    [("reads", READS), ("writes", WRITES)].into_iter().find(|(_, names)| has_only(names)).map(|(verb, _)| verb)
+}
+
 /// Whether it is a `cas` that found another value, or a request to a lock that has another owner.
 pub(super) fn is_refusal(history: &History, operation: &Operation) -> bool {
     Function::is_conditional(history.function(operation))

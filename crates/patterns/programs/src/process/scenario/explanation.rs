@@ -72,7 +72,9 @@ impl Scenario {
         let again = Self::new(milder, Some(seed)).expect("the file was read before").inner.run(&RunOptions::default());
         match again.violations().any(|(name, _)| report.violations().any(|(other, _)| name == other)) {
             true => "a power failure took changes back; it also fails under the milder rules of ext4".into(),
-            false => format!("{posix}; under the rules of ext4 this seed passes, so the program may rely on them"),
+            false => {
+                format!("{posix}; under the rules of ext4 this seed passes, so the program seems to depend on them")
+            }
         }
     }
 
