@@ -123,6 +123,14 @@ fn call(place: &Place, tool: &str, arguments: &Value) -> Ran {
     }
 }
 
+#[test]
+fn a_whole_number_for_a_tool_may_have_a_point() {
+    let place = Place::new();
+    let run = |seed: Value| call(&place, "run", &json!({ "scenario": "raft/leader_isolated", "seed": seed })).err;
+    assert_eq!(run(json!(3.0)), run(json!(3)));
+    assert!(run(json!(3.5)).contains("whole number"));
+}
+
 /// A property may be renamed or merged, as long as its former name is understood.
 fn is_former_property(place: &Place, path: &str, name: &str) -> bool {
     path == ".properties[].name" && place.run(&["explain", name, "--json"]).out.contains("\"claim\"")

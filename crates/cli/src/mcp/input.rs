@@ -56,7 +56,7 @@ impl Parameter {
                 (value.as_array().is_some_and(is_list), format!("a list of at most {LONGEST_LIST} short strings"))
             }
             Kind::Text => (value.is_string(), "a string".into()),
-            Kind::Number => (value.is_u64() && value.is_i64(), format!("a whole number from 0 to {}", i64::MAX)),
+            Kind::Number => (whole_number(value).is_some(), format!("a whole number from 0 to {}", i64::MAX)),
             Kind::Flag => (value.is_boolean(), "true or false".into()),
         };
         // Some assistants send `null` for what they leave out.
@@ -65,6 +65,13 @@ impl Parameter {
             false => Err(Failure::input(format!("`{}` must be {wanted}", self.name), self.about)),
         }
     }
+}
+
+/// In JSON Schema `3.0` and `1e3` are integers too. Above 2^53 such a number may not be the one that was written.
+fn whole_number(value: &Value) -> Option<u64> {
+    const EXACT: f64 = (1_u64 << 53) as f64;
+    let with_point = value.as_f64().filter(|number| number.fract() == 0.0 && (0.0..EXACT).contains(number));
+    value.as_u64().filter(|_| value.is_i64()).or(with_point.map(|number| number as u64))
 }
 
 /// What a call was given.
@@ -96,7 +103,7 @@ impl Input {
     }
 
     pub(super) fn number(&self, name: &str) -> Option<u64> {
-        self.get(name).as_u64()
+        whole_number(self.get(name))
     }
 
     pub(super) fn flag(&self, name: &str) -> bool {
@@ -120,7 +127,7 @@ impl Input {
             let option = format!("--{}", name.replace('_', "-"));
             match self.get(name) {
                 Value::Bool(true) => Some(option),
-                Value::Number(number) => Some(format!("{option}={number}")),
+                Value::Number(_) => self.number(name).map(|number| format!("{option}={number}")),
                 _ => self.text(name).map(|text| format!("{option}={text}")),
             }
         };
