@@ -85,6 +85,32 @@ fn no_draw_gives_up_what_the_workload_relies_on() {
 }
 
 #[test]
+fn clocks_are_blamed_only_if_their_drifts_add_up_to_too_much() {
+    let slow =
+        |at: &str, by: &str| format!("{{ at = '{at}', for = '200ms', clock_drift = {{ who = 'n1', by = '{by}' }} }}");
+    for (clock, faults, is_blamed) in [
+        ("10%", vec![slow("200ms", "-20%")], false),
+        ("10%", vec![slow("200ms", "5%")], true),
+        ("1%", vec![slow("200ms", "-8%"), slow("400ms", "-8%")], false),
+        ("1%", vec![slow("200ms", "-8%"), slow("300ms", "-8%")], true),
+    ] {
+        let text = format!(
+            "config = {{ reads = 'lease', clock_drift = '10%' }}\nclock = [{{ node = 'n1', drift = '{clock}' }}]\nfault = [{}]",
+            faults.join(", ")
+        );
+        assert_eq!(!load("raft", &text).weak_settings().is_empty(), is_blamed, "{text}");
+    }
+    for pattern in ["raft", "lock", "operator"] {
+        let reads = if pattern == "raft" { "config.reads = 'lease'" } else { "" };
+        let text = format!("title = 'T'\npattern = '{pattern}'\nduration = '10s'\n{reads}");
+        let file = scenario::load(patterns::ALL, pattern, &text).unwrap();
+        for (class, seed) in (0..20).flat_map(|seed| [(Class::Zombies, seed), (Class::Storm, seed)]) {
+            assert_eq!(file.draw(class, Orders::default(), seed).weak_settings(), [], "{pattern}, seed {seed}");
+        }
+    }
+}
+
+#[test]
 fn the_summary_and_the_card_name_the_setting_and_its_cure() {
     let text = include_str!("../../scenarios/lock/paused_holder.toml");
     let file = scenario::load(patterns::ALL, "lock", text).unwrap();

@@ -1,13 +1,17 @@
 //! The settings of a scenario that give up properties: the tradeoffs of its pattern, and disks and faults that no pattern survives.
 
+use super::blueprint::place_in_regions;
 use super::configured::AnyConfigured;
 use crate::faults::nemesis::Kind as Random;
 use crate::faults::table::FaultTable;
+use crate::faults::times::{begin_times, longest_wait};
 use crate::file::own::Common;
 use crate::pattern::tradeoff::{Hazard, Tradeoff};
 use crate::tables::machines::{ClockTable, OnCrashSetting};
+use crate::tables::select::Selector;
 use faultlab_check::{Kind, NO_PANIC};
 use faultlab_core::engine::Drift;
+use faultlab_core::engine::trace::NodeInfo;
 use serde::Serialize;
 use toml::{Table, Value};
 
@@ -100,10 +104,7 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
     };
     match hazard {
         Hazard::DriftingClocks => {
-            let tolerated = settings.tolerance().drift.as_ppm();
-            let faults = file.fault.iter().filter_map(|fault| fault.clock_drift.as_ref()).map(|fault| fault.by);
-            let mut drifts = file.clock.iter().map(|clock| clock.drift).chain(faults);
-            draws(Random::ClockDrift) || drifts.any(|drift| drift.as_ppm().unsigned_abs() > tolerated)
+            draws(Random::ClockDrift) || largest_drift(file, settings.nodes()) > settings.tolerance().drift.as_ppm()
         }
         Hazard::WrongClocks => {
             let nodes = settings.nodes();
@@ -124,6 +125,36 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
         }
         Hazard::RunLongerThan(length) => file.duration > length,
     }
+}
+
+/// How wrong the rate of some clock can be, in parts per million. A fault adds to the drift that a clock has already, so it may also
+/// take some away: a sweep makes a clock 40 % fast, and then slows it down by 80 %.
+fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
+    place_in_regions(&mut nodes, &file.regions);
+    let end = |fault: &FaultTable| {
+        let last = begin_times(fault, file.duration).last().unwrap_or(fault.at);
+        fault.lasts.map_or(file.duration, |lasts| last + longest_wait(fault, file.duration) + lasts)
+    };
+    let mut largest = 0;
+    for (index, node) in nodes.iter().enumerate() {
+        // Who has a role is not known before the run, so it may be any server.
+        let may_select = |who: &Selector| who.fixed_nodes(&nodes).map_or(!node.client, |named| named.contains(&index));
+        let clocks = file.clock.iter().filter(|clock| may_select(&clock.node));
+        let own: i64 = clocks.map(|clock| i64::from(clock.drift.as_ppm())).sum();
+        let faults = file.fault.iter().filter_map(|fault| {
+            let drift = fault.clock_drift.as_ref().filter(|drift| may_select(&drift.who))?;
+            Some((fault.at..end(fault), i64::from(drift.by.as_ppm())))
+        });
+        let faults: Vec<_> = faults.collect();
+        largest = largest.max(own.abs());
+        for (window, by) in &faults {
+            let together = faults
+                .iter()
+                .filter(|(other, by_other)| other.contains(&window.start) && by_other.signum() == by.signum());
+            largest = largest.max((own + together.map(|(_, by)| by).sum::<i64>()).abs());
+        }
+    }
+    u32::try_from(largest).unwrap_or(u32::MAX)
 }
 
 /// Settings with their values, and the profile if it is their origin.
