@@ -49,6 +49,8 @@ pub use liveness::{progress::PROGRESS, settling::SETTLING};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::{Attachment, World};
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
 
 /// When a property must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -103,6 +105,16 @@ impl Property {
     pub const fn at_end(name: &'static str, claim: &'static str, why: &'static str) -> Self {
         Self { name, claim, why, kind: Kind::AtEnd }
     }
+}
+
+/// A text for a property that is known only from a file or a log. It lives for ever, but only once.
+#[doc(hidden)]
+pub fn intern(text: &str) -> &'static str {
+    static TEXTS: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+    let text = texts.get(text).copied().unwrap_or_else(|| String::leak(text.into()));
+    texts.insert(text);
+    text
 }
 
 /// Watches a run and tests properties of it.

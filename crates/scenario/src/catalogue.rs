@@ -207,8 +207,13 @@ pub trait AnyScenario: Send + Sync {
     }
     /// The card of a failure in one of its runs, with the [weak settings](Self::weak_settings) that explain it.
     fn card(&self, failure: &Failure, replay: &str) -> String {
+        self.card_with(failure, Vec::new(), replay)
+    }
+    /// The same with more facts, each with its label.
+    #[doc(hidden)]
+    fn card_with(&self, failure: &Failure, mut facts: Vec<(&'static str, String)>, replay: &str) -> String {
         let weak = self.weak_settings().into_iter().filter(|weak| weak.explains(failure.property));
-        let facts: Vec<_> = weak.map(|weak| ("Setting", weak.sentences("this property"))).collect();
+        facts.extend(weak.map(|weak| ("Setting", weak.sentences("this property"))));
         failure.card_with(&facts, replay)
     }
     /// Runs it once more and looks at the states of its nodes within a window of time, no longer than up to a record.

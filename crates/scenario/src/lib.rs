@@ -44,6 +44,8 @@ pub use faults::times::MOST_FAULTS;
 #[doc(hidden)]
 pub use file::OperationTable;
 #[doc(hidden)]
+pub use file::own::FOUND_BY_TEST;
+#[doc(hidden)]
 pub use file::timetable::Timetable;
 pub use file::write::Document;
 pub use file::{LimitsTable, Scenario};

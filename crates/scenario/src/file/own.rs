@@ -22,7 +22,13 @@ pub(crate) struct Common {
     pub(crate) schedule: Option<ScheduleTable>,
     /// The settings that stand in the text, each as its table and its key. Some may have their default value.
     pub(crate) written: Arc<[(String, String)]>,
+    /// Whether a test in Rust has kept it. It may then name properties that exist only in that test.
+    pub(crate) is_regression: bool,
 }
+
+/// How the first comment of a regression begins. Stored files have no other sign of their origin.
+#[doc(hidden)]
+pub const FOUND_BY_TEST: &str = "Found by the test ";
 
 impl Common {
     /// Whether the text has this setting.

@@ -11,7 +11,7 @@ mod system;
 use super::catalogue::{AnyScenario, Catalogue};
 use super::faults::table::FaultTable;
 use super::file::OperationTable;
-use super::file::own::{Base, Common};
+use super::file::own::{Base, Common, FOUND_BY_TEST};
 use super::reading::diagnostic::{MOST_PROBLEMS, Problem, ScenarioError, help_for, nearest};
 use super::reading::findings::{Findings, Mistake, Wrong};
 use super::reading::{cures, foreign, syntax, typography, variants, wording};
@@ -152,6 +152,8 @@ fn read_one(
     schema: &dyn Fn() -> Schema,
 ) -> Result<(Common, Arc<dyn AnyConfigured>), Vec<Problem>> {
     let (mut file, settings) = parse(tree, settings).map_err(|mistakes| worded(mistakes, text, schema))?;
+    let mut comments = text.lines().map_while(|line| line.trim_start_matches('\u{feff}').strip_prefix('#'));
+    file.is_regression = comments.any(|comment| comment.trim_start().starts_with(FOUND_BY_TEST));
     let table = |name: &str| tree.get(name).and_then(|table| table.get_ref().as_table());
     settings.about().usual.fill(&mut file, |name, key| table(name).is_some_and(|table| table.contains_key(key)));
     let problems = validate::problems(&file, &*settings, &|path| locate(tree, path));
@@ -188,7 +190,7 @@ fn parse(file: &DeTable<'_>, settings: ReadSettings<'_>) -> Result<(Common, Arc<
 fn common<'t>(file: &'t DeTable<'_>, findings: &Findings<'t>, most: usize) -> Option<Common> {
     let (check, schedule) = (beside(file, "check", findings, most), beside(file, "schedule", findings, most));
     let base = findings.read::<Base>(file, 0..0, most)?;
-    Some(Common { base, check: check?, schedule: schedule?, written: written(file).into() })
+    Some(Common { base, check: check?, schedule: schedule?, written: written(file).into(), is_regression: false })
 }
 
 /// The table and the key of each setting that stands in a table of the file.

@@ -12,7 +12,7 @@ use crate::pattern::gauge::GaugeReport;
 use crate::tables::expect::Bound;
 use crate::tables::measure::Unit;
 use faultlab_check::violation::Scene;
-use faultlab_check::{Judged, Property, PropertyStatus, Reasons, Verdict, Violation};
+use faultlab_check::{Judged, Property, PropertyStatus, Reasons, Verdict, Violation, intern};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
@@ -179,8 +179,11 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
-    let judged = ran.judged.into_iter().chain(effects::judged(&faults));
-    let properties: Vec<_> = judged.map(|judged| weigh(judged, file)).collect();
+    let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
+    if file.is_regression {
+        leave_out_checks_of_test(file, &mut judged, &mut ran.stats);
+    }
+    let properties: Vec<_> = judged.into_iter().map(|judged| weigh(judged, file)).collect();
     let expectations = bounds(file, about, &ran.stats, ran.end);
     let remarks = [ran.stats.remarks(), &causes(file, settings, &properties)].concat();
     ran.stats = ran.stats.with_remarks(remarks);
@@ -222,6 +225,20 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         report.trace = Some(trace);
     }
     report
+}
+
+/// A regression expects a violation of a property that may exist only in its test. Without the test that stays unknown.
+fn leave_out_checks_of_test(file: &Common, judged: &mut Vec<Judged>, stats: &mut Stats) {
+    const WHY: &str = "only the test in Rust has this check, so it is left out here, and so is whatever that test does to the run; `cargo test` replays the file with both";
+    let mut reasons = stats.attached::<Reasons>().map(|reasons| reasons.0.clone()).unwrap_or_default();
+    for name in &file.expect.violates {
+        if judged.iter().all(|known| known.claim.name != name) {
+            let claim = Property::always(intern(name), "A property of the test that has kept this file", "");
+            reasons.push((claim.name, WHY.into()));
+            judged.push(Judged { claim, standing: PropertyStatus::Unknown });
+        }
+    }
+    stats.attach([Attachment::new(Reasons(reasons))]);
 }
 
 /// A remark for each weak setting that explains a violation. It names the property that broke first.

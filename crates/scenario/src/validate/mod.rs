@@ -174,8 +174,8 @@ fn expectations(file: &Common, properties: Option<Vec<&str>>, about: &About, fou
         for (index, name) in names.iter().enumerate() {
             let is_meant = |property: &&str| former::means(about.former_properties, name, property);
             if let Some(properties) = properties.as_ref().filter(|properties| !properties.iter().any(is_meant)) {
-                // A real program names properties of its own while it runs.
-                if about.runs_programs && nearest(name, properties.iter().copied()).is_none() {
+                // A real program names properties of its own while it runs, and a test in Rust adds them.
+                if file.is_regression || about.runs_programs && nearest(name, properties.iter().copied()).is_none() {
                     continue;
                 }
                 let help = help_for("properties", name, properties.iter().copied());

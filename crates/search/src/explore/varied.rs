@@ -36,3 +36,23 @@ pub fn settings(scenario: &dyn AnyScenario, mix: Mix, orders: Orders, seeds: Ran
     let names = changed.into_iter().map(|(place, key)| format!("{}.{key}", TABLES[place]));
     names.chain(clocks.then(|| "clock".to_owned())).collect()
 }
+
+/// The settings that a `plan` has changed and that its `shrunk` form still has, as in `config.nodes = 3`.
+pub(crate) fn still_drawn(scenario: &dyn AnyScenario, plan: &dyn AnyScenario, shrunk: &dyn AnyScenario) -> Vec<String> {
+    let [written, drawn, kept] = [scenario, plan, shrunk].map(|scenario| scenario.settings_document().0);
+    let mut settings = Vec::new();
+    for name in TABLES {
+        for (key, value) in kept.get(name).and_then(Value::as_table).into_iter().flatten() {
+            let [before, in_plan] =
+                [&written, &drawn].map(|document| document.get(name).and_then(|table| table.get(key)));
+            // Shrinking may have made a drawn number smaller.
+            if before != in_plan && before != Some(value) {
+                settings.push(format!("{name}.{key} = {value}"));
+            }
+        }
+    }
+    if kept.get("clock") != written.get("clock") {
+        settings.push("clocks that drift".into());
+    }
+    settings
+}

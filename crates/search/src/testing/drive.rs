@@ -62,7 +62,7 @@ pub(super) fn place(said: &str) -> &str {
 }
 
 /// What a function says when it panics, and where. It says so here and not on the terminal, because a search runs it a thousand times.
-fn heard(act: impl FnOnce()) -> Result<(), String> {
+pub(super) fn heard<T>(act: impl FnOnce() -> T) -> Result<T, String> {
     static LISTEN: Once = Once::new();
     LISTEN.call_once(|| {
         let usual = panic::take_hook();

@@ -15,6 +15,9 @@
 //! broken once is looked at first from then on, as with proptest's regressions; when it is mended, the file is a test that
 //! costs a millisecond.
 //!
+//! **Properties of one's own** are functions of the world: [`Test::always`] and [`Test::sometimes`]. For the patterns that come with
+//! Faultlab, the module `faultlab::against` has what such a function needs.
+//!
 //! **Actors of one's own** need a [`Pattern`](faultlab_scenario::Pattern): what its nodes are, what they are asked, what must
 //! hold. `faultlab new NAME` writes a crate that has one. A [`System`] is the same as a value, with settings in its fields. What most tests share is here: a client that asks a server
 //! ([`service`]), and the questions and the judge of a store ([`store`]). The examples `primary_backup`, `lock_service`,
@@ -58,6 +61,7 @@ mod property;
 #[cfg(feature = "proptest")]
 pub mod proptest;
 mod regressions;
+mod repeat;
 mod search;
 pub mod service;
 pub mod store;
@@ -65,6 +69,8 @@ mod tested;
 #[cfg(test)]
 mod tests;
 
+#[doc(inline)]
+pub use crate::__ensure as ensure;
 pub use exhaustive::Exhaustive;
 pub use foreign::Foreign;
 pub use outcome::{Broken, Found, Passed, TestFailure};
@@ -110,8 +116,12 @@ pub struct Test {
     /// Whether the test has a function that drives the world.
     drives: bool,
     only: Vec<String>,
+    /// The properties that it has added as functions.
+    own: Vec<&'static str>,
     regressions: Option<PathBuf>,
     candidates: u32,
+    /// How many of the first seeds are run twice.
+    repeats: u64,
     file: Option<ScenarioFile>,
 }
 
@@ -157,8 +167,10 @@ impl Test {
             mix: None,
             drives: false,
             only: Vec::new(),
+            own: Vec::new(),
             regressions: None,
             candidates: CANDIDATES,
+            repeats: 0,
             file: None,
         }
     }
@@ -273,6 +285,20 @@ impl Test {
     /// [`Mix::of`] gives the one that `faultlab sweep` uses for a pattern.
     pub fn mix(mut self, mix: Mix) -> Self {
         self.mix = Some(mix);
+        self
+    }
+
+    /// Draws no faults and no settings. Seeds then differ only in the times of messages and in the random choices of the nodes.
+    pub fn as_written(self) -> Self {
+        self.mix(Mix::only(Class::Written))
+    }
+
+    /// Runs each of the first `count` seeds twice before the search, and fails with the first difference between the two runs.
+    ///
+    /// An actor that reads the real clock or iterates over a `HashMap` does not repeat its run. Its failures can then be neither
+    /// shrunk nor replayed.
+    pub fn repeat(mut self, count: u64) -> Self {
+        self.repeats = count;
         self
     }
 

@@ -1,8 +1,86 @@
 //! A property that is one function.
 
+use super::Test;
+use super::drive::heard;
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::sim::World;
+
+/// Ends a property with an error unless a condition is true. The other arguments are those of `format!`, and say what was seen.
+#[macro_export]
+#[doc(hidden)]
+macro_rules! __ensure {
+    ($condition:expr $(,)?) => {
+        $crate::testing::ensure!($condition, "`{}` is false", stringify!($condition))
+    };
+    ($condition:expr, $($seen:tt)+) => {{
+        let holds: bool = $condition;
+        if !holds {
+            return Err(format!($($seen)+));
+        }
+    }};
+}
+
+impl Test {
+    /// Adds a property that must hold after every event, beside those of the pattern.
+    ///
+    /// `name` names it in reports and files, and `claim` is the sentence that must be true. An error of `holds`, or a panic in it, is
+    /// a violation. Each run gets its own copy of `holds`, so a `move` closure can remember what it has seen in that run:
+    ///
+    /// ```
+    /// use faultlab::against::raft::*;
+    ///
+    /// let mut latest = 0;
+    /// Test::of(&Raft)
+    ///     .always("terms-grow", "The term of n1 never falls", move |world: &World<Msg>| {
+    ///         let Some(server) = world.servers().into_iter().find(|server| server.name == "n1") else { return Ok(()) };
+    ///         ensure!(server.term >= latest, "n1 went from term {latest} to {}", server.term);
+    ///         latest = server.term;
+    ///         Ok(())
+    ///     })
+    ///     .as_written()
+    ///     .seeds(5)
+    ///     .check();
+    /// ```
+    pub fn always<P, F>(mut self, name: &'static str, claim: &'static str, holds: F) -> Self
+    where
+        P: Protocol,
+        F: FnMut(&World<P>) -> Result<(), String> + Clone + Send + Sync + 'static,
+    {
+        self.own.push(name);
+        self.also(move || {
+            let mut holds = holds.clone();
+            always(name, claim, move |world: &World<P>| heard(|| holds(world))?)
+        })
+    }
+
+    /// Demands that `happens` is true after some event, under one seed at least. It shows that the other properties had something to
+    /// look at: "no order is charged twice" also holds if no order is ever charged.
+    pub fn sometimes<P, F>(self, name: &'static str, claim: &'static str, happens: F) -> Self
+    where
+        P: Protocol,
+        F: FnMut(&World<P>) -> bool + Clone + Send + Sync + 'static,
+    {
+        self.also(move || Sometimes { claim: Property::sometimes(name, claim, ""), happens: happens.clone() })
+    }
+}
+
+struct Sometimes<F> {
+    claim: Property,
+    happens: F,
+}
+
+impl<P: Protocol, F: FnMut(&World<P>) -> bool + Send> Monitor<P> for Sometimes<F> {
+    fn claims(&self) -> Vec<Property> {
+        vec![self.claim.clone()]
+    }
+
+    fn step(&mut self, world: &World<P>, findings: &mut Findings) {
+        if (self.happens)(world) {
+            findings.reached(&self.claim);
+        }
+    }
+}
 
 /// Demands that `holds` is `Ok` after every event. Its error says what was seen.
 ///

@@ -3,16 +3,17 @@
 use super::drive::{self, ASSERTIONS};
 use super::outcome::{Broken, Found, Passed, TestFailure};
 use super::regressions::{self, Regressions};
-use super::{EVENTS, MOST_SEEDS, SEEDS, Test, again, page};
+use super::{EVENTS, MOST_SEEDS, SEEDS, Test, again, page, repeat};
 use crate::explore::outcome::Outcome;
 use crate::explore::parallel::cores;
 use crate::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 use crate::explore::sweep::Sweep;
+use crate::explore::varied;
 use crate::explore::warnings::Warnings;
 use faultlab_check::exhaustive::replay::FOLLOWED;
 use faultlab_check::{NO_PANIC, Verdict, former};
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, FOUND_BY_TEST, Orders, RunOptions};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 
@@ -27,6 +28,7 @@ impl Test {
         let seeds = seeds(from, count.unwrap_or(MOST_SEEDS))?;
         let scenario = self.scenario_of_this_test()?;
         self.know_properties(&*scenario)?;
+        repeat::verify(&*scenario, self.shares(), seeds.clone().take(self.repeats as usize))?;
         let enough = count.is_none().then_some(from + SEEDS);
         let mut seen = Seen {
             test: self,
@@ -75,6 +77,15 @@ impl Test {
             values.insert((*section).to_owned(), value);
         }
         self.load(&name, &format!("{}\n{values}", self.text))
+    }
+
+    /// The keys of `[config]` that the test names, as text or in a value.
+    fn fixed_settings(&self) -> Vec<String> {
+        let said: toml::Table = self.text.parse().unwrap_or_default();
+        let value =
+            self.values.iter().find(|(section, _)| *section == "config").and_then(|(_, value)| value.as_ref().ok());
+        let config = value.or(said.get("config")).and_then(toml::Value::as_table);
+        config.into_iter().flat_map(|config| config.keys().cloned()).collect()
     }
 
     /// Reads a scenario of this test's pattern.
@@ -131,9 +142,10 @@ impl Test {
         former::means(self.pattern.former_properties(), name, property)
     }
 
-    /// The first property that counts and broke.
+    /// The first property that counts and broke. The author knows the test's own ones best, so these come before the pattern's.
     pub(super) fn broken<'o>(&self, outcome: &'o Outcome) -> Option<&'o str> {
-        outcome.broken().find(|property| self.counts(property))
+        let counting = || outcome.broken().filter(|property| self.counts(property));
+        counting().find(|property| self.own.contains(property)).or_else(|| counting().next())
     }
 
     /// Plays a failure that was found before.
@@ -146,7 +158,10 @@ impl Test {
         };
         // A schedule no longer fits once its bug is mended.
         let judges = |property: &str| judges(property) && property != FOLLOWED.name;
-        let Some(property) = outcome.broken().find(|property| self.counts(property) && judges(property)) else {
+        let first = || outcome.broken().find(|property| self.counts(property) && judges(property));
+        let Some(property) =
+            outcome.broken().find(|property| self.own.contains(property) && self.counts(property)).or_else(first)
+        else {
             return Ok(());
         };
         let name = page_name(&file);
@@ -167,7 +182,7 @@ impl Test {
         let shrunk = self.shrink(&*plan, failed, property, budget);
         let mut small = shrunk.as_ref().ok().map(|shrunk| shrunk.document.clone()).unwrap_or_else(|| plan.document());
         let comment = [format!(
-            "Found by the test {} under seed {} of class `{}`, and made small.",
+            "{FOUND_BY_TEST}{} under seed {} of class `{}`, and made small.",
             regressions::test_name().unwrap_or_else(|| "of a program".into()),
             failed.seed,
             failed.class
@@ -187,10 +202,12 @@ impl Test {
             Some(Err(_)) => format!("FAULTLAB_FROM={} FAULTLAB_SEEDS=1 {}", failed.seed, again()),
         };
         let name = file.as_ref().map(|file| page_name(file.as_ref().unwrap_or_else(|(place, _)| place)));
+        let shown = read.as_deref().unwrap_or(&*plan);
+        let drawn = vec![("Drawn", varied::still_drawn(scenario, &*plan, shown).join(", "))];
         TestFailure::Broken(Box::new(Broken {
             found: Found::Now { seed: failed.seed, class: failed.class },
             property: property.to_owned(),
-            card: card(read.as_deref().unwrap_or(&*plan), property, &replay, name.as_deref()),
+            card: card_with(shown, property, drawn, &replay, name.as_deref()),
             scenario: text,
             file,
         }))
@@ -210,6 +227,9 @@ impl Test {
             (true, false) => &["duration"],
             (true, true) => &["duration", "config", "workload", "operation"],
         };
+        // A failure under other settings than the test has chosen would be one of another system.
+        let settings = self.fixed_settings().into_iter().map(|key| ("config", Some(key)));
+        let fixed = fixed.iter().map(|section| (*section, None)).chain(settings);
         let pattern = self.pattern.with_fixed(&plan.document().0, fixed);
         // A scenario of programs refuses the candidates under which a correct program would fail too.
         let stricter = plan.shrinking_pattern();
@@ -247,9 +267,22 @@ fn seeds(from: u64, count: u64) -> Result<Range<u64>, TestFailure> {
 ///
 /// A failure that is kept has a page of this name, too.
 pub(super) fn card(scenario: &dyn AnyScenario, property: &str, replay: &str, page: Option<&str>) -> String {
+    card_with(scenario, property, Vec::new(), replay, page)
+}
+
+fn card_with(
+    scenario: &dyn AnyScenario,
+    property: &str,
+    facts: Vec<(&'static str, String)>,
+    replay: &str,
+    page: Option<&str>,
+) -> String {
     let report = scenario.run(&RunOptions { trace: true, ..RunOptions::default() });
     let failure = report.failures.iter().find(|failure| failure.property == property);
-    let card = failure.or(report.failures.first()).map(|failure| scenario.card(failure, replay)).unwrap_or_default();
+    let card = failure
+        .or(report.failures.first())
+        .map(|failure| scenario.card_with(failure, facts, replay))
+        .unwrap_or_default();
     card + &page.map(|name| page::line(scenario, &report, name)).unwrap_or_default()
 }
 

@@ -17,8 +17,16 @@ enum Source {
 pub(super) struct Tested {
     source: Source,
     pub(super) added: Added,
-    /// Sections that a scenario must have exactly as here.
-    fixed: Vec<(&'static str, Option<Value>)>,
+    /// What a scenario must have exactly as here.
+    fixed: Vec<(Place, Option<Value>)>,
+}
+
+/// A section of a scenario, or one key in it.
+type Place = (&'static str, Option<String>);
+
+fn value_at<'t>(document: &'t Table, (section, key): &Place) -> Option<&'t Value> {
+    let section = document.get(*section)?;
+    key.as_ref().map_or(Some(section), |key| section.get(key))
 }
 
 impl Tested {
@@ -30,9 +38,9 @@ impl Tested {
         Self { source: Source::Own(Arc::new(pattern)), added: Added::default(), fixed: Vec::new() }
     }
 
-    /// The same for scenarios that have these sections exactly as `document` has them, or lack them as it does.
-    pub(super) fn with_fixed(&self, document: &Table, sections: &[&'static str]) -> Self {
-        let fixed = sections.iter().map(|section| (*section, document.get(*section).cloned()));
+    /// The same for scenarios that have these places exactly as `document` has them, or lack them as it does.
+    pub(super) fn with_fixed(&self, document: &Table, places: impl Iterator<Item = Place>) -> Self {
+        let fixed = places.map(|place| (place.clone(), value_at(document, &place).cloned()));
         Self { fixed: fixed.collect(), ..self.clone() }
     }
 
@@ -48,7 +56,7 @@ impl Tested {
             return true;
         }
         let table: Table = text.parse().unwrap_or_default();
-        self.fixed.iter().all(|(section, value)| table.get(*section) == value.as_ref())
+        self.fixed.iter().all(|(place, value)| value_at(&table, place) == value.as_ref())
     }
 }
 

@@ -6,6 +6,7 @@ use faultlab_core::actor::{Actor, Context};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::System;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Beat;
@@ -113,4 +114,63 @@ fn a_test_gets_a_world_of_its_scenario() {
     let mut world: World<Beat> = test().world(7);
     assert!(!world.run_until(|world| beats(world) == 11));
     assert_eq!(beats(&world), 10);
+}
+
+#[test]
+fn each_run_has_its_own_copy_of_a_property_and_a_panic_in_it_is_a_violation() {
+    let mut events = 0;
+    let counting =
+        test().as_written().always("counted", "It counts the events of its run", move |world: &World<Beat>| {
+            events += 1;
+            super::ensure!(events == world.stats().events);
+            Ok(())
+        });
+    counting.check();
+    let panicking = test().always("early", "It is early", |world: &World<Beat>| {
+        assert!(world.now().as_nanos() == 0, "it is late");
+        Ok(())
+    });
+    assert!(panicking.must_break("early").card.contains("it is late"));
+}
+
+#[test]
+fn what_never_happens_fails_a_test() {
+    let result = test().sometimes("rest", "It rests", |world: &World<Beat>| world.is_empty()).run();
+    assert!(matches!(result, Err(TestFailure::Vacuous { claim, .. }) if claim == "rest"));
+}
+
+/// Its pauses depend on how many runs the process has made.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Restless;
+
+impl Actor<Beat> for Restless {
+    fn on_start(&mut self, ctx: &mut Context<Beat>) {
+        static STARTS: AtomicU64 = AtomicU64::new(1);
+        ctx.arm((), Span::from_millis(STARTS.fetch_add(1, Ordering::Relaxed)));
+    }
+
+    fn on_message(&mut self, _: NodeId, _: Beat, _: &mut Context<Beat>) {}
+}
+
+impl System for Restless {
+    type Protocol = Beat;
+
+    const NAME: &'static str = "restless";
+
+    fn cluster(&self) -> Cluster<Beat> {
+        let mut cluster = Cluster::new();
+        cluster.server("heart", Self);
+        cluster
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Beat>>> {
+        Vec::new()
+    }
+}
+
+#[test]
+fn a_run_that_does_not_repeat_is_shown_where_it_parts() {
+    test().repeat(3).check();
+    let said = Test::system(Restless).as_written().repeat(1).run().unwrap_err().to_string();
+    insta::assert_snapshot!(said, @"");
 }

@@ -10,14 +10,13 @@
 
 use super::super::message::{Msg, excerpt};
 use super::{seat, source_code};
-use faultlab_check::{Findings, Kind, Monitor, Property, Remark};
+use faultlab_check::{Findings, Kind, Monitor, Property, Remark, intern};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::sim::World;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
 
 /// Why each of these properties matters. It also tells them from the pattern's own.
 pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
@@ -146,15 +145,6 @@ fn antithesis(line: &str) -> Option<Statement> {
     // What need not be reached holds until it is.
     let holds = if hit { Some(holds) } else { (!must_hit).then_some(true) };
     Some(Statement { name, claim: excerpt(&message), kind, holds, detail })
-}
-
-/// The texts of properties live for ever.
-fn intern(text: &str) -> &'static str {
-    static TEXTS: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-    let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
-    let text = texts.get(text).copied().unwrap_or_else(|| String::leak(text.into()));
-    texts.insert(text);
-    text
 }
 
 #[derive(Default)]

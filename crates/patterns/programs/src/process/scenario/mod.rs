@@ -241,7 +241,8 @@ impl AnyScenario for Scenario {
         self.point.unwrap_or(self.inner.seed())
     }
 
-    fn card(&self, failure: &Failure, replay: &str) -> String {
+    /// This card names what was drawn in its own way.
+    fn card_with(&self, failure: &Failure, _: Vec<(&'static str, String)>, replay: &str) -> String {
         self.tell(failure, replay)
     }
 
