@@ -121,12 +121,14 @@
 //! - `application`: such tests of a crate's own binaries, with the default features;
 //! - [`kit`]: what a pattern need not write itself;
 //! - [`patterns`]: the patterns themselves;
+//! - [`against`]: what a property test of one of them needs;
 //! - `import`: scenarios from traces and compose files, with the default features;
 //! - `ops`: one function for each operation of the command, with the default features;
 //! - `cli`: the command, with the default features.
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+pub mod against;
 #[cfg(feature = "application")]
 pub mod application;
 #[cfg(feature = "cli")]

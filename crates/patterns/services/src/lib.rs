@@ -18,30 +18,44 @@
 //!
 //! The policies themselves are in [`policy`](faultlab_policy).
 
+#[doc(hidden)]
 pub mod activator;
 pub mod bugs;
+#[doc(hidden)]
 pub mod calls;
+#[doc(hidden)]
 pub mod client;
 pub mod config;
+#[doc(hidden)]
 pub mod context;
+#[doc(hidden)]
 pub mod controller;
+#[doc(hidden)]
 pub mod events;
+pub mod testing;
 /// What is settled before a run and never changes.
 pub mod fixed {
     pub use faultlab_kit::Fixed;
 }
 mod gauges;
+#[doc(hidden)]
 pub mod healing;
+#[doc(hidden)]
 pub mod instance;
 mod limiter;
+#[doc(hidden)]
 pub mod mesh;
+#[doc(hidden)]
 pub mod message;
 mod observer;
 mod old_names;
+#[doc(hidden)]
 pub mod properties;
 mod show;
+#[doc(hidden)]
 pub mod slab;
 mod studies;
+#[doc(hidden)]
 pub mod topology;
 mod tradeoffs;
 mod visits;

@@ -10,6 +10,13 @@ use crate::sim::fault::Fault;
 use crate::sim::stats::Stats;
 use crate::sim::timetable::FaultEffect;
 
+/// It lets a pattern give its world more methods, by a trait that can grow.
+impl<P: Protocol> AsRef<Self> for World<P> {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
 impl<P: Protocol> World<P> {
     /// Simulated time.
     pub fn now(&self) -> Time {
@@ -49,6 +56,34 @@ impl<P: Protocol> World<P> {
     /// A node's name and kind.
     pub fn info(&self, id: NodeId) -> &NodeInfo {
         &self.hosts[id.index()].info
+    }
+
+    /// A node's name, as scenario files and failure cards have it.
+    pub fn name(&self, id: NodeId) -> &str {
+        &self.info(id).name
+    }
+
+    /// The node with this name.
+    ///
+    /// # Panics
+    /// If there is none.
+    #[track_caller]
+    pub fn id_of(&self, name: &str) -> NodeId {
+        let Some(id) = self.ids().find(|id| self.name(*id) == name) else {
+            let names: Vec<&str> = self.ids().map(|id| self.name(id)).collect();
+            panic!("there is no node `{name}`; the nodes are: {}", names.join(", "))
+        };
+        id
+    }
+
+    /// The nodes whose actors have this type, with these actors. That of a node which is down has its first state.
+    pub fn actors<A: Actor<P>>(&self) -> impl Iterator<Item = (NodeId, &A)> {
+        self.ids().filter_map(|id| Some((id, self.actor(id)?)))
+    }
+
+    /// The same without the nodes that are down.
+    pub fn running<A: Actor<P>>(&self) -> impl Iterator<Item = (NodeId, &A)> {
+        self.actors().filter(|(id, _)| self.is_up(*id))
     }
 
     /// Whether the node is an [environment](crate::sim::Cluster::environment).

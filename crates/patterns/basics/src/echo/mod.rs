@@ -2,10 +2,15 @@
 //!
 //! Reading order: [`message`], [`server`] (what it remembers), [`client`] (what it sends again), [`properties`].
 
+#[doc(hidden)]
 pub mod client;
+#[doc(hidden)]
 pub mod message;
+#[doc(hidden)]
 pub mod properties;
+#[doc(hidden)]
 pub mod server;
+pub mod testing;
 mod tradeoffs;
 
 use bugs::Bug;

@@ -2,12 +2,17 @@
 //!
 //! Reading order: [`message`], [`server`] (the lock service and the storage), [`client`], [`properties`].
 
+#[doc(hidden)]
 pub mod client;
 mod lookahead;
+#[doc(hidden)]
 pub mod message;
+#[doc(hidden)]
 pub mod properties;
+#[doc(hidden)]
 pub mod server;
 mod study;
+pub mod testing;
 mod tradeoffs;
 
 use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service};

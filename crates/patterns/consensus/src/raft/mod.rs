@@ -14,10 +14,13 @@
 
 pub mod core;
 pub mod counters;
+#[doc(hidden)]
 pub mod properties;
 mod scenario;
 mod service;
+#[doc(hidden)]
 pub mod stage;
+pub mod testing;
 
 pub use self::core::bugs::Bug;
 pub use self::core::membership::{CatchUp, Change, Changes};

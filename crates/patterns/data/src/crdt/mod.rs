@@ -13,6 +13,7 @@ mod products;
 mod properties;
 mod replica;
 mod study;
+pub mod testing;
 mod tradeoffs;
 mod types;
 

@@ -11,6 +11,7 @@ mod products;
 mod properties;
 mod sentinel;
 mod server;
+pub mod testing;
 mod tradeoffs;
 
 pub use bugs::Bug;

@@ -11,6 +11,7 @@ mod properties;
 mod protocol;
 mod scenario;
 mod studies;
+pub mod testing;
 
 pub use protocol::operation::{Answer, Op};
 pub use scenario::Log;

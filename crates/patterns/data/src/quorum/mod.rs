@@ -16,6 +16,7 @@ mod properties;
 mod ring;
 mod server;
 mod studies;
+pub mod testing;
 mod tradeoffs;
 mod vary;
 

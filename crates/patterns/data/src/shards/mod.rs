@@ -25,6 +25,7 @@ mod products;
 mod properties;
 mod server;
 mod studies;
+pub mod testing;
 mod tradeoffs;
 
 pub use bugs::Bug;

@@ -11,6 +11,7 @@ mod operator;
 mod products;
 mod properties;
 mod studies;
+pub mod testing;
 mod timing;
 mod tradeoffs;
 mod vary;

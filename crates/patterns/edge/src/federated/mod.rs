@@ -3,15 +3,20 @@
 //! Reading order: [`message`], [`client`], [`server`], [`masks`].
 
 mod bugs;
+#[doc(hidden)]
 pub mod client;
 pub mod config;
 mod learning;
+#[doc(hidden)]
 pub mod masks;
+#[doc(hidden)]
 pub mod message;
 mod picture;
 mod properties;
+#[doc(hidden)]
 pub mod server;
 mod studies;
+pub mod testing;
 mod tradeoffs;
 
 pub use bugs::Bug;

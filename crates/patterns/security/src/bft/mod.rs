@@ -5,13 +5,17 @@
 mod drawing;
 mod evidence;
 mod log;
+#[doc(hidden)]
 pub mod message;
 mod progress;
 mod properties;
 mod signer;
 mod study;
+pub mod testing;
 mod tradeoffs;
+#[doc(hidden)]
 pub mod validator;
+#[doc(hidden)]
 pub mod validator_set;
 
 use faultlab_check::Monitor;

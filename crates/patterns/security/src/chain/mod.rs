@@ -6,12 +6,14 @@ mod attacker;
 mod drawing;
 mod ledger;
 mod merchant;
+#[doc(hidden)]
 pub mod message;
 mod miner;
 mod network;
 mod node;
 mod properties;
 mod study;
+pub mod testing;
 mod tradeoffs;
 mod tree;
 

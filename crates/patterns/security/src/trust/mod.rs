@@ -5,10 +5,12 @@
 mod authority;
 mod control;
 mod drawing;
+#[doc(hidden)]
 pub mod message;
 mod properties;
 mod proxy;
 mod study;
+pub mod testing;
 mod tradeoffs;
 
 use faultlab_check::Monitor;

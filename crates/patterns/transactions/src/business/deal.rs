@@ -127,6 +127,12 @@ impl fmt::Debug for DealId {
     }
 }
 
+impl fmt::Display for DealId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self, f)
+    }
+}
+
 impl Item {
     /// Its number among all items, in their order.
     pub const fn number(self) -> u64 {

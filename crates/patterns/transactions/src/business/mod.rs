@@ -31,6 +31,7 @@ pub mod lines;
 pub mod receipts;
 mod scans;
 pub mod setting;
+pub(crate) mod testing;
 pub mod traffic;
 mod words;
 

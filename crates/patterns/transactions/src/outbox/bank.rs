@@ -22,7 +22,7 @@ pub(super) fn origin(id: EventId) -> EventId {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bank {
     /// What its books show at first.
-    opening: Ledger,
+    pub(super) opening: Ledger,
     broker: NodeId,
     config: Config,
     /// With a dual write: what is committed and not sent yet. A crash forgets it.

@@ -15,7 +15,7 @@ use faultlab_core::engine::{NodeId, Share};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Participant {
     /// What its books show at first.
-    opening: Ledger,
+    pub(super) opening: Ledger,
     pub(super) config: Config,
 }
 

@@ -14,7 +14,7 @@ use faultlab_core::engine::{LocalTime, NodeId, Span};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Participant {
     /// What its books show at first.
-    opening: Ledger,
+    pub(super) opening: Ledger,
     manager: NodeId,
     config: Config,
 }

@@ -23,7 +23,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Participant {
     pub(super) config: Config,
-    opening: Arc<Ledger>,
+    pub(super) opening: Arc<Ledger>,
     pub(super) locks: Locks,
     /// Transactions that it has not voted for.
     pub(super) working: Table<Txn, Work>,
