@@ -118,6 +118,42 @@ fn complete_scenarios_pass() {
     assert!(run >= 2, "the guide to scenarios has complete ones");
 }
 
+/// `<!-- part of FILE -->` marks code that the gate compiles and runs in that file.
+#[test]
+fn quoted_code_is_in_its_file() {
+    let mut quotes = 0;
+    for (page, text) in pages() {
+        for rest in text.split("<!-- part of ").skip(1) {
+            let (file, rest) = rest.split_once(" -->\n```rust,ignore\n").unwrap();
+            let source = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).unwrap();
+            assert!(source.contains(rest.split("```").next().unwrap()), "{}: {file} has changed", page.display());
+            quotes += 1;
+        }
+    }
+    assert!(quotes > 0);
+}
+
+/// The list in *Test a pattern* is the only place where a reader without the source sees them.
+#[test]
+fn the_methods_and_fields_for_tests_of_patterns_are_listed() {
+    let page = fs::read_to_string(book().join("guides/test_a_pattern.md")).unwrap();
+    let patterns = Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/patterns");
+    for group in faultlab::patterns::GROUPS {
+        for name in group.patterns.iter().map(|pattern| pattern.name()) {
+            let folder = if name == group.name { "" } else { name };
+            let source =
+                fs::read_to_string(patterns.join(group.name).join("src").join(folder).join("testing.rs")).unwrap();
+            let (_, below) = page.split_once(&format!("\n{name}: Test::of")).unwrap();
+            let own: String = below.lines().skip(1).take_while(|line| line.starts_with(' ')).collect();
+            let items =
+                source.lines().filter_map(|line| line.strip_prefix("    pub ").or(line.strip_prefix("    fn ")));
+            for item in items.filter_map(|item| item.trim_start_matches("fn ").split([':', '(']).next()) {
+                assert!(["id", "name"].contains(&item) || own.contains(item), "{name}: `{item}` is not listed");
+            }
+        }
+    }
+}
+
 #[test]
 fn links_lead_somewhere() {
     for (page, text) in pages() {

@@ -42,6 +42,42 @@ fn a_new_crate_and_a_new_pattern_compile() {
 }
 
 #[test]
+#[ignore = "long"]
+fn a_crate_against_a_pattern_compiles() {
+    let place = Place::new();
+    place.run(&["new", "my-tests", "--against", "saga"]).exits(code::PASSED);
+    place.assert_compiles("my-tests");
+}
+
+#[test]
+fn each_pattern_has_a_test_to_begin_with() {
+    let place = Place::new();
+    for group in faultlab::patterns::GROUPS {
+        for name in group.patterns.iter().map(|pattern| pattern.name()) {
+            place.run(&["new", name, "--against", name]).exits(code::PASSED);
+            assert!(place.read(&format!("{name}/Cargo.toml")).contains(&format!("features = [\"{}\"]", group.name)));
+            assert!(place.read(&format!("{name}/tests/properties.rs")).contains(&format!("against::{name}::*")));
+        }
+    }
+    assert!(place.run(&["new", "a", "--against", "rafft"]).exits(code::BAD_INPUT).err.contains("`raft`"));
+}
+
+#[test]
+fn the_command_replays_a_regression_without_the_checks_of_its_test() {
+    use faultlab::against::echo::*;
+    let test = Test::of(&Echo).always("one-request", "There is one request", |world: &World<Msg>| {
+        ensure!(world.requests() < 2);
+        Ok(())
+    });
+    let kept = test.must_break("one-request").scenario;
+    let place = Place::with(&[("kept.toml", &kept), ("typed.toml", kept.split_once('\n').unwrap().1)]);
+    let ran = place.run(&["run", "kept.toml", "--no-page"]).exits(code::UNKNOWN);
+    let said = ran.out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(said.contains("one-request") && said.contains("only the test in Rust has this check"), "{}", ran.out);
+    assert!(place.run(&["run", "typed.toml"]).exits(code::BAD_INPUT).err.contains("there is no property"));
+}
+
+#[test]
 fn a_new_crate_has_a_protocol_and_its_tests() {
     let place = Place::new();
     let ran = place.run(&["new", "my-store"]).exits(code::PASSED);

@@ -1,8 +1,9 @@
-//! `faultlab new`: a crate with an actor, a scenario and a property test that passes, or an [`application`].
+//! `faultlab new`: a crate with an actor, a scenario and a property test that passes, a test [`against`] a pattern, or an [`application`].
 //!
 //! The files are those in `template/`, with the crate's name in place of `counter`. The folder is filled under a temporary name
 //! and then gets its own, so that there is a whole crate or none.
 
+mod against;
 mod application;
 mod dependency;
 
@@ -19,6 +20,8 @@ use std::path::{Path, PathBuf};
 ///
 /// The crate is a new folder with that name. `cargo test` in it runs a thousand random fault schedules and more, and shrinks failures.
 ///
+/// With --against the crate has a property test of one of the built-in patterns, such as Raft.
+///
 /// With --application the folder has a small service with a bug, its test and its scenario, in Go, Python, JavaScript or Rust.
 #[derive(clap::Args)]
 pub(super) struct Arguments {
@@ -28,6 +31,10 @@ pub(super) struct Arguments {
     /// Add settings, a planted bug and a scenario that shows it, as Faultlab's own patterns have them
     #[arg(long)]
     pattern: bool,
+
+    /// Write a property test of this built-in pattern, in place of an actor
+    #[arg(long, value_name = "PATTERN", conflicts_with_all = ["pattern", "application", "language"])]
+    against: Option<String>,
 
     /// Write an ordinary service with a bug that a sweep finds, in place of an actor
     #[arg(long)]
@@ -91,12 +98,14 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         let help = "choose another name, or take away what is there; nothing was changed";
         return Err(Failure::input(format!("there is a file or folder `{name}` already"), help));
     }
-    let (mut files, commands) = match language.map(Template::of) {
-        Some(template) => (template.files(), template.commands()),
-        None => (actor_files(arguments.pattern), vec!["cargo test"]),
+    let against = arguments.against.as_deref().map(against::Template::of).transpose()?;
+    let (mut files, commands, feature) = match (language.map(Template::of), against) {
+        (Some(template), _) => (template.files(), template.commands(), Some("application")),
+        (None, Some(template)) => (template.files(), vec!["cargo test"], Some(template.feature)),
+        (None, None) => (actor_files(arguments.pattern), vec!["cargo test"], None),
     };
     if is_crate {
-        let dependency = dependency(arguments)?.text(language.and(Some("application")));
+        let dependency = dependency(arguments)?.text(feature);
         files.iter_mut().for_each(|(_, text)| *text = fill(text, name, &dependency));
     }
     write(name, &files).map_err(|error| {
