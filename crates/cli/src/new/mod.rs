@@ -214,7 +214,8 @@ fn write(name: &str, files: &[(&str, String)]) -> io::Result<()> {
     let here = Path::new(".");
     Scratch::remove_leftovers(here);
     let scratch = Scratch::new(here)?;
-    let draft = scratch.path().join(name);
+    // Under its own name it could meet a file of the scratch folder, such as `lock`.
+    let draft = scratch.path().join("draft");
     for (file, text) in files {
         let place = draft.join(file);
         fs::create_dir_all(place.parent().unwrap_or(&draft))?;
