@@ -37,9 +37,3 @@ fn the_story_of_a_double_vote() {
     let broken = Test::of(&Raft).scenario("config = { nodes = 3, bug = 'double-vote' }").must_break("election-safety");
     insta::assert_snapshot!(broken.card);
 }
-
-#[test]
-fn shrinking_keeps_the_settings_of_the_test() {
-    let broken = Test::of(&Raft).scenario("config = { nodes = 7, bug = 'double-vote' }").must_break("election-safety");
-    assert!(broken.scenario.contains("nodes = 7"), "{}", broken.scenario);
-}

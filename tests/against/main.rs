@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "the modules are tests")]
 
 mod chapter;
+mod fixed_settings;
 
 #[path = "../../crates/cli/src/new/against/bft.rs"]
 mod bft;

@@ -54,6 +54,7 @@
 pub mod conversations;
 mod drive;
 mod exhaustive;
+mod fixed;
 mod foreign;
 mod outcome;
 mod page;
@@ -176,7 +177,7 @@ impl Test {
     }
 
     /// What stands in a scenario file: settings, workload, network, faults. Title and pattern may be left out, and a run takes 5 s
-    /// unless `duration` says otherwise.
+    /// unless `duration` says otherwise. A second call replaces the text of the first.
     pub fn scenario(mut self, text: &str) -> Self {
         self.text = text.to_owned();
         self

@@ -79,23 +79,23 @@ impl Test {
         self.load(&name, &format!("{}\n{values}", self.text))
     }
 
-    /// The keys of `[config]` that the test names, as text or in a value.
-    fn fixed_settings(&self) -> Vec<String> {
-        let said: toml::Table = self.text.parse().unwrap_or_default();
-        let value =
-            self.values.iter().find(|(section, _)| *section == "config").and_then(|(_, value)| value.as_ref().ok());
-        let config = value.or(said.get("config")).and_then(toml::Value::as_table);
-        config.into_iter().flat_map(|config| config.keys().cloned()).collect()
-    }
-
     /// Reads a scenario of this test's pattern.
     pub(super) fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, TestFailure> {
         let text = self.complete(text).map_err(|error| TestFailure::Scenario(format!("{name}: {error}")))?;
         self.pattern.load(name, &text).map_err(|error| TestFailure::Scenario(error.to_string()))
     }
 
-    /// A property that does not exist would count for nothing, silently.
+    /// A property that does not exist would count for nothing, silently. Of two with one name, either could satisfy `must_break`.
     fn know_properties(&self, scenario: &dyn AnyScenario) -> Result<(), TestFailure> {
+        let of_pattern = self.pattern.claims();
+        let is_taken = |(index, name): &(usize, &&str)| {
+            self.own[..*index].contains(name) || of_pattern.iter().any(|claim| claim.name == **name)
+        };
+        if let Some((_, name)) = self.own.iter().enumerate().find(is_taken) {
+            return Err(TestFailure::Scenario(format!(
+                "there is a property `{name}` already: give yours another name"
+            )));
+        }
         if self.only.is_empty() {
             return Ok(());
         }
@@ -150,7 +150,14 @@ impl Test {
 
     /// Plays a failure that was found before.
     pub(super) fn replay(&self, file: PathBuf, text: &str) -> Result<(), TestFailure> {
-        let scenario = self.load(&file.display().to_string(), text)?;
+        let updated = self.with_present_settings(text)?;
+        let name = file.display().to_string();
+        let scenario = self.load(&name, updated.as_deref().unwrap_or(text)).map_err(|failure| match updated {
+            Some(_) => TestFailure::Scenario(format!(
+                "{failure}\n{name} was kept under other settings of the test, and does not fit these: delete it"
+            )),
+            None => failure,
+        })?;
         let outcome = Outcome::of(&*scenario, Class::Written, Orders::default(), scenario.seed());
         // The scenario may have become too short for the assertions, unless it was kept because of one.
         let judges = |property: &str| {
@@ -181,12 +188,13 @@ impl Test {
         let budget = Budget { runs: self.candidates };
         let shrunk = self.shrink(&*plan, failed, property, budget);
         let mut small = shrunk.as_ref().ok().map(|shrunk| shrunk.document.clone()).unwrap_or_else(|| plan.document());
-        let comment = [format!(
+        let mut comment = vec![format!(
             "{FOUND_BY_TEST}{} under seed {} of class `{}`, and made small.",
             regressions::test_name().unwrap_or_else(|| "of a program".into()),
             failed.seed,
             failed.class
         )];
+        comment.extend(self.list_of_fixed_settings());
         let read = self.pattern.load("the shrunk scenario", &small.text(&comment));
         // If the folder cannot be created, `keep` reports that.
         if let Some(file) = &self.file
@@ -228,7 +236,7 @@ impl Test {
             (true, true) => &["duration", "config", "workload", "operation"],
         };
         // A failure under other settings than the test has chosen would be one of another system.
-        let settings = self.fixed_settings().into_iter().map(|key| ("config", Some(key)));
+        let settings = self.fixed_settings().into_iter().map(|(section, key)| (section, Some(key)));
         let fixed = fixed.iter().map(|section| (*section, None)).chain(settings);
         let pattern = self.pattern.with_fixed(&plan.document().0, fixed);
         // A scenario of programs refuses the candidates under which a correct program would fail too.

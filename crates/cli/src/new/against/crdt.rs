@@ -9,19 +9,15 @@ fn test(scenario: &str) -> Test {
         }
         Ok(())
     };
-    Test::of(&Crdt).scenario(scenario).always(
-        "replicas-converge",
-        "Replicas that have the same updates count alike",
-        holds,
-    )
+    Test::of(&Crdt).scenario(scenario).always("counts-agree", "Replicas that have the same updates count alike", holds)
 }
 
 #[test]
-fn replicas_converge() {
+fn counts_agree() {
     test("config.data = 'counter'").seeds(50).check();
 }
 
 #[test]
 fn the_property_notices_a_bug() {
-    test("config = { data = 'counter', bug = 'applied-twice' }").must_break("replicas-converge");
+    test("config = { data = 'counter', bug = 'applied-twice' }").must_break("counts-agree");
 }
