@@ -4,6 +4,7 @@
 
 mod chapter;
 mod fixed_settings;
+mod views;
 
 #[path = "../../crates/cli/src/new/against/bft.rs"]
 mod bft;
