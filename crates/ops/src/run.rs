@@ -10,6 +10,7 @@ pub struct Options {
     /// Whether the report has the trace, which failure cards, charts and the run explorer need.
     pub trace: bool,
     /// Whether runs without some of the faults check the causes in the call graph. That takes up to two runs for each fault.
+    /// Replays then also find the settings that are to blame for a violation.
     pub controls: bool,
 }
 

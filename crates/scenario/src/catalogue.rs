@@ -170,7 +170,8 @@ pub trait AnyScenario: Send + Sync {
     fn run_with_graph(&self, options: &RunOptions) -> RunReport {
         self.run(options)
     }
-    /// Checks the causes in the call graph of one of its runs, by runs without some of its faults.
+    /// Checks the causes in the call graph of one of its runs, by runs without some of its faults, and names the settings that are to
+    /// blame.
     #[doc(hidden)]
     fn check_causes(&self, _report: &mut RunReport) {}
     /// Runs it under a seed and without a trace. The run need not go beyond the cutoff.
@@ -205,14 +206,18 @@ pub trait AnyScenario: Send + Sync {
     fn weak_settings(&self) -> Vec<WeakSetting> {
         Vec::new()
     }
-    /// The card of a failure in one of its runs, with the [weak settings](Self::weak_settings) that explain it.
+    /// Those of them that have violated a property under its own seed, as that run and its replays without them show.
+    fn blamed_settings(&self, _property: &str) -> Vec<WeakSetting> {
+        Vec::new()
+    }
+    /// The card of a failure under its own seed, with the [settings that are to blame](Self::blamed_settings).
     fn card(&self, failure: &Failure, replay: &str) -> String {
         self.card_with(failure, Vec::new(), replay)
     }
     /// The same with more facts, each with its label.
     #[doc(hidden)]
     fn card_with(&self, failure: &Failure, mut facts: Vec<(&'static str, String)>, replay: &str) -> String {
-        let weak = self.weak_settings().into_iter().filter(|weak| weak.explains(failure.property));
+        let weak = self.blamed_settings(failure.property).into_iter();
         facts.extend(weak.map(|weak| ("Setting", weak.sentences("this property"))));
         failure.card_with(&facts, replay)
     }

@@ -16,7 +16,7 @@ pub(crate) struct Counts {
     pub(crate) events: u64,
     /// Runs that reached their limit of events, or left a property undecided.
     pub(crate) unknown: u64,
-    /// Runs in which a property broke first that a setting of the file gives up.
+    /// Runs for whose first violation a setting is to blame.
     pub(crate) explained: u64,
     /// Files in which any other property broke first.
     pub(crate) alarms: u64,
@@ -51,8 +51,8 @@ pub(crate) fn search(
             counts.runs += 1;
             counts.events += outcome.events;
             counts.unknown += u64::from(outcome.verdict == Verdict::Unknown);
-            let weak_settings = || scenario.draw(class, Orders::default(), seed).weak_settings();
-            if outcome.broken().next().is_some_and(|first| weak_settings().iter().any(|weak| weak.explains(first))) {
+            let blamed = |property| scenario.draw(class, Orders::default(), seed).blamed_settings(property);
+            if outcome.broken().next().is_some_and(|first| !blamed(first).is_empty()) {
                 counts.explained += 1;
                 continue;
             }

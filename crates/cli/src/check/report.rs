@@ -93,7 +93,7 @@ impl Checked<'_> {
         let mut out = paragraph("Broken", &format!("{}: {}", found.property, found.seen));
         // The counterexample has the settings of the file without its faults.
         let run = faultlab_scenario::load(catalogue::all(), "the counterexample", &found.document.text(&[]));
-        for weak in run.iter().flat_map(|run| run.weak_settings()).filter(|weak| weak.explains(found.property)) {
+        for weak in run.iter().flat_map(|run| run.blamed_settings(found.property)) {
             out += &paragraph("Setting", &weak.sentences("this property"));
         }
         out += &format!("\n{found}");

@@ -26,7 +26,7 @@ pub(crate) struct Explanation {
 pub(super) struct Card {
     pub(super) property: String,
     pub(super) text: String,
-    /// The settings of that plan that give the property up.
+    /// The settings of that plan that are to blame.
     pub(super) weak: Vec<WeakSetting>,
     /// For real programs: under which file system it broke.
     pub(super) disk: Option<String>,
@@ -83,7 +83,7 @@ fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally)
         let report = plan.run(&RunOptions { trace: true, ..RunOptions::default() });
         let failure = report.failures.iter().find(|failure| failure.property == name)?;
         let replay = text::replay(file, &text::plan_options(example, &order));
-        let weak = plan.weak_settings().into_iter().filter(|weak| weak.explains(name)).collect();
+        let weak = plan.blamed_settings(name);
         let disk = Scenario::of(&*plan).and_then(Scenario::disk).map(String::from);
         Some(Card { property: name.to_owned(), text: text::card(&*plan, &report, failure, &replay), weak, disk })
     };

@@ -13,7 +13,7 @@ pub(crate) fn blame(scenario: &dyn AnyScenario, report: &RunReport, name: &str) 
     if !is_self_check || is_expected || has_planted_bug(scenario) {
         return None;
     }
-    if scenario.weak_settings().iter().any(|weak| weak.explains(name)) {
+    if !scenario.blamed_settings(name).is_empty() {
         return None;
     }
     Some(match catalogue::is_own(report.pattern) {

@@ -152,6 +152,12 @@ impl Stats {
         Self { remarks, ..self }
     }
 
+    /// Adds one that is known only after the run.
+    #[doc(hidden)]
+    pub fn add_remark(&mut self, remark: Remark) {
+        self.remarks.push(remark);
+    }
+
     /// Adds numbers of a type that only higher layers know.
     #[doc(hidden)]
     pub fn attach(&mut self, attachments: impl IntoIterator<Item = Attachment>) {

@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use crate::config::Config;
+use crate::config::Service;
 use faultlab_scenario::Tradeoff;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -12,7 +13,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let deletes_in_use =
         services().any(|service| service.directory.as_ref().is_some_and(|directory| !directory.0.spare));
     vec![
-        Tradeoff::when(deletes_in_use, &["directory.spare"])
+        Tradeoff::when(deletes_in_use, &["services.*.directory.spare"])
             .gives_up(&["some-instance-is-asked", "it-recovers"], "the clean-up may delete the plan that is in use")
             .cure("spare = true in the `directory`; compare = true makes it rarer"),
         Tradeoff::when(
@@ -30,6 +31,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "a caller goes on to hold requests back for as long as it remembers the failures",
             )
             .cure("a longer `duration`, or a `breaker` in its place"),
+        Tradeoff::when(services().any(|service| service.breaks.is_some()), &["services.*.breaks"])
+            .gives_up(&["it-recovers"], "instances break by themselves, and fail until they are restarted")
+            .cure("a runbook or a probe that restarts them sooner"),
+        Tradeoff::when(services().any(releases_errors), &["services.*.release.errors"])
+            .gives_up(&["it-recovers"], "the new version fails requests until it is rolled back")
+            .cure("a `canary` whose checks notice these errors"),
         Tradeoff::when(samples, &["tracing"])
             .gives_up(&["bad-requests-leave-traces"], "a trace is dropped before it is known whether its request fails")
             .cure("sample with `tail` alone"),
@@ -43,4 +50,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("a `tail` that waits for the slowest request"),
     ]
+}
+
+fn releases_errors(service: &Service) -> bool {
+    service.release.as_ref().is_some_and(|release| release.0.errors != Default::default())
 }

@@ -13,7 +13,7 @@ use crate::pattern::settings::{self, SettingInfo, SettingTable};
 use crate::pattern::study::{Model, Study};
 use crate::pattern::{Bug, Counter, Pattern};
 use crate::plans::order::Orders;
-use crate::plans::{self, explicit};
+use crate::plans::{self, blame, explicit};
 use crate::reading::diagnostic::{Problem, ScenarioError};
 use crate::running::blueprint::Blueprint;
 use crate::running::checking::{self, CheckError, CheckReport};
@@ -24,7 +24,7 @@ use crate::running::weak::{self, WeakSetting};
 use crate::schema;
 use crate::validate;
 use faultlab_check::exhaustive::{Options, Progress};
-use faultlab_check::{Property, properties_of};
+use faultlab_check::{Property, Remark, Verdict, properties_of};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -42,6 +42,8 @@ pub(super) struct Loaded {
     variants: Vec<Variant>,
     /// What the file says, once plans are drawn: all of them need it.
     said: OnceLock<Document>,
+    /// What is to blame under its own seed. The summary and each card need it, and it takes replays.
+    blamed: OnceLock<Vec<WeakSetting>>,
 }
 
 /// The same scenario with a few settings changed.
@@ -53,7 +55,20 @@ struct Variant {
 
 impl Loaded {
     pub(super) fn of(file: Common, settings: Arc<dyn AnyConfigured>) -> Self {
-        Self { file, settings, variants: Vec::new(), said: OnceLock::new() }
+        Self { file, settings, variants: Vec::new(), said: OnceLock::new(), blamed: OnceLock::new() }
+    }
+
+    /// Adds a remark for each setting that is to blame for a violation, unless the report has them.
+    fn name_settings(&self, report: &mut RunReport) {
+        const ABOUT: &str = "Setting";
+        if report.stats.remarks().iter().any(|remark| remark.about == ABOUT) {
+            return;
+        }
+        let find = || blame::settings(&self.file, &self.settings, report);
+        let blamed = if report.seed == self.file.seed { self.blamed.get_or_init(find).clone() } else { find() };
+        for weak in blamed {
+            report.stats.add_remark(Remark::new(ABOUT, weak.sentences(weak.gives_up[0])));
+        }
     }
 
     /// A file of this pattern with these settings, as a document.
@@ -113,7 +128,12 @@ impl AnyScenario for Loaded {
     }
 
     fn run(&self, options: &RunOptions) -> RunReport {
-        run::run(&self.file, &*self.settings, options, options.trace)
+        let mut report = run::run(&self.file, &*self.settings, options, options.trace);
+        // Sweeps keep no trace, and have no time for replays. Programs are never replayed.
+        if options.trace || report.verdict == Verdict::Fail && self.settings.about().runs_programs {
+            self.name_settings(&mut report);
+        }
+        report
     }
 
     fn run_with_graph(&self, options: &RunOptions) -> RunReport {
@@ -126,6 +146,7 @@ impl AnyScenario for Loaded {
 
     fn check_causes(&self, report: &mut RunReport) {
         run::check_causes(&self.file, &*self.settings, report);
+        self.name_settings(report);
     }
 
     fn with_timetable(&self, timetable: Timetable) -> Option<Box<dyn AnyScenario>> {
@@ -148,7 +169,18 @@ impl AnyScenario for Loaded {
     }
 
     fn weak_settings(&self) -> Vec<WeakSetting> {
-        weak::settings(&self.file, &*self.settings)
+        weak::settings(&self.file, &*self.settings).into_iter().map(|(weak, _)| weak).collect()
+    }
+
+    fn blamed_settings(&self, property: &str) -> Vec<WeakSetting> {
+        if !self.weak_settings().iter().any(|weak| weak.explains(property)) {
+            return Vec::new();
+        }
+        let blamed = self.blamed.get_or_init(|| {
+            let report = run::run(&self.file, &*self.settings, &RunOptions::default(), false);
+            blame::settings(&self.file, &self.settings, &report)
+        });
+        blamed.iter().filter(|weak| weak.explains(property)).cloned().collect()
     }
 
     fn states(&self, options: &RunOptions, window: Interval, last: RecordId) -> States {

@@ -198,7 +198,7 @@ pub trait Pattern: Sync + Send + 'static {
     /// The pattern's properties.
     fn monitors(config: &Self::Config, load: &Self::Load) -> Vec<Box<dyn Monitor<Self::Protocol>>>;
 
-    /// The settings that give up a property. Reports name them beside a violation, and sweeps do not draw them.
+    /// The settings that give up a property. Reports name them beside a violation that they have caused, and sweeps do not draw them.
     fn tradeoffs(_config: &Self::Config) -> Vec<Tradeoff> {
         Vec::new()
     }

@@ -4,6 +4,9 @@ use faultlab_core::engine::Span;
 
 /// A setting that gives up some properties, usually for speed or availability. A violation of these needs no bug.
 ///
+/// It is blamed for a violation only if a replay without it keeps the property. That replay has the [cure](Self::cure), or else the
+/// default values of its keys.
+///
 /// ```
 /// use faultlab::scenario::Tradeoff;
 ///
@@ -21,6 +24,7 @@ pub struct Tradeoff {
     pub(crate) reason: &'static str,
     pub(crate) cure: &'static str,
     pub(crate) hazard: Option<Hazard>,
+    pub(crate) needs_crash: bool,
 }
 
 /// Something in the rest of a scenario without which a [`Tradeoff`] does no harm.
@@ -39,9 +43,9 @@ pub enum Hazard {
 
 impl Tradeoff {
     /// A tradeoff of the settings with these keys in `[config]` or `[workload]`, if it applies to their values. A key within a table has
-    /// dots: `calls.retries`.
+    /// dots, and `*` stands for any name: `calls.retries`, `services.*.breaks`.
     pub const fn when(applies: bool, keys: &'static [&'static str]) -> Self {
-        Self { applies, keys, properties: &[], reason: "", cure: "", hazard: None }
+        Self { applies, keys, properties: &[], reason: "", cure: "", hazard: None, needs_crash: false }
     }
 
     /// The properties that may break, and how. The reason is a sentence without its capital and its full stop.
@@ -49,7 +53,7 @@ impl Tradeoff {
         Self { properties, reason, ..self }
     }
 
-    /// What to write, or to do, to get the properties back.
+    /// What to write, or to do, to get the properties back. If its text up to a semicolon is a line of `[config]`, replays use it.
     pub const fn cure(self, cure: &'static str) -> Self {
         Self { cure, ..self }
     }
@@ -57,5 +61,10 @@ impl Tradeoff {
     /// It applies only to scenarios with this hazard.
     pub const fn only_with(self, hazard: Hazard) -> Self {
         Self { hazard: Some(hazard), ..self }
+    }
+
+    /// It is blamed only if a node has crashed before the violation.
+    pub const fn after_a_crash(self) -> Self {
+        Self { needs_crash: true, ..self }
     }
 }

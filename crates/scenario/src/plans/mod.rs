@@ -1,4 +1,5 @@
-//! Other scenarios made from one: plans drawn from a seed, and the run as a file that leaves nothing to chance (`explicit`).
+//! Other scenarios made from one: plans drawn from a seed, the run as a file that leaves nothing to chance (`explicit`), and
+//! the replays that show which setting is to `blame`.
 //!
 //! One file describes one run; a sweep wants thousands that differ. [`Class`] says how far from the file a seed may lead.
 //! A drawn plan is a scenario like any other: explicit, runnable, and writable as a file.
@@ -7,8 +8,10 @@
 //! so that a new one changes nothing about the others. A draw that makes no sense with the rest of the file (fewer servers than
 //! its faults name) is dropped, and the file's own settings stay.
 
+pub(super) mod blame;
 mod clients;
 mod clocks;
+mod cured;
 pub(super) mod explicit;
 mod faults;
 mod moments;

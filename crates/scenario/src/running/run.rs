@@ -5,7 +5,7 @@ use super::configured::AnyConfigured;
 use super::cutoff::Cutoff;
 use super::effects::{self, DrawnFault, FaultReport};
 use super::simulation::Ran;
-use super::{troubles, weak};
+use super::troubles;
 use crate::file::own::Common;
 use crate::pattern::about::About;
 use crate::pattern::gauge::GaugeReport;
@@ -17,7 +17,7 @@ use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
 use faultlab_core::engine::{NodeId, Share, Span, Time};
-use faultlab_core::sim::{Attachment, End, Remark, Stats};
+use faultlab_core::sim::{Attachment, End, Stats};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::failure::Failure;
@@ -185,8 +185,6 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     }
     let properties: Vec<_> = judged.into_iter().map(|judged| weigh(judged, file)).collect();
     let expectations = bounds(file, about, &ran.stats, ran.end);
-    let remarks = [ran.stats.remarks(), &causes(file, settings, &properties)].concat();
-    ran.stats = ran.stats.with_remarks(remarks);
     let zeros = about.counters.iter().map(|counter| (counter.name, 0));
     let mut report = RunReport {
         title: file.title.clone(),
@@ -239,25 +237,6 @@ fn leave_out_checks_of_test(file: &Common, judged: &mut Vec<Judged>, stats: &mut
         }
     }
     stats.attach([Attachment::new(Reasons(reasons))]);
-}
-
-/// A remark for each weak setting that explains a violation. It names the property that broke first.
-fn causes(file: &Common, settings: &dyn AnyConfigured, properties: &[PropertyReport]) -> Vec<Remark> {
-    let when = |property: &PropertyReport| match &property.judged.standing {
-        PropertyStatus::Broken(violation) => Some((violation.time, property.judged.claim.name)),
-        PropertyStatus::NeverHappened => Some((Time::MAX, property.judged.claim.name)),
-        _ => None,
-    };
-    let mut broken: Vec<_> = properties.iter().filter_map(when).collect();
-    if broken.is_empty() {
-        return Vec::new();
-    }
-    broken.order_by_key(|(time, _)| *time);
-    let remark = |weak: &weak::WeakSetting| {
-        let (_, name) = broken.iter().find(|(_, name)| weak.explains(name))?;
-        Some(Remark::new("Setting", weak.sentences(name)))
-    };
-    weak::settings(file, settings).iter().filter_map(remark).collect()
 }
 
 /// Whether every kind of message that was sent is one that scenarios can select.

@@ -42,22 +42,42 @@ impl WeakSetting {
     }
 }
 
+/// What makes a setting weak.
+#[derive(Clone, Copy)]
+pub(crate) enum Weakness {
+    Tradeoff(Tradeoff),
+    Assumption(Assumption),
+}
+
+/// Every pattern assumes that disks keep what they have synced, and that messages arrive unchanged.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Assumption {
+    Barrier,
+    HonestSync,
+    OrderedLoss,
+    DiskStays,
+    IntactMessages,
+}
+
 /// All weak settings of a scenario.
-pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<WeakSetting> {
+pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(WeakSetting, Weakness)> {
     let mut judged = settings.properties();
     judged.push(NO_PANIC);
     judged.retain(|property| !file.expect.ignores.iter().any(|name| name == property.name));
     let mut all = Vec::new();
-    for (setting, reason, cure) in broken_assumptions(file, settings) {
+    for assumption in broken_assumptions(file, settings) {
+        let [setting, reason, cure] = assumption.words();
         let gives_up = judged.iter().filter(|property| property.kind != Kind::Sometimes);
         let gives_up = gives_up.map(|property| property.name).collect();
-        all.push(WeakSetting { setting: setting.into(), gives_up, reason, cure });
+        all.push((WeakSetting { setting: setting.into(), gives_up, reason, cure }, Weakness::Assumption(assumption)));
     }
-    for Tradeoff { keys, properties, reason, cure, .. } in tradeoffs(file, settings) {
+    for tradeoff in tradeoffs(file, settings) {
+        let Tradeoff { keys, properties, reason, cure, .. } = tradeoff;
         let mut gives_up = properties.to_vec();
         gives_up.retain(|name| judged.iter().any(|property| property.name == *name));
         if !gives_up.is_empty() {
-            all.push(WeakSetting { setting: written(keys, file, settings), gives_up, reason, cure });
+            let setting = written(keys, file, settings);
+            all.push((WeakSetting { setting, gives_up, reason, cure }, Weakness::Tradeoff(tradeoff)));
         }
     }
     all
@@ -70,30 +90,45 @@ pub(crate) fn tradeoffs(file: &Common, settings: &dyn AnyConfigured) -> Vec<Trad
     all
 }
 
-/// Every pattern assumes that disks keep what they have synced, and that messages arrive unchanged. These parts of a file end that,
-/// each with its reason and its cure.
-fn broken_assumptions(file: &Common, settings: &dyn AnyConfigured) -> Vec<(&'static str, &'static str, &'static str)> {
+fn broken_assumptions(file: &Common, settings: &dyn AnyConfigured) -> impl Iterator<Item = Assumption> {
     let any_fault = |is: fn(&FaultTable) -> bool| file.fault.iter().any(is);
-    let mut all = Vec::new();
-    if !file.disk.barrier {
-        let reason = "a node answers before its write is durable, and a crash takes the write back";
-        all.push(("[disk] barrier = false", reason, "barrier = true"));
+    let all = [
+        (Assumption::Barrier, !file.disk.barrier),
+        (Assumption::HonestSync, file.disk.lying_sync.is_some() || any_fault(|fault| fault.lying_sync.is_some())),
+        (Assumption::OrderedLoss, file.disk.on_crash == OnCrashSetting::Subset && !settings.tolerance().any_write_lost),
+        (Assumption::DiskStays, any_fault(|fault| fault.wipe)),
+        (Assumption::IntactMessages, any_fault(|fault| fault.corrupt_silently.is_some())),
+    ];
+    all.into_iter().filter_map(|(assumption, is_broken)| is_broken.then_some(assumption))
+}
+
+impl Assumption {
+    /// The part of a file that breaks it, the harm, and the cure.
+    fn words(self) -> [&'static str; 3] {
+        match self {
+            Self::Barrier => [
+                "[disk] barrier = false",
+                "a node answers before its write is durable, and a crash takes the write back",
+                "barrier = true",
+            ],
+            Self::HonestSync => {
+                ["lying_sync", "a crash loses writes that the disk has confirmed", "use disks that honour a sync"]
+            }
+            Self::OrderedLoss => [
+                "[disk] on_crash = \"subset\"",
+                "the pattern assumes that a crash loses only the last writes",
+                "on_crash = \"prefix\"",
+            ],
+            Self::DiskStays => [
+                "wipe = true",
+                "a node returns under its old name without what it has promised",
+                "keep the disk, or let the node join as a new one",
+            ],
+            Self::IntactMessages => {
+                ["corrupt_silently", "nodes trust what they receive", "use checksums, as the fault `corrupt` does"]
+            }
+        }
     }
-    if file.disk.lying_sync.is_some() || any_fault(|fault| fault.lying_sync.is_some()) {
-        all.push(("lying_sync", "a crash loses writes that the disk has confirmed", "use disks that honour a sync"));
-    }
-    if file.disk.on_crash == OnCrashSetting::Subset && !settings.tolerance().any_write_lost {
-        let reason = "the pattern assumes that a crash loses only the last writes";
-        all.push(("[disk] on_crash = \"subset\"", reason, "on_crash = \"prefix\""));
-    }
-    if any_fault(|fault| fault.wipe) {
-        let reason = "a node returns under its old name without what it has promised";
-        all.push(("wipe = true", reason, "keep the disk, or let the node join as a new one"));
-    }
-    if any_fault(|fault| fault.corrupt_silently.is_some()) {
-        all.push(("corrupt_silently", "nodes trust what they receive", "use checksums, as the fault `corrupt` does"));
-    }
-    all
 }
 
 fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
@@ -161,7 +196,7 @@ fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
 fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
     let one = |key: &&str| match tables.iter().find_map(|table| value(table, key)) {
-        Some(value) => format!("{key} = {value}"),
+        Some((key, value)) => format!("{key} = {value}"),
         None => format!("no {key}"),
     };
     let text = keys.iter().map(one).collect::<Vec<_>>().join(", ");
@@ -174,10 +209,11 @@ fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String
     }
 }
 
-/// The value under a key with dots.
-fn value<'t>(table: &'t Table, key: &str) -> Option<&'t Value> {
-    match key.split_once('.') {
-        Some((first, rest)) => value(table.get(first)?.as_table()?, rest),
-        None => table.get(key),
-    }
+/// The first value under a key with dots, and that key with a name in the place of each `*`.
+fn value<'t>(table: &'t Table, key: &str) -> Option<(String, &'t Value)> {
+    let Some((first, rest)) = key.split_once('.') else { return Some((key.to_owned(), table.get(key)?)) };
+    table.iter().filter(|(name, _)| first == "*" || *name == first).find_map(|(name, inner)| {
+        let (key, value) = value(inner.as_table()?, rest)?;
+        Some((format!("{name}.{key}"), value))
+    })
 }

@@ -107,7 +107,7 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
     let plan = format!("seed = {} and class = {}", example.seed, example.class);
     let _ = writeln!(out, "\nThe first failure has {plan}. `run` and `shrink` take both.");
     let _ = writeln!(out, "{property}: {}", example.seen);
-    for weak in first.plan().weak_settings().iter().filter(|weak| weak.explains(property)) {
+    for weak in first.plan().blamed_settings(property) {
         let _ = writeln!(out, "{}", weak.sentences("this property"));
     }
     with_run(Answer::new(&out).with("Command", &command), call, "Failure", &first)

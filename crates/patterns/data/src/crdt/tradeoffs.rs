@@ -11,7 +11,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["no-update-is-lost", "no-write-is-lost"],
                 "an update is lost if all replicas that have it crash",
             )
-            .cure("durable = true; more `copies` make it rarer"),
+            .cure("durable = true; more `copies` make it rarer")
+            .after_a_crash(),
         Tradeoff::when(config.data == Data::Map, &["relies_on"])
             .gives_up(&["no-write-is-lost"], "a deletion removes only the values that its replica has seen")
             .cure("no setting prevents it; `no-update-is-lost` is what replicas promise"),

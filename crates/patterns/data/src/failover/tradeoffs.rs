@@ -13,7 +13,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.persistence.is_lossy(), &["persistence"])
             .gives_up(LOST, "a primary that restarts loses what it has not saved, and its replicas follow it")
-            .cure("persistence = \"always\""),
+            .cure("persistence = \"always\"")
+            .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(LOST, "the primary acknowledges a write that no replica has yet")
             .cure("wait = 1 or more, with fencing = true"),

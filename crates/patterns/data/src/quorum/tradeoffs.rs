@@ -14,7 +14,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
             .gives_up(LOST, "replicas confirm a write before it is on disk, and a crash loses it")
-            .cure("sync_every = \"0s\"; a larger `w` makes it rarer"),
+            .cure("sync_every = \"0s\"; a larger `w` makes it rarer")
+            .after_a_crash(),
         Tradeoff::when(config.tombstone_grace.is_some(), &["tombstone_grace"])
             .gives_up(LOST, "a replica that is away for longer brings a deleted value back")
             .cure("a `tombstone_grace` that outlasts every outage")

@@ -2,20 +2,39 @@
 
 use super::Config;
 use super::config::{Rule, Secure};
-use faultlab_scenario::Tradeoff;
+use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let rate = config.learning_rate.get();
+    let liars_win = |updates: u32| match config.rule {
+        // The first tradeoff says so.
+        Rule::Mean => false,
+        Rule::Median => config.liars > updates.saturating_sub(1) / 2,
+        Rule::TrimmedMean => config.liars as usize > config.trimmed(updates as usize),
+    };
     vec![
         Tradeoff::when(config.liars > 0 && config.rule == Rule::Mean, &["liars", "rule"])
             .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "one large update can move a mean anywhere")
             .cure("rule = \"median\" or \"trimmed-mean\""),
-        Tradeoff::when(config.liars > 0 && config.rule != Rule::Mean, &["liars"])
+        Tradeoff::when(
+            liars_win(config.goal.or(config.per_round).unwrap_or(config.clients)),
+            &["liars", "per_round", "goal"],
+        )
+        .gives_up(
+            &["model-does-not-diverge"],
+            "liars win a round in which they send more updates than the rule cuts off",
+        )
+        .cure("more honest updates in each round, or a larger `trim`"),
+        Tradeoff::when(liars_win(config.min_updates), &["deadline", "min_updates"])
             .gives_up(
                 &["model-does-not-diverge"],
-                "liars win a round in which they send more updates than the rule cuts off",
+                "a round can end at its deadline with too few honest updates to outvote the liars",
             )
-            .cure("more honest updates in each round, or a larger `trim`"),
+            .cure("a larger `min_updates`")
+            .only_with(Hazard::RunLongerThan(config.deadline)),
+        Tradeoff::when(config.liars > 0 && config.buffer.is_some(), &["liars", "buffer"])
+            .gives_up(&["model-does-not-diverge"], "a liar that is faster than the others can fill the buffer")
+            .cure("no `buffer`, and rule = \"median\""),
         Tradeoff::when(config.secure == Secure::Masks, &["secure"])
             .gives_up(
                 &["model-is-the-aggregate", "model-does-not-diverge"],

@@ -8,7 +8,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.publishing == Publishing::CommitThenPublish, &["publishing"])
             .gives_up(
                 &["no-event-is-lost", "money-is-conserved"],
-                "a crash between the commit and the publication loses the event",
+                "a crash or a lost message after the commit loses the event",
             )
             .cure("publishing = \"outbox\""),
         Tradeoff::when(config.publishing == Publishing::PublishThenCommit, &["publishing"])

@@ -40,6 +40,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("unclean_election = false"),
         Tradeoff::when(!config.syncs(), &["flush_every", "min_insync_replicas"])
             .gives_up(LOST, "a record is lost if all brokers that have it crash before they flush")
-            .cure("flush_every = \"0s\"; min_insync_replicas = 2 with eligible_leaders = true makes it rarer"),
+            .cure("flush_every = \"0s\"; min_insync_replicas = 2 with eligible_leaders = true makes it rarer")
+            .after_a_crash(),
     ]
 }
