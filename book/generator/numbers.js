@@ -50,7 +50,7 @@ export function brokenOf({ properties }) {
 
 /** How a property stands, even if the scenario ignores it. Some settings leave one out. @param {Pick<Summary, 'properties'>} summary @param {string} property */
 export function standingOf({ properties }, property) {
-  const standing = properties.find(({ name }) => name === property)?.standing ?? 'not checked';
+  const standing = properties.find(({ name, untested }) => name === property && !untested)?.standing ?? 'not checked';
   // A recovery is kept by happening.
   return standing === 'happened' ? 'held' : standing;
 }

@@ -4,7 +4,7 @@ import { recognised, t, translated } from '../shell/language.js';
 import { WORDS } from './strings.js';
 
 /**
- * @typedef {{name: string, claim?: string, standing: string, status: string, purpose?: string, seen?: string, at_ns?: number}} Property
+ * @typedef {{name: string, claim?: string, standing: string, status: string, purpose?: string, seen?: string, untested?: string, at_ns?: number}} Property
  * @typedef {{verdict: string, digest: string, end?: string, properties: Property[],
  *   expectations?: {name: string, bound: string, actual: unknown, status: string}[]}} Summary
  */
@@ -16,7 +16,7 @@ export function headline({ verdict, properties }) {
   if (broken.length > 0) return { tone: 'wrong', text: words.breaks(broken[0].name, broken.length - 1) };
   if (verdict === 'fail') return { tone: 'wrong', text: words.unmet };
   if (verdict !== 'pass') return { tone: 'doubt', text: words.unknown };
-  const held = properties.filter(({ standing, purpose }) => standing === 'held' && purpose === 'guarantee').length;
+  const held = properties.filter(({ standing, purpose, untested }) => standing === 'held' && !untested && purpose === 'guarantee').length;
   return { tone: 'good', text: held > 0 ? words.holds(held) : words.passes };
 }
 
@@ -24,13 +24,18 @@ export function headline({ verdict, properties }) {
 export function details({ properties, expectations = [], digest }, { about, card }, show) {
   const words = WORDS.verdict;
   const section = (/** @type {string} */ title, /** @type {Node[]} */ content) => (content.length > 0 ? [html('h2', {}, title), ...content] : []);
-  const toneOf = (/** @type {Property} */ { standing, status }) => (standing === 'broken' || status === 'unmet' ? 'wrong' : ['held', 'happened'].includes(standing) ? 'good' : 'doubt');
+  const toneOf = (/** @type {Property} */ { standing, status, untested }) => {
+    if (standing === 'broken' || status === 'unmet') return 'wrong';
+    return ['held', 'happened'].includes(standing) && !untested ? 'good' : 'doubt';
+  };
+  const rankOf = (/** @type {Property} */ property) => (property.untested ? 2 : Number(toneOf(property) === 'good'));
   /** @param {'good' | 'wrong' | 'doubt'} tone @param {string} name @param {...(Node | string)} rest */
   const row = (tone, name, ...rest) => html('div', { class: 'property' },
     html('i', { 'data-verdict': tone }, { good: '✓', wrong: '✕', doubt: '?' }[tone]), html('b', {}, name), html('div', {}, ...rest));
   const listed = properties.filter((one) => one.purpose !== 'self-check' || toneOf(one) === 'wrong');
-  const rows = listed.sort((one, other) => Number(toneOf(one) === 'good') - Number(toneOf(other) === 'good')).map((property) => {
+  const rows = listed.sort((one, other) => rankOf(one) - rankOf(other)).map((property) => {
     const { name, claim = '', at_ns: at, status } = property;
+    if (property.untested) return row(toneOf(property), name, translated(claim), html('p', {}, t`Not tested: ${recognised('violations', property.untested)}`));
     const seen = recognised('violations', property.seen ?? '');
     const notes = [at !== undefined && words.at(moment(at, 1e6)), status === 'met' && words.expected].filter(Boolean);
     const link = at === undefined ? [] : [button(words.show, { class: 'button' }, () => show(at))];

@@ -164,8 +164,8 @@ impl<P: Protocol> Judge<P> {
             }
             watch.claims.close(complete, &mut judged);
         }
-        let Findings { remarks, mut attachments, reasons, .. } = self.findings;
-        attachments.push(Attachment::new(reasons));
+        let Findings { remarks, mut attachments, reasons, untested, .. } = self.findings;
+        attachments.extend([Attachment::new(reasons), Attachment::new(untested)]);
         (judged, remarks, attachments)
     }
 }

@@ -22,6 +22,7 @@ pub mod liveness;
 mod lookahead;
 mod memory;
 mod old_names;
+mod premise;
 pub mod violation;
 
 pub use faultlab_core::sim::Remark;
@@ -40,6 +41,8 @@ pub use lookahead::Lookahead;
 pub use memory::Memory;
 #[doc(hidden)]
 pub use old_names::{Claim, Standing};
+#[doc(hidden)]
+pub use premise::NeedsAnswer;
 
 #[doc(hidden)]
 pub use judge::{NO_PANIC, properties_of};
@@ -163,6 +166,11 @@ enum Finding {
 #[doc(hidden)]
 pub struct Reasons(pub Vec<(&'static str, String)>);
 
+/// Why a run has not put properties to the test, by their names.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct Untested(pub Vec<(&'static str, &'static str)>);
+
 /// What a monitor found out after one event.
 #[derive(Debug, Default)]
 pub struct Findings {
@@ -170,6 +178,7 @@ pub struct Findings {
     remarks: Vec<Remark>,
     attachments: Vec<Attachment>,
     reasons: Reasons,
+    untested: Untested,
     panic: Option<Violation>,
 }
 
@@ -227,6 +236,12 @@ impl Findings {
     /// It is unknown whether the property `name` holds; `why` gives the reason in a sentence. Never a pass.
     pub fn unknown(&mut self, name: &'static str, why: impl Into<String>) {
         self.found.push((name, Finding::Unknown(why.into())));
+    }
+
+    /// The run has not put the property to the test; `why` says what was missing, as in "no order was placed". Summaries then do not list
+    /// it as holding. The verdict stays as it is.
+    pub fn untested(&mut self, name: &'static str, why: &'static str) {
+        self.untested.0.push((name, why));
     }
 
     /// What the *sometimes* or *settles* property `name` asks for has happened.

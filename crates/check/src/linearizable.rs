@@ -161,7 +161,10 @@ impl<P: Protocol, M: Model + Send> Monitor<P> for Linearizable<P, M> {
         Some(self.recorder.history())
     }
 
-    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+    fn end(&mut self, world: &World<P>, findings: &mut Findings) {
+        if world.stats().ok == 0 {
+            findings.untested(NAME, "no operation succeeded");
+        }
         let judgement = linearizable(&self.model, self.recorder.history(), self.limits);
         let judgement = judgement.expect("a pattern asks what its model understands");
         match judgement.verdict {

@@ -59,6 +59,7 @@ pub use pattern::headline::{Headline, Reading};
 pub use pattern::notation::read_debug;
 pub use pattern::observer::Observer;
 pub use pattern::pace::Pace;
+pub use pattern::premises::Premises;
 pub use pattern::profile::{ProfileInfo, ProfileRule, ProfileValue, Upstream};
 pub use pattern::purpose::Purpose;
 pub use pattern::settings::{

@@ -52,19 +52,35 @@ fn properties(out: &mut String, report: &RunReport, blame: Option<&str>) {
     group(out, report, with(Status::Unknown).collect(), &styled(DOUBTFUL, "?"));
     let held =
         with(Status::Met).filter(|property| !to_break(property) && purpose(report, property) == Purpose::Guarantee);
-    let held: Vec<&str> = held.map(|property| property.judged.claim.name).collect();
+    let (held, untested): (Vec<&str>, Vec<&str>) =
+        held.map(|property| property.judged.claim.name).partition(|name| report.why_untested(name).is_none());
+    // Beside a violation, the names would only distract.
+    let has_names = with(Status::Unmet).next().is_none() && report.violates.is_empty();
     if !held.is_empty() {
         let verb = if held.len() == 1 { "holds" } else { "hold" };
         let mut text = format!("{} {verb}", count(held.len() as u64, "guarantee"));
-        // Beside a violation, the names would only distract.
-        if with(Status::Unmet).next().is_none() && report.violates.is_empty() {
+        if has_names {
             text += &format!(": {}", held.join(", "));
         }
         let _ = writeln!(out, "{} {}", styled(GOOD, "✓"), wrapped(&text, "  "));
     }
+    if has_names {
+        not_tested(out, report, untested);
+    }
     let ignored: Vec<&str> = with(Status::Ignored).map(|property| property.judged.claim.name).collect();
     if !ignored.is_empty() {
         let _ = writeln!(out, "- {}", wrapped(&format!("not judged: {}", ignored.join(", ")), "  "));
+    }
+}
+
+/// Guarantees that had nothing to judge, by what the run lacked.
+fn not_tested(out: &mut String, report: &RunReport, mut names: Vec<&str>) {
+    let why = |name: &&str| report.why_untested(name).unwrap_or_default();
+    names.order_by_key(why);
+    let groups = names.chunk_by(|one, other| why(one) == why(other));
+    let groups: Vec<String> = groups.map(|group| format!("{} ({})", group.join(", "), why(&group[0]))).collect();
+    if !groups.is_empty() {
+        let _ = writeln!(out, "- {}", wrapped(&format!("not tested: {}", groups.join("; ")), "  "));
     }
 }
 

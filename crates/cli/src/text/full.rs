@@ -64,7 +64,8 @@ fn properties(out: &mut String, report: &RunReport, heading: &str, wanted: Purpo
     for property in properties {
         let claim = &property.judged.claim;
         let line = format!("{:width$}  {}", claim.name, wrapped(claim.claim, &" ".repeat(4 + width + 2)));
-        let _ = write!(out, "  {} {line}", mark(property.status));
+        let is_untested = property.status == Status::Met && report.why_untested(claim.name).is_some();
+        let _ = write!(out, "  {} {line}", mark(if is_untested { Status::Ignored } else { property.status }));
         let to_break = report.violates.iter().any(|name| name == claim.name);
         let remark = remark(report, property, to_break);
         let fits = 4 + line.chars().count() + 3 + remark.chars().count() <= layout::width();

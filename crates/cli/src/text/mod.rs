@@ -235,6 +235,10 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
     if property.status == Status::Ignored {
         return "not judged".into();
     }
+    if let Some(why) = report.why_untested(property.judged.claim.name) {
+        let expected = if to_break { ", but the scenario expects a violation" } else { "" };
+        return format!("not tested: {why}{expected}");
+    }
     match &property.judged.standing {
         PropertyStatus::Held if to_break => "it holds, but the scenario expects a violation".into(),
         PropertyStatus::Held => String::new(),

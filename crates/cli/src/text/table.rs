@@ -208,6 +208,7 @@ fn broken_as_expected(report: &RunReport) -> impl Iterator<Item = (&'static str,
 fn cured(report: &RunReport, others: &[&RunReport]) -> Vec<&'static str> {
     let holding = report.properties.iter().filter(|property| {
         property.status == Status::Met
+            && report.why_untested(property.judged.claim.name).is_none()
             && matches!(property.judged.standing, PropertyStatus::Held | PropertyStatus::Happened(_))
     });
     let breaks_elsewhere = |name: &&str| others.iter().any(|other| broken_as_expected(other).any(|(n, _)| n == *name));

@@ -22,6 +22,8 @@ pub(super) struct FaultFree {
     horizon: Time,
     /// The same for those that had begun when something last went wrong.
     settled: Time,
+    /// The longest of the periods that are over.
+    longest_before: Span,
 }
 
 impl FaultFree {
@@ -35,6 +37,7 @@ impl FaultFree {
     /// The period begins anew, as when a node starts.
     #[inline]
     pub(super) fn restart(&mut self, now: Time) {
+        self.longest_before = self.longest(now);
         self.since = self.since.max(now);
         self.slowest_before = self.slowest_ever();
         self.slowest = Span::ZERO;
@@ -89,6 +92,11 @@ impl FaultFree {
         (self.lasting == 0).then_some(self.since.max(self.settled))
     }
 
+    /// The longest period so far.
+    pub(super) fn longest(self, now: Time) -> Span {
+        self.longest_before.max(self.since().map_or(Span::ZERO, |since| now.since(since)))
+    }
+
     /// The longest delay since then.
     pub(super) fn slowest(self) -> Span {
         self.slowest
@@ -122,5 +130,6 @@ mod tests {
         fault_free.ends(at(810), at(2_000));
         fault_free.end(at(900));
         assert_eq!(fault_free.slowest_ever(), Span::from_millis(370), "what a fault delays does not count");
+        assert_eq!(fault_free.longest(at(2_100)), Span::from_millis(200), "from 300 to 500");
     }
 }

@@ -71,8 +71,8 @@ use faultlab_core::engine::{Rate, Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_report::graph::CallGraph;
 use faultlab_scenario::{
-    AnyPattern, Class, Counter, Gauge, Group, Headline, Latency, Measure, Mistake, Observer, Pattern, SettingProblem,
-    Tolerance, Tradeoff, read_debug,
+    AnyPattern, Class, Counter, Gauge, Group, Headline, Latency, Measure, Mistake, Observer, Pattern, Premises,
+    SettingProblem, Tolerance, Tradeoff, read_debug,
 };
 use message::{Msg, Visit};
 use properties::{Nodes, OnCall, Traces};
@@ -290,6 +290,13 @@ impl Pattern for Services {
             monitors.push(Box::new(OnCall::new(on_call, &topology.services())));
         }
         monitors
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_success(&["an-answer-belongs-to-its-request"]);
+        let has_bad = run.has_remarked("Traces", "failed") || run.has_remarked("Traces", "slow");
+        run.need(&["bad-requests-leave-traces"], has_bad, "no request failed or was slow");
+        run.need(&["some-instance-is-asked"], run.has_counted("calls"), "no call was made");
     }
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {

@@ -10,6 +10,7 @@ pub(super) mod headline;
 pub(super) mod notation;
 pub(crate) mod observer;
 pub(super) mod pace;
+pub(super) mod premises;
 pub(super) mod profile;
 pub(super) mod purpose;
 pub(super) mod settings;
@@ -32,6 +33,7 @@ use faultlab_report::graph::CallGraph;
 use gauge::Gauge;
 use headline::Headline;
 use observer::Observer;
+use premises::Premises;
 use profile::ProfileInfo;
 use settings::{Mistake, SettingProblem, Settings};
 use study::{Model, Study};
@@ -197,6 +199,10 @@ pub trait Pattern: Sync + Send + 'static {
 
     /// The pattern's properties.
     fn monitors(config: &Self::Config, load: &Self::Load) -> Vec<Box<dyn Monitor<Self::Protocol>>>;
+
+    /// Says what a run needs to put each property to the test. One that is switched off, or that had nothing to judge, is not listed as
+    /// holding. What the counts of a run do not tell, a monitor says by [`Findings::untested`](faultlab_check::Findings::untested).
+    fn premises(_config: &Self::Config, _run: &mut Premises) {}
 
     /// The settings that give up a property. Reports name them beside a violation that they have caused, and sweeps do not draw them.
     fn tradeoffs(_config: &Self::Config) -> Vec<Tradeoff> {

@@ -11,6 +11,7 @@ use crate::pattern::about::About;
 use crate::pattern::added::Added;
 use crate::pattern::class::Class;
 use crate::pattern::gauge::Watch;
+use crate::pattern::premises::Premises;
 use crate::pattern::settings::{Mistake, NoSettings, SettingProblem, Settings};
 use crate::pattern::tradeoff::Tradeoff;
 use crate::pattern::{Pattern, Tolerance};
@@ -53,6 +54,7 @@ pub(crate) trait AnyConfigured: Send + Sync {
     fn properties(&self) -> Vec<Property>;
     fn tolerance(&self) -> Tolerance;
     fn tradeoffs(&self) -> Vec<Tradeoff>;
+    fn premises(&self, run: &mut Premises);
     /// Whether a client can be asked for the operation that a text describes.
     fn check_op(&self, text: &str) -> Result<(), Refusal>;
     /// `[config]` and `[workload]` as they would be written.
@@ -190,6 +192,10 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
 
     fn tradeoffs(&self) -> Vec<Tradeoff> {
         P::tradeoffs(&self.config)
+    }
+
+    fn premises(&self, run: &mut Premises) {
+        P::premises(&self.config, run);
     }
 
     fn check_op(&self, text: &str) -> Result<(), Refusal> {

@@ -9,10 +9,11 @@ use super::troubles;
 use crate::file::own::Common;
 use crate::pattern::about::About;
 use crate::pattern::gauge::GaugeReport;
+use crate::pattern::premises::Premises;
 use crate::tables::expect::Bound;
 use crate::tables::measure::Unit;
 use faultlab_check::violation::Scene;
-use faultlab_check::{Judged, Property, PropertyStatus, Reasons, Verdict, Violation, intern};
+use faultlab_check::{Judged, Kind, NO_PANIC, Property, PropertyStatus, Reasons, Untested, Verdict, Violation, intern};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
@@ -178,6 +179,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
+    note_untested(settings, &mut ran);
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
     let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
     if file.is_regression {
@@ -223,6 +225,31 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         report.trace = Some(trace);
     }
     report
+}
+
+/// Adds the properties whose premises the run lacks to those that monitors have found untested.
+fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
+    let judged = ran.judged.iter().map(|judged| &judged.claim);
+    let promises = judged.filter(|claim| matches!(claim.kind, Kind::Always | Kind::AtEnd) && **claim != NO_PANIC);
+    let properties: Vec<_> = promises.map(|claim| claim.name).collect();
+    let when_healthy: Vec<_> = properties.iter().copied().filter(|name| name.ends_with("-when-healthy")).collect();
+    let length = ran.ended.since(Time::ZERO);
+    // Each bound includes a timeout. A run that is shorter than its timeouts can still show that work gets done.
+    let needed = settings.tolerance().patience.min(length / 4);
+    let untested = ran.stats.attached::<Untested>().cloned().unwrap_or_default();
+    let had_healthy_period = ran.longest_fault_free >= needed;
+    let mut premises = Premises {
+        stats: &ran.stats,
+        length,
+        has_stopped_a_server: ran.has_stopped_a_server,
+        properties,
+        had_healthy_period,
+        untested,
+    };
+    settings.premises(&mut premises);
+    premises.need_healthy_period(&when_healthy);
+    let untested = premises.untested;
+    ran.stats.attach([Attachment::new(untested)]);
 }
 
 /// A regression expects a violation of a property that may exist only in its test. Without the test that stays unknown.
@@ -364,6 +391,14 @@ impl RunReport {
     pub fn why_unknown(&self, property: &str) -> Option<&str> {
         let Reasons(reasons) = self.stats.attached()?;
         reasons.iter().find(|(name, _)| *name == property).map(|(_, why)| why.as_str())
+    }
+
+    /// Why it means nothing that a property holds: it is switched off, or the run had nothing for it to judge.
+    pub fn why_untested(&self, property: &str) -> Option<&'static str> {
+        let Untested(untested) = self.stats.attached()?;
+        let (_, why) = untested.iter().find(|(name, _)| *name == property)?;
+        let judged = &self.properties.iter().find(|known| known.judged.claim.name == property)?.judged;
+        matches!(judged.standing, PropertyStatus::Held | PropertyStatus::Happened(_)).then_some(why)
     }
 
     /// The pattern's own picture, if it has one and a trace was kept.

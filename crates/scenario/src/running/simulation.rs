@@ -9,7 +9,7 @@ use faultlab_core::actor::Protocol;
 use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Recorder, Sink, Track};
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::workload::{Asking, Load};
 use faultlab_core::sim::{Attachment, Cluster, End, FaultEffect, Setup, Stats, World};
 use faultlab_history::history::History;
@@ -25,6 +25,8 @@ pub(crate) struct Ran {
     pub(super) digest: Digest,
     pub(crate) fault_effects: Vec<FaultEffect>,
     pub(super) last_record: RecordId,
+    pub(super) longest_fault_free: Span,
+    pub(super) has_stopped_a_server: bool,
     /// What only a run with records has.
     pub(crate) kept: Option<Kept>,
 }
@@ -174,6 +176,8 @@ pub(super) fn run<P: Protocol>(
         digest: world.digest(),
         fault_effects: world.fault_effects().collect(),
         last_record: world.last_record(),
+        longest_fault_free: world.longest_fault_free(),
+        has_stopped_a_server: world.ids().any(|id| !world.info(id).client && world.incarnation(id) > 0),
         kept,
         stats: world.into_stats().with_remarks(remarks),
     };

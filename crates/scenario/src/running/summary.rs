@@ -96,6 +96,9 @@ pub struct PropertySummary {
     record: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     seen: Option<String>,
+    /// Why it holds without having been put to the test.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    untested: Option<&'static str>,
     /// How it broke first, if a trace was kept.
     #[serde(skip_serializing_if = "Option::is_none")]
     failure: Option<Failure>,
@@ -228,13 +231,26 @@ impl From<&PropertyReport> for PropertySummary {
         };
         let at_ns = at.map(faultlab_core::engine::Time::as_nanos);
         let (name, kind, status) = (claim.name, claim.kind.word(), report.status.word());
-        Self { name, claim: claim.claim, kind, purpose: None, standing, status, at_ns, record, seen, failure: None }
+        Self {
+            name,
+            claim: claim.claim,
+            kind,
+            purpose: None,
+            standing,
+            status,
+            at_ns,
+            record,
+            seen,
+            untested: None,
+            failure: None,
+        }
     }
 }
 
 fn explained(report: &RunReport, property: &PropertyReport) -> PropertySummary {
     let failure = report.failures.iter().find(|failure| failure.property == property.judged.claim.name).cloned();
-    let mut summary = PropertySummary { failure, ..PropertySummary::from(property) };
+    let untested = report.why_untested(property.judged.claim.name);
+    let mut summary = PropertySummary { untested, failure, ..PropertySummary::from(property) };
     if property.judged.standing == PropertyStatus::Unknown {
         summary.seen = report.why_unknown(summary.name).map(str::to_owned);
     }

@@ -219,6 +219,12 @@ impl<P: Protocol> World<P> {
         self.fault_free.since()
     }
 
+    /// The longest time so far in which nothing has gone wrong.
+    #[doc(hidden)]
+    pub fn longest_fault_free(&self) -> Span {
+        self.fault_free.longest(self.now)
+    }
+
     /// The longest that a message, a sync, or an input at a busy node has taken since something last went wrong.
     pub fn slowest(&self) -> Span {
         self.fault_free.slowest()

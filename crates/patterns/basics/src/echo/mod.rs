@@ -21,7 +21,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, workload};
-use faultlab_scenario::{Class, Headline, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{Class, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
 use message::{Answer, Msg};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -201,6 +201,12 @@ impl Pattern for Echo {
             monitors.push(Box::new(GoodPath::default().zero(RETRIES, config.timeout, 1)));
         }
         monitors
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need_success(&["a-reply-echoes-its-request"]);
+        run.need(&["no-request-is-executed-twice"], run.has_counted("executions"), "no request was executed");
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -22,7 +22,7 @@ use faultlab_core::engine::{LocalTime, Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, Stats, workload};
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff, read_debug,
 };
 use message::{Add, Answer, Msg};
 
@@ -231,6 +231,15 @@ impl Pattern for Lock {
             Box::new(Deadline::new(config.give_up)),
             Box::new(lookahead::monitor(config)),
         ]
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(
+            &["no-addition-is-lost", "one-lease-at-a-time", "tokens-ascend"],
+            run.stats.note(GRANTS.name) > 1,
+            "the lock was not granted twice",
+        );
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

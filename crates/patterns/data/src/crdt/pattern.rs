@@ -12,7 +12,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
 use std::cell::OnceCell;
 
 /// Replicas of a conflict-free replicated data type.
@@ -150,6 +150,22 @@ impl Pattern for Crdt {
             monitors.push(Box::new(audit(load)));
         }
         monitors
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(
+            &["updates-arrive-in-causal-order", "same-updates-same-value", "no-update-is-lost", "replicas-converge"],
+            run.has_counted("updates"),
+            "nothing was updated",
+        );
+        run.need(
+            &["updates-arrive-in-causal-order", "same-updates-same-value", "replicas-converge"],
+            config.nodes > 1,
+            "there is only one replica",
+        );
+        run.need_success(&["replies-are-true", "no-update-is-lost"]);
+        run.need_healthy_period(&["replicas-converge"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

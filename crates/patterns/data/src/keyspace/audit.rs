@@ -162,6 +162,14 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         let tally = &self.ledger.tally;
         let (writes, lost, reads, stale) =
             (tally.acknowledged, tally.lost.len() as u64, tally.reads, tally.stale.len() as u64);
+        if writes == 0 {
+            findings.untested("no-write-is-lost", "no write was acknowledged");
+            findings.untested("no-read-is-stale", "no write was acknowledged");
+            findings.untested("writes-are-replicated", "no write was acknowledged");
+        }
+        if reads == 0 {
+            findings.untested("no-read-is-stale", "no read was answered");
+        }
         let text = format!("{lost} of {writes} acknowledged writes lost, {stale} of {reads} reads stale");
         let counts = [("acknowledged", writes), ("lost", lost), ("reads", reads), ("stale", stale)];
         findings.remark(Remark::new("Data", text).with_counts(counts));

@@ -11,7 +11,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
 use std::sync::Arc;
 
 /// A key-value store without a leader.
@@ -123,6 +123,16 @@ impl Pattern for Quorum {
             Box::new(properties::backlog(config)),
             Box::new(properties::lookahead(config)),
         ]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&["work-ends-when-healthy"]);
+        run.need_success(&["quorums-are-complete", "no-write-is-overwritten-unseen"]);
+        let has_hints = !config.hint_window.is_zero();
+        let repairs =
+            has_hints || !config.anti_entropy.is_zero() || config.read_repair == super::ReadRepair::Background;
+        run.need(&["replicas-catch-up"], repairs, "hints, anti-entropy and background repair are off");
+        run.need_healthy_period(&["replicas-catch-up"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

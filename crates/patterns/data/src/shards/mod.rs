@@ -40,7 +40,7 @@ use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_kit::client::{GIVEN_UP, RETRIES};
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
 use message::Msg;
 use server::Server;
 
@@ -157,6 +157,17 @@ impl Pattern for Shards {
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         properties::monitors(config, load)
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_operations_except(&["failed-primaries-are-replaced", "one-owner-per-slot", "work-ends-when-healthy"]);
+        run.need_success(&["writes-are-replicated", "only-failovers-lose-data"]);
+        run.need(
+            &["new-primaries-are-complete", "failed-primaries-are-replaced"],
+            run.has_counted("failovers"),
+            "there was no failover",
+        );
+        run.need(&["isolated-primaries-refuse"], run.has_counted("refusals"), "no server refused anything");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -27,7 +27,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
 use member::Member;
 use message::Command;
 use std::sync::Arc;
@@ -180,6 +180,14 @@ impl Pattern for Gossip {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         properties::all(config)
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(&["catalog-catches-up"], config.catalog_interval.is_some(), "there is no catalog");
+        run.need(&["one-leader-at-a-time"], config.election.is_some(), "there are no elections");
+        run.need(&["commands-stay-in-effect"], run.stats.ok > 0, "no command was acknowledged");
+        run.need(&["failures-are-detected"], run.has_stopped_a_server, "no member crashed");
+        run.need_healthy_period(&["catalog-catches-up"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

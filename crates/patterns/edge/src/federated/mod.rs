@@ -31,7 +31,9 @@ use faultlab_kit::Fixed;
 use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Headline, Measure, Observer, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use learning::{Data, Score, Softmax, Task};
 use message::{Checkpoint, Msg, SERVER};
 
@@ -231,6 +233,16 @@ impl Pattern for Federated {
             Box::new(properties::Privacy::new(config.min_updates)),
             Box::new(properties::Progress::new(&federation)),
         ]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(&["no-client-is-unmasked"], config.secure == config::Secure::Shares, "`secure` is not \"shares\"");
+        run.need(&["liars-are-outvoted"], config.liars > 0, "there are no liars");
+        run.need(
+            &["model-is-the-aggregate", "liars-are-outvoted", "model-does-not-diverge"],
+            run.has_counted("models"),
+            "no model was trained",
+        );
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {

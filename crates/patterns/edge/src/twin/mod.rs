@@ -37,7 +37,8 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    read_debug,
 };
 use message::{Answer, GATEWAY, Msg, Op};
 
@@ -197,6 +198,15 @@ impl Pattern for Twin {
             Box::new(properties::Convergence::new(config)),
             Box::new(properties::Accuracy::new(config)),
         ]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(&["qos-2-delivers-at-most-once"], config.qos == 2, "`qos` is not 2");
+        run.need(
+            &["acknowledged-readings-arrive"],
+            config.qos > 0 && run.has_counted("acknowledged"),
+            "no reading was acknowledged",
+        );
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {

@@ -15,7 +15,7 @@ use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pace, Pattern, SettingProblem, Tolerance, read_debug,
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, read_debug,
 };
 use std::sync::Arc;
 
@@ -193,6 +193,25 @@ impl Pattern for Configuration {
             Box::new(Deadline::new(config.request_timeout.times(10))),
             Box::new(super::properties::lookahead(config)),
         ]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(&["files-are-good"], config.file, "instances keep no file");
+        run.need(
+            &["stages-take-their-time", "rollouts-go-on", "stages-end-in-health"],
+            !config.stages.is_empty(),
+            "there are no `stages`",
+        );
+        run.need(&["stages-end-in-health"], config.check, "`check` is off");
+        run.need_operations_except(&[
+            "revisions-never-go-back",
+            "revisions-are-whole",
+            "settings-are-kept",
+            "files-are-good",
+            "changes-arrive",
+        ]);
+        run.need(&["rollbacks-hold"], run.has_counted("withdrawn"), "no revision was withdrawn");
+        run.need_healthy_period(&["changes-arrive", "rollbacks-hold", "rollouts-go-on"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

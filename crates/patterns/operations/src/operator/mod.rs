@@ -47,7 +47,8 @@ use faultlab_core::sim::{Cluster, World, workload as load};
 use faultlab_scenario::Gauge;
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, MAX_SERVERS, Pace, Pattern, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, MAX_SERVERS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    read_debug,
 };
 use message::{Msg, Op};
 
@@ -368,6 +369,22 @@ impl Pattern for ControlPlane {
                     .answered_by(|answer| *answer != message::Answer::Unknown),
             ),
         ]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&[
+            "one-leader-at-a-time",
+            "an-operator-leads",
+            "copies-catch-up",
+            "the-operator-comes-to-rest",
+        ]);
+        run.need(&["one-leader-at-a-time"], config.operators > 1, "there is only one operator");
+        run.need(
+            &["no-used-volume-is-deleted", "one-member-at-a-time", "nothing-is-left-behind"],
+            run.has_sent("delete"),
+            "nothing was deleted",
+        );
+        run.need_healthy_period(&["clusters-become-as-wished", "copies-catch-up", "an-operator-leads"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

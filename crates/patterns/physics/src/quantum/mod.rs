@@ -26,7 +26,7 @@ use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
 };
 use message::Msg;
 
@@ -192,6 +192,17 @@ impl Pattern for Quantum {
             Box::new(bb84::properties::Keys::default()),
             Box::new(Output),
         ]
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need(&["keys-are-equal", "keys-are-secret"], run.has_counted("key_bits"), "no key was made");
+        run.need(
+            &["ends-agree", "pairs-are-fresh", "fidelity-is-reached"],
+            run.has_counted("pairs"),
+            "no pair was delivered",
+        );
+        run.need(&["memories-become-free"], run.has_counted("link_pairs"), "no qubit was stored");
+        run.need_healthy_period(&["memories-become-free"]);
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -27,7 +27,8 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, NoSettings, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, Measure, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use message::{Msg, Round, Timer};
 use signer::{RemoteSigner, Signer, Silent};
@@ -300,6 +301,12 @@ impl Pattern for Bft {
 
     fn monitors(config: &Config, _: &NoSettings) -> Vec<Box<dyn Monitor<Msg>>> {
         vec![Box::new(properties::Safety::new(config)), Box::new(progress::Progress::new(config))]
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need(&["forks-are-accountable"], run.has_remarked("Blame", "forks"), "there was no fork");
+        run.need(&["agreement", "the-chain-grows"], run.has_remarked("Chain", "blocks"), "no block was committed");
+        run.need_healthy_period(&["the-chain-grows"]);
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -25,7 +25,7 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
 };
 use message::Msg;
 
@@ -221,6 +221,22 @@ impl Pattern for Chain {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         vec![Box::new(properties::Chains::new(config)), Box::new(properties::Convergence::new(config))]
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need(&["accepted-payments-stay"], run.has_counted("accepted"), "no payment was accepted");
+        run.need(
+            &[
+                "most-work-wins",
+                "no-coin-is-spent-twice",
+                "payments-are-included",
+                "the-wallet-matches-the-chain",
+                "nodes-converge",
+            ],
+            run.has_remarked("Chain", "published"),
+            "no block was mined",
+        );
+        run.need_healthy_period(&["nodes-converge"]);
     }
 
     fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

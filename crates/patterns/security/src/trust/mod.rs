@@ -23,7 +23,8 @@ use faultlab_kit::percent;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, Observer, Pace, Pattern, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    read_debug,
 };
 use message::{Answer, Call, Msg, Roots};
 
@@ -261,6 +262,16 @@ impl Pattern for Trust {
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         vec![Box::new(properties::Mesh::new(config))]
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(
+            &["withdrawn-permissions-end"],
+            config.withdraw_at.is_some_and(|at| at < run.length),
+            "no permission was withdrawn",
+        );
+        run.need_healthy_period(&["withdrawn-permissions-end", "permitted-calls-succeed"]);
     }
 
     fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -16,8 +16,8 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_report::graph::CallGraph;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Latency, Measure, Mistake, Observer, Pattern, ProfileInfo, SettingProblem,
-    Tolerance, Tradeoff, study,
+    Class, Counter, Gauge, Headline, Latency, Measure, Mistake, Observer, Pattern, Premises, ProfileInfo,
+    SettingProblem, Tolerance, Tradeoff, study,
 };
 use std::borrow::Cow;
 
@@ -83,6 +83,10 @@ impl Pattern for Services {
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         Now::monitors(&config.now(), &load.now())
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        Now::premises(&config.now(), run);
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {

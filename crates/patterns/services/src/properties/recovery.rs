@@ -245,6 +245,7 @@ impl Recovery {
             self.waits(world).filter(|waited| (patience..patience + tenth(world)).contains(waited)).count();
         let last = self.last.with_stuck(newly_stuck as u64);
         if !self.is_disturbed(world) {
+            findings.untested(RECOVERS.name, "there was no fault or release to recover from");
             return match last.is_clearly_below(self.first) {
                 true => findings.unknown(RECOVERS.name, "more and more operations fail, although there is no fault"),
                 false => self.judge_backlog(world, pile, findings),

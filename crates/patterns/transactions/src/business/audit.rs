@@ -86,6 +86,13 @@ impl Audit {
         change(&mut self.sum);
     }
 
+    /// Says at the end of a run if no order has changed the books.
+    pub(crate) fn end(&self, findings: &mut Findings) {
+        if self.unopened > 0 || self.sum.pieces == self.opening.pieces {
+            findings.untested(ORDERS, "nothing was sold");
+        }
+    }
+
     /// Says whether the sums are right, once all books are open. Costs nothing worth mentioning.
     pub fn judge(&self, findings: &mut Findings) {
         if self.unopened > 0 {

@@ -15,7 +15,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -96,6 +96,15 @@ impl Pattern for Outbox {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(
+            &["each-event-takes-effect-once", "what-is-acknowledged-is-done"],
+            run.has_sent("deliver"),
+            "no event was delivered",
+        );
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -228,6 +228,7 @@ impl Monitor<Msg> for Promises {
             self.receipts.close(name, &world.synced(NodeId(party as u32)).bank.ledger, findings);
         }
         self.receipts.end(findings);
+        self.audit.end(findings);
         let owed = self.deals.iter().filter(|(_, seen)| seen.owed != 0);
         let owed = owed.filter_map(|(deal, seen)| Some((deal, seen.owed, seen.committed?)));
         // A fault may have held an event up until it ended.

@@ -16,7 +16,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -110,6 +110,21 @@ impl Pattern for Saga {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(&["no-way-back-past-the-pivot"], config.pivot, "there is no `pivot`");
+        run.need(
+            &["steps-go-in-order", "compensations-go-in-reverse"],
+            config.sequential(),
+            "the steps run in parallel",
+        );
+        run.need(
+            &["a-compensation-follows-its-step", "compensations-go-in-reverse"],
+            run.has_sent("compensate") || run.has_sent("pass_back"),
+            "no step was compensated",
+        );
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -302,5 +302,6 @@ impl Monitor<Msg> for Promises {
             self.receipts.close(name, &world.synced(NodeId(party as u32)).books.ledger, findings);
         }
         self.receipts.end(findings);
+        self.audit.end(findings);
     }
 }

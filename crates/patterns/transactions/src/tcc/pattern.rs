@@ -15,7 +15,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -101,6 +101,16 @@ impl Pattern for Tcc {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(&config.business));
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(
+            &["an-empty-cancel-changes-nothing"],
+            run.has_counted("empty_cancels"),
+            "no cancel came without its try",
+        );
+        run.need(&["a-confirm-follows-its-try"], run.has_sent("confirm"), "nothing was confirmed");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -16,7 +16,7 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tradeoff};
+use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
 
 /// Transactions over several banks, a warehouse and a courier.
 #[derive(Clone, Copy, Debug)]
@@ -120,7 +120,21 @@ impl Pattern for TwoPhaseCommit {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         let lookahead: Box<dyn Monitor<Msg>> = Box::new(super::lookahead::monitor(config));
-        std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead]).collect()
+        let is_look = |answer: &_| matches!(answer, super::message::Answer::Committed { seen: Some(_), .. });
+        let looks = faultlab_check::NeedsAnswer::<Msg>::boxed("looks-add-up", "no transaction read accounts", is_look);
+        std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead, looks]).collect()
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&[]);
+        run.need(&["a-yes-vote-binds"], config.phases == super::config::Phases::Two, "there are three phases");
+        run.need(
+            &["atomicity", "commit-needs-every-vote", "a-yes-vote-binds", "locks-exclude"],
+            run.has_sent("vote"),
+            "no participant voted",
+        );
+        run.need_success(&["acknowledged-commits-survive"]);
+        run.need(&["clients-are-told-the-outcome"], run.stats.failed > 0, "no abort was reported");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

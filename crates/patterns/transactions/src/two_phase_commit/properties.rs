@@ -401,6 +401,7 @@ impl Monitor<Msg> for Promises {
             books.for_each(|books| self.receipts.close(&world.info(node).name, books, findings));
         }
         self.receipts.end(findings);
+        self.audit.end(findings);
         let too_long = world.on_slowest_clock(self.patience) + world.slowest_ever().times(STEPS);
         // A fault that has ended only just now excuses the locks that it has held up.
         let has_settled = world.last_fault_change().is_none_or(|changed| world.now().since(changed) > too_long);

@@ -32,7 +32,9 @@ use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_history::models::key_value::KeyValue;
 use faultlab_scenario::study::{Model, Study};
-use faultlab_scenario::{Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use workload::{Load, Questions};
 
 /// A replicated key-value service.
@@ -144,7 +146,28 @@ impl Pattern for Raft {
             Box::new(Operator::new(config, load.reconfigure.len() + load.transfer.len())),
         ];
         let rules: Box<dyn Monitor<Msg>> = Box::new(rules::monitor(config));
-        own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules]).collect()
+        let is_read = |answer: &_| matches!(answer, super::Answer::Done { output: super::Output::Value(_), .. });
+        let reads = faultlab_check::NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no read was answered", is_read);
+        own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules, reads]).collect()
+    }
+
+    fn premises(_: &Config, run: &mut Premises) {
+        run.need(
+            &[
+                "election-safety",
+                "leader-append-only",
+                "log-matching",
+                "leader-completeness",
+                "state-machine-safety",
+                "committed-entries-survive",
+                "leaders-stay-when-healthy",
+                "work-ends-when-healthy",
+            ],
+            run.has_counted("elections"),
+            "no leader was elected",
+        );
+        run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
+        run.need_success(&["answers-match-the-log", "served-when-healthy"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -21,7 +21,9 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, SettingProblem, Tolerance, Tradeoff, read_debug};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff, read_debug,
+};
 use std::sync::Arc;
 
 /// A replicated log with its producers and consumers.
@@ -159,6 +161,27 @@ impl Pattern for Log {
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         properties::monitors(config, load)
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need_operations_except(&["one-consumer-per-partition", "work-ends-when-healthy"]);
+        run.need(
+            &["transactions-are-atomic", "zombies-are-fenced", "aborts-have-a-reason"],
+            config.transactions,
+            "transactions are off",
+        );
+        run.need(&["records-are-written-once", "keys-keep-their-order"], config.is_idempotent(), "idempotence is off");
+        run.need(
+            &["consumers-read-the-log", "handovers-repeat-nothing"],
+            run.has_counted("records_consumed"),
+            "no record was consumed",
+        );
+        run.need(&["one-consumer-per-partition"], config.consumers > 1, "there are fewer than two consumers");
+        run.need(
+            &["no-acknowledged-record-is-lost"],
+            run.has_remarked("Log", "reported"),
+            "no record was acknowledged",
+        );
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -31,7 +31,9 @@ use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::study::{Model, Study};
-use faultlab_scenario::{Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use workload::{Calls, Load};
 
 /// A service registry with its instances and clients.
@@ -151,6 +153,28 @@ impl Pattern for Registry {
         }
         monitors.push(Box::new(rules::monitor(config)));
         monitors
+    }
+
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(
+            &["records-never-go-back", "records-keep-their-answers"],
+            config.automation.is_some(),
+            "there is no `automation`",
+        );
+        run.need(
+            &["records-never-go-back"],
+            config.automation.is_some_and(|it| it.version_check),
+            "`version_check` is off",
+        );
+        run.need(&["unmarked-lists-are-fresh"], config.stale_after.is_some(), "there is no `stale_after`");
+        run.need(&["the-departed-stay-away"], run.has_sent("deregister"), "no instance deregistered");
+        run.need(
+            &["no-lease-outlives-its-bound", "a-renewed-lease-is-kept"],
+            run.has_counted("registrations"),
+            "no instance registered",
+        );
+        run.need_success(&["nobody-else-answers", "served-when-healthy"]);
+        run.need_healthy_period(&["the-new-become-visible"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

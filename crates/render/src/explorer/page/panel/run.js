@@ -64,14 +64,15 @@ function brokenFirst(properties) {
   return [...properties].sort((one, other) => rank(one) - rank(other));
 }
 
-function property(page, { name, claim, standing, status, at_ns: at, record, seen }) {
+function property(page, { name, claim, standing, status, at_ns: at, record, seen, untested }) {
   const broken = standing === 'broken';
   const row = broken ? page.model.violations.find((row) => page.model.run.head.names[page.model.run.name[row]] === name) ?? NONE : NONE;
-  const word = (T.standing[standing] ?? standing) + (at === undefined || at === null ? '' : ` · ${moment(at, 1e6)}`);
+  const word = untested ? T.untested : (T.standing[standing] ?? standing) + (at === undefined || at === null ? '' : ` · ${moment(at, 1e6)}`);
   const look = broken && status === 'met' ? 'demonstrated' : status;
   return h('div.property', {},
-    h('div.head', {}, h('b', {}, name), h('span.standing', { class: look }, word)),
+    h('div.head', {}, h('b', {}, name), h('span.standing', { class: untested && status === 'met' ? 'ignored' : look }, word)),
     h('div.muted.small', {}, marked(translated(claim))),
+    untested && h('div.small', {}, recognised('violations', untested)),
     seen && h('div.small', {}, T.seen(recognised('violations', seen))),
     row !== NONE && h('button.linklike', { onclick: () => page.showViolation(row) }, isHindsight(page.model.run, row) ? T.showAll : T.showBreak));
 }

@@ -144,6 +144,7 @@ export const T = Object.freeze({
   guarantees: t`Guarantees`, checks: t`Checks of the simulation`, successRate: t`succeeded`,
   quietChecks: (count) => (count === 1 ? t`1 check of the simulation passes` : t`${count} checks of the simulation pass`),
   expectations: t`Expectations`, operations: t`Operations`, counters: t`Counters`, faults: t`Faults`, none: t`none`,
+  untested: t`not tested`,
   standing: { held: t`holds`, happened: t`happened`, broken: t`broken`, 'never happened': t`never happened`, unknown: t`unknown` },
   showBreak: t`What led to it`,
   seen: (text) => t`Seen: ${text}`,

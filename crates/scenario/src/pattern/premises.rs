@@ -1,0 +1,64 @@
+//! What a run must have had before a property that holds means anything.
+
+use faultlab_check::Untested;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::Stats;
+
+/// A finished run, of which a pattern [asks](super::Pattern::premises) whether it has put each property to the test.
+///
+/// "No two members lead" is true of every run without elections. Such a property is reported as not tested, with the first premise that
+/// the run lacks.
+#[derive(Debug)]
+pub struct Premises<'r> {
+    /// The counts of the run.
+    pub stats: &'r Stats,
+    /// How long it has lasted.
+    pub length: Span,
+    /// Whether a server has crashed or stopped.
+    pub has_stopped_a_server: bool,
+    /// The properties by which it is judged.
+    pub(crate) properties: Vec<&'static str>,
+    pub(crate) had_healthy_period: bool,
+    pub(crate) untested: Untested,
+}
+
+impl Premises<'_> {
+    /// These properties need something. If the run does not have it, `lack` says so: "no order was placed".
+    pub fn need(&mut self, properties: &[&'static str], is_met: bool, lack: &'static str) {
+        if !is_met {
+            self.untested.0.extend(properties.iter().map(|name| (*name, lack)));
+        }
+    }
+
+    /// All properties but these are about the operations of clients.
+    pub fn need_operations_except(&mut self, others: &[&'static str]) {
+        let mut properties = self.properties.clone();
+        properties.retain(|name| !others.contains(name));
+        self.need(&properties, self.stats.invoked > 0, "no client asked for anything");
+    }
+
+    /// These properties are about what clients were told has succeeded.
+    pub fn need_success(&mut self, properties: &[&'static str]) {
+        self.need(properties, self.stats.ok > 0, "no operation succeeded");
+    }
+
+    /// These properties demand something only while nothing goes wrong. Those whose names end in `-when-healthy` need not be listed.
+    pub fn need_healthy_period(&mut self, properties: &[&'static str]) {
+        self.need(properties, self.had_healthy_period, "faults or lost messages left no healthy period");
+    }
+
+    /// Whether a node has noted this counter.
+    pub fn has_counted(&self, counter: &str) -> bool {
+        self.stats.note(counter) > 0
+    }
+
+    /// Whether a node has sent a message of this kind.
+    pub fn has_sent(&self, kind: &str) -> bool {
+        self.stats.kinds().contains_key(kind)
+    }
+
+    /// Whether a count of the [`Remark`](faultlab_check::Remark) that is `about` this is above zero.
+    pub fn has_remarked(&self, about: &str, count: &str) -> bool {
+        self.stats.remarks().iter().any(|remark| remark.about == about && remark.counts.get(count) > Some(&0))
+    }
+}
