@@ -72,6 +72,11 @@ impl Producer {
         if let Some((id, _)) = self.oldest() {
             self.answer(id, answer, ctx);
         }
+        // A Kafka producer has one open transaction, so the next has waited in the application. `delivery.timeout.ms` counts only from
+        // `send()`. If the wait counted too, each transaction of an overloaded producer would begin too late to finish.
+        if let Some(waiting) = self.open.values_mut().next() {
+            waiting.deadline = ctx.steady() + self.config.delivery_timeout;
+        }
         self.stage = Stage::Beginning;
         self.sender.reset(next);
         self.watch(ctx);

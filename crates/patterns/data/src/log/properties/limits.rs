@@ -108,6 +108,10 @@ impl Monitor<Msg> for Limits {
                     else {
                         continue;
                     };
+                    // The time of a transaction begins when the one before it ends.
+                    if let Some(next) = open.front_mut().filter(|next| self.config.transactions && next.id > id) {
+                        next.at = now;
+                    }
                     let (took, alone) = (now.since(asked.at), asked.behind == 0 && open.is_empty());
                     if let Some(flaw) = self.flaw(&asked, answer, took, alone).filter(|_| !was_paused(world, client)) {
                         // A transaction that fails early was aborted by the coordinator.

@@ -57,7 +57,7 @@ faultlab_kit::settings! {
         request_timeout: Span = Span::from_millis(200);
         /// How long they wait after an error.
         retry_backoff: Span = Span::from_millis(50);
-        /// How long a producer tries before it gives an operation up.
+        /// How long a producer tries before it gives an operation up. For a transaction it counts from the end of the one before.
         delivery_timeout: Span = Span::from_millis(2_000);
         /// Whether each operation is a transaction.
         transactions: bool = false;

@@ -5,7 +5,7 @@ use crate::log::broker::Broker;
 use crate::log::coordinator::Coordinator;
 use crate::log::producer::Producer;
 use crate::log::protocol::disk::Phase;
-use crate::log::protocol::{Msg, Offset, Partition};
+use crate::log::protocol::{Msg, Offset, Partition, Timer};
 use faultlab_check::Task;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -37,6 +37,17 @@ pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
         tasks.extend(outside.map(|node| Task::new(node, "waits to join the group".into())));
     }
     tasks
+}
+
+/// Whether a producer has given up a transaction that is still open. It stays so until its timeout, and holds consumers back meanwhile.
+pub(super) fn awaits_transaction_timeout(world: &World<Msg>) -> bool {
+    let config = config(world);
+    config.transactions
+        && world.synced(config.coordinator()).transactions.iter().any(|(id, state)| {
+            let session = world.actor::<Producer>(state.owner).and_then(|producer| producer.session);
+            let has_timer = world.timers(config.coordinator()).any(|(timer, _)| timer == Timer::Transaction(*id));
+            state.phase == Phase::Open && session != Some(state.session) && has_timer
+        })
 }
 
 /// Lists what the replicas of a partition have not finished. Returns the high watermark if the partition has a leader.

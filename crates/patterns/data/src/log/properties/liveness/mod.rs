@@ -28,7 +28,7 @@ fn due(world: &World<Msg>) -> Vec<Task> {
         return Vec::new();
     }
     let mut tasks = backlog::unanswered(world);
-    if is_healthy_for(world, recovery(config(world))) {
+    if is_healthy_for(world, recovery(config(world))) && !backlog::awaits_transaction_timeout(world) {
         tasks.extend(unfinished(world));
     }
     tasks
