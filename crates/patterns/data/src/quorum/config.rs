@@ -102,7 +102,7 @@ faultlab_kit::settings! {
         /// How long a tombstone stays after a read has found it at all replicas. A read follows each deletion. Default: for ever.
         #[serde(skip_serializing_if = "Option::is_none")]
         reap_after: Option<Span> = None;
-        /// The age at which a tombstone is purged. Default: never.
+        /// The age at which a tombstone is purged, and a hint is dropped unless quorums are sloppy. Default: never.
         #[serde(skip_serializing_if = "Option::is_none")]
         tombstone_grace: Option<Span> = None;
         /// How often a server syncs its disk. With "0s" it syncs each write before it confirms it.
@@ -180,6 +180,11 @@ impl Config {
         // A hint can reach the old replica after the new one has copied its keys.
         let hands_over = self.join.iter().all(|join| join.bootstrap && !self.sloppy);
         self.sync_every.is_zero() && !self.drops_tombstones() && hands_over
+    }
+
+    /// The hints of a sloppy quorum may be the only copies of a write, so they never expire.
+    pub(super) fn hint_ttl(&self) -> Option<Span> {
+        self.tombstone_grace.filter(|_| !self.sloppy)
     }
 
     pub(super) fn drops_tombstones(&self) -> bool {

@@ -33,6 +33,8 @@ pub enum Record {
     /// Changes nothing, and makes all earlier records durable.
     Sync,
     Ring(Version),
+    /// A hint has become too old.
+    Expired(NodeId, Key),
 }
 
 impl Durable for Disk {
@@ -44,7 +46,7 @@ impl Durable for Disk {
             Record::Object(key, object) => _ = self.objects.insert(*key, object.clone()),
             Record::Purge(key) => _ = self.objects.remove(key),
             Record::Hint(home, key, object) => _ = self.hints.insert((*home, *key), object.clone()),
-            Record::Delivered(home, key) => _ = self.hints.remove(&(*home, *key)),
+            Record::Delivered(home, key) | Record::Expired(home, key) => _ = self.hints.remove(&(*home, *key)),
             Record::Refusal(client, number) => _ = self.refused.insert(*client, *number),
             Record::Sync => {}
             Record::Ring(version) => self.ring = *version,
@@ -60,6 +62,7 @@ impl fmt::Display for Record {
             Self::Purge(key) => write!(f, "purge of {key}"),
             Self::Hint(home, key, object) => write!(f, "hint for n{}: {key}={object}", home.0 + 1),
             Self::Delivered(home, key) => write!(f, "hint for n{} delivered: {key}", home.0 + 1),
+            Self::Expired(home, key) => write!(f, "hint for n{} expired: {key}", home.0 + 1),
             Self::Refusal(_, number) => write!(f, "refusal of request {number}"),
             Self::Ring(version) => write!(f, "ring: {version}"),
             Self::Sync => f.write_str("sync"),

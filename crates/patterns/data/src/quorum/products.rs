@@ -49,6 +49,8 @@ fn cassandra() -> ProfileInfo {
         .assumed("anti_entropy", "repair runs only when an operator starts or schedules it")
         .assumed("n", "each keyspace chooses its replication factor")
         .rule("A joining server copies its ranges before it answers reads, unless auto_bootstrap is off.", CONFIG)
+        .read("apache/cassandra", "commit 0c5faef")
+        .rule("A hint that is older than gc_grace_seconds is dropped.", "src/java/org/apache/cassandra/hints/Hint.java")
         .read("apache/cassandra-java-driver", "4.x, commit f98e343 of 2024-10-16")
         .value("r", DRIVER, "consistency LOCAL_ONE")
         .value("w", DRIVER, "consistency LOCAL_ONE")
@@ -56,6 +58,9 @@ fn cassandra() -> ProfileInfo {
         .value("retry", DRIVER, "a request that times out is not repeated")
         .value("timestamps", DRIVER, "AtomicTimestampGenerator")
         .difference("A read asks all replicas. Cassandra asks only as many as it needs, and one more if they are slow.")
+        .difference(
+            "The age of a hint counts from the timestamp of its write. Cassandra counts from the hint's creation.",
+        )
         .difference("Reads have the timeout of writes. In Cassandra they have 5 s.")
         .difference("Hints are delivered every `handoff_every`, which is sooner than in Cassandra.")
         .difference(

@@ -73,6 +73,13 @@ impl Observer {
         }
     }
 
+    /// Whether the clock of some server allows it to drop a hint with this version.
+    pub(super) fn may_have_expired(&self, world: &World<Msg>, version: &Version) -> bool {
+        let Some(ttl) = self.config.hint_ttl() else { return false };
+        let clock = |server: NodeId| world.local_clock(server).max(self.latest[server.index()]);
+        self.config.servers().any(|server| version.timestamp + ttl <= clock(server))
+    }
+
     /// Also while faults last, a recent write is on its way to each replica: in an open round, or as a hint.
     fn check_hints(&self, world: &World<Msg>, findings: &mut Findings) {
         let config = &self.config;
@@ -103,6 +110,11 @@ impl Observer {
             return;
         }
         self.look_at = now + LOOK_EVERY;
+        let mut debts = std::mem::take(&mut self.debts);
+        debts.retain(|debt| {
+            !matches!(debt.mechanism, Mechanism::Hints { .. }) || !self.may_have_expired(world, &debt.version)
+        });
+        self.debts = debts;
         self.check_hints(world, findings);
         let Some(healed) = world.fault_free_since().filter(|_| all_up(world, config)) else { return };
         let mut debts = std::mem::take(&mut self.debts);

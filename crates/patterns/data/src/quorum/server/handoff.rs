@@ -30,7 +30,18 @@ impl Server {
         }
     }
 
+    /// An old hint could bring back a value whose tombstone is purged by now.
+    fn expire_hints(&self, ctx: &mut Context<Msg>) {
+        let Some(ttl) = self.config.hint_ttl() else { return };
+        let is_expired = |hint: &Object| hint.versions.iter().all(|version| version.timestamp + ttl <= ctx.clock());
+        let expired = ctx.disk().hints.iter().filter(|(_, hint)| is_expired(hint));
+        for (home, key) in expired.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.log(Record::Expired(home, key), ctx);
+        }
+    }
+
     pub(super) fn hand_off(&mut self, ctx: &mut Context<Msg>) {
+        self.expire_hints(ctx);
         for home in self.config.servers() {
             let hints = ctx.disk().hints.range((home, Key(0))..=(home, Key(u32::MAX)));
             if self.is_down(home, ctx) || hints.clone().next().is_none() {
