@@ -64,7 +64,7 @@ faultlab_kit::settings! {
         /// Whether the last debit is the pivot. Once it is done, the saga continues to its end, and steps after it are
         /// repeated until they succeed. Only with `order = "takes-first"` and one step after the other.
         pivot: bool = false;
-        /// Whether the step that failed is compensated as well: true in go-saga, whose log names it like the others; false in dtm.
+        /// Whether the step that failed is compensated as well: true in dtm and go-saga, false in Steno.
         compensate_failed: bool = false;
         /// The isolation of running sagas: "none" (others see all effects) or "semantic-lock".
         isolation: Isolation = Isolation::SemanticLock;

@@ -12,11 +12,11 @@ use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
 /// All studies.
-pub(super) const ALL: &[Study] = &[SUCCESS, STEPS, COMPENSATIONS_OF_DTM, COMPENSATIONS_OF_GO_SAGA];
+pub(super) const ALL: &[Study] = &[SUCCESS, STEPS, EARLIER_COMPENSATIONS, ALL_COMPENSATIONS];
 
 const SOURCE: &str = "k steps one after the other, each of which fails for good with chance p: all succeed with (1 - p)^k; on average \
                       (1 - (1 - p)^k) / p are tried, and the sum over j of (1 - p)^(j - 1) p (j - 1) are compensated: those before the one \
-                      that failed, as in dtm. go-saga compensates that one too, which adds 1 - (1 - p)^k";
+                      that failed. dtm and go-saga compensate that one too, which adds 1 - (1 - p)^k";
 const ASSUMES: &str = "No message is lost, and every account has enough money";
 const TRIALS: u32 = 10_000;
 
@@ -45,10 +45,10 @@ const STEPS: Study = Study {
     ..SUCCESS
 };
 
-/// How many compensations there are, with dtm's policy.
-const COMPENSATIONS_OF_DTM: Study = Study {
+/// How many compensations there are if the step that failed gets none.
+const EARLIER_COMPENSATIONS: Study = Study {
     name: "saga-compensations",
-    about: "How many steps of a saga are compensated when the step that failed is not (dtm)",
+    about: "How many steps of a saga are compensated when the step that failed is not",
     measures: Measurement::Count,
     cases: || cases(Statistic::Mean, compensated),
     figures: &[],
@@ -56,10 +56,10 @@ const COMPENSATIONS_OF_DTM: Study = Study {
     ..SUCCESS
 };
 
-/// How many there are with go-saga's.
-const COMPENSATIONS_OF_GO_SAGA: Study = Study {
+/// How many there are with the policy of dtm and go-saga.
+const ALL_COMPENSATIONS: Study = Study {
     name: "saga-compensations-of-go-saga",
-    about: "How many steps of a saga are compensated when the step that failed is as well (go-saga)",
+    about: "How many steps of a saga are compensated when the step that failed is as well (dtm, go-saga)",
     measures: Measurement::Count,
     cases: || cases(Statistic::Mean, |k, p| compensated(k, p) + 1.0 - libm::pow(1.0 - p, k)),
     figures: &[],

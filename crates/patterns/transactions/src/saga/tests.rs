@@ -76,11 +76,11 @@ fn run(seed: u64, compensate_failed: bool) -> Stats {
 fn the_compensations_of_both_policies_differ_by_the_step_that_failed() {
     let mut all = 0;
     for seed in 0..50 {
-        let (dtm, go_saga) = (run(seed, false), run(seed, true));
-        let (tried, failed) = (dtm.note("steps_tried"), dtm.note("steps_failed"));
-        assert_eq!(tried, go_saga.note("steps_tried"), "seed {seed}");
-        assert_eq!(dtm.note("compensations") + failed, go_saga.note("compensations"), "seed {seed}");
-        assert_eq!(dtm.note("compensations"), failed * (tried - 1), "seed {seed}");
+        let (only_earlier, with_failed) = (run(seed, false), run(seed, true));
+        let (tried, failed) = (only_earlier.note("steps_tried"), only_earlier.note("steps_failed"));
+        assert_eq!(tried, with_failed.note("steps_tried"), "seed {seed}");
+        assert_eq!(only_earlier.note("compensations") + failed, with_failed.note("compensations"), "seed {seed}");
+        assert_eq!(only_earlier.note("compensations"), failed * (tried - 1), "seed {seed}");
         all += failed;
     }
     assert!(all > 20, "{all} of 50 sagas failed");
