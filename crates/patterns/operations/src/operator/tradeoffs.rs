@@ -23,7 +23,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("trigger = \"level\""),
         Tradeoff::when(config.trigger == Trigger::Edge, &["trigger"])
             .gives_up(
-                &["one-member-at-a-time", "the-operator-comes-to-rest"],
+                &[
+                    "one-member-at-a-time",
+                    "no-used-volume-is-deleted",
+                    "changes-have-a-reason",
+                    "the-operator-comes-to-rest",
+                ],
                 "the operator acts on each event at once, whatever else is under way",
             )
             .cure("trigger = \"level\""),

@@ -21,7 +21,9 @@ impl Slip {
         let mut steps = deal.parts(business);
         let takes = |part: &Part| part.lines.iter().any(|line| line.effect() < 0);
         if order == Order::TakesFirst {
-            steps.order_by_key(|part| !takes(part));
+            // The check of a surety can fail, so it too must come before the pivot, and before anything is given.
+            let checks = |part: &Part| part.lines.iter().filter(|line| line.only_looks()).count();
+            steps.order_by_key(|part| (checks(part) < part.lines.len(), !takes(part), checks(part) == 0));
         }
         let pivot = steps.iter().rposition(takes).filter(|_| pivot).map(|place| place as u8);
         Self { steps: steps.into(), pivot }

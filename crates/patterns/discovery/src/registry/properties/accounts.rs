@@ -16,8 +16,8 @@ use std::collections::VecDeque;
 /// The account of one registry since its last start. Its own clock counts, because it decides by that.
 #[derive(Debug, Default)]
 pub(super) struct Account {
-    /// How often it has crashed, and the history that it began.
-    start: Option<(u32, Origin)>,
+    /// How often it has crashed, whether it has started again, and the history that it began.
+    start: Option<(u32, bool, Origin)>,
     started: Time,
     began: LocalTime,
     clock: LocalTime,
@@ -34,7 +34,8 @@ pub(super) struct Account {
 impl Account {
     /// Looks at the registry after a step, and remembers the renewals of the last two `periods`.
     pub(super) fn look_at(&mut self, world: &World<Msg>, node: NodeId, server: &Server, period: Span) {
-        let (start, clock) = (Some((world.incarnation(node), server.mark().origin)), world.local_clock(node));
+        let start = Some((world.incarnation(node), world.is_up(node), server.mark().origin));
+        let clock = world.local_clock(node);
         if self.start != start {
             *self = Self { start, started: world.now(), began: clock, clock, ..Self::default() };
         }

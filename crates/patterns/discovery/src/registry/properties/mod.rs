@@ -49,6 +49,7 @@ use liveness::FaultFree;
 /// A registry at the last look.
 #[derive(Clone, Copy, PartialEq)]
 struct Seen {
+    is_up: bool,
     list: (u32, Mark),
     leads: Option<u64>,
     received: Option<Received>,
@@ -104,7 +105,13 @@ impl Watchman {
             let Some(server) = world.actor::<Server>(node) else { return };
             // Queries and most messages of a log change nothing that is judged here.
             let list = (world.incarnation(node), server.mark());
-            let seen = Seen { list, leads: server.leads(), received: server.received(), sweeps: server.heard().looks };
+            let seen = Seen {
+                is_up: world.is_up(node),
+                list,
+                leads: server.leads(),
+                received: server.received(),
+                sweeps: server.heard().looks,
+            };
             let before = self.servers[node.index()].replace(seen);
             if before == Some(seen) {
                 return;
