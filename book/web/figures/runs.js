@@ -50,7 +50,7 @@ export function runsView(figure, live, simulator) {
       const text = await scenarioText(scenario);
       // Only a run with a trace watches gauges.
       const sketch = show.length > 0 || numbers.some((name) => name.startsWith('most:'));
-      return simulator.run({ text, variant, set: [...set, ...changes] }, { sketch });
+      return simulator.run({ text, variant, set: [...set, ...changes] }, { sketch, quick: true });
     },
 
     show(result, before, names) {

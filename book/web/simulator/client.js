@@ -61,11 +61,12 @@ export class Simulator {
 
   /**
    * Runs a scenario. `block` asks for the explorer's data and the failure card, and `sketch` for what the book's charts draw.
-   * @param {Source} source @param {Options & { block?: boolean, sketch?: boolean }} [options] @returns {Promise<Finished | Panicked>}
+   * `quick` leaves out the further runs that check the causes of a failure.
+   * @param {Source} source @param {Options & { block?: boolean, sketch?: boolean, quick?: boolean }} [options] @returns {Promise<Finished | Panicked>}
    */
-  async run(source, { block = false, sketch = false, ...options } = {}) {
+  async run(source, { block = false, sketch = false, quick = false, ...options } = {}) {
     try {
-      return await this.#ask(patternOf(source), { do: 'run', source, block, card: block, trace: sketch }, options);
+      return await this.#ask(patternOf(source), { do: 'run', source, block, card: block, trace: sketch, quick }, options);
     } catch (error) {
       if (!(error instanceof Panic)) throw error;
       const broken = { name: 'no-panic', claim: t`No handler panics`, standing: 'broken', status: 'unmet', seen: error.message };

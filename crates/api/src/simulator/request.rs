@@ -85,4 +85,6 @@ pub(super) struct Wanted {
     pub(super) card: bool,
     pub(super) block: bool,
     pub(super) trace: bool,
+    /// Leaves out the further runs that check the causes of a failure.
+    pub(super) quick: bool,
 }

@@ -16,7 +16,7 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Re
     let mut options = ops::run::Options::default();
     options.trace = wanted.card || wanted.block || wanted.trace;
     // Charts over time show no causes, and a slider waits for them.
-    options.controls = wanted.block || !wanted.trace;
+    options.controls = wanted.block || !wanted.trace && !wanted.quick;
     let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
     let summary = Data::of(&report, loaded.pattern().self_checks());
