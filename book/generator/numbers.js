@@ -2,7 +2,7 @@
 import { duration, number, percent } from './text.js';
 
 /**
- * @typedef {{ name: string, claim: string, standing: string, status: string, seen?: string }} Judged
+ * @typedef {{ name: string, claim: string, standing: string, status: string, seen?: string, untested?: string }} Judged
  * @typedef {{ title: string, pattern: string, seed: number, verdict: string, digest: string, properties: Judged[],
  *   operations: Record<string, number | null> & { remarks?: Record<string, Record<string, number>> },
  *   counters: Record<string, number>, messages: Record<string, { sent: number }>,

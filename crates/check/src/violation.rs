@@ -219,7 +219,9 @@ fn replace_numbers(text: &str, name: &dyn Fn(NodeId) -> Option<String>) -> Strin
     for part in parts {
         let digits = part.find(|c: char| !c.is_ascii_digit()).unwrap_or(part.len());
         let (number, rest) = part.split_at(digits);
-        match number.parse().ok().and_then(|number| name(NodeId(number))) {
+        // A hash such as `#3fa0` or `7#0012` is no node.
+        let is_word = rest.starts_with(char::is_alphabetic) || number.len() > 1 && number.starts_with('0');
+        match number.parse().ok().filter(|_| !is_word).and_then(|number| name(NodeId(number))) {
             Some(name) => out.push_str(&name),
             None => out.extend(["#", number]),
         }
@@ -236,6 +238,7 @@ mod tests {
     fn numbers_of_nodes_become_names() {
         let name = |id: NodeId| (id.0 < 2).then(|| format!("n{}", id.0 + 1));
         assert_eq!(named("#0 asks #1, #12, # and #x", name), "n1 asks n2, #12, # and #x");
+        assert_eq!(named("#1fa0 and 7#0001", name), "#1fa0 and 7#0001");
         assert_eq!(named("nobody", name), "nobody");
     }
 

@@ -18,8 +18,11 @@ pub(super) fn jobs(text: &str) -> Result<u32, String> {
     jobs.ok_or_else(|| "expected a whole number from 1 to 1024".into())
 }
 
-/// A moment to the millisecond: `0.593 s`, `20 s`.
+/// A moment to the millisecond: `0.593 s`, `20 s`. From an hour on it has hours and days.
 pub(super) fn moment(time: Time) -> String {
+    if let Some(text) = faultlab_report::words::long(time.since(Time::ZERO)) {
+        return text;
+    }
     let millis = time.as_nanos().saturating_add(500_000) / 1_000_000;
     let (seconds, rest) = (thousands(millis / 1_000), millis % 1_000);
     if rest == 0 {

@@ -23,15 +23,32 @@ pub fn clock(time: Time) -> String {
     format!("{}.{:06}", time.as_nanos() / 1_000_000_000, time.as_nanos() % 1_000_000_000 / 1_000)
 }
 
-/// A length of time with at most three digits that matter: `10.2ms`.
+/// A length of time with at most three digits that matter: `10.2ms`. From an hour on it is [`long`].
 pub fn short(span: Span) -> String {
+    if let Some(text) = long(span) {
+        return text;
+    }
     let nanos = span.as_nanos();
     let unit = 10_u64.pow(nanos.checked_ilog10().unwrap_or(0).saturating_sub(2));
     Span::from_nanos(nanos.saturating_add(unit / 2) / unit * unit).to_string()
 }
 
+/// An hour or more, to the second: `2 d 12 h`, `19 h 1 min 8 s`.
+pub fn long(span: Span) -> Option<String> {
+    let seconds = span.as_nanos() / 1_000_000_000;
+    if seconds < 3_600 {
+        return None;
+    }
+    let parts = [(seconds / 86_400, "d"), (seconds / 3_600 % 24, "h"), (seconds / 60 % 60, "min"), (seconds % 60, "s")];
+    let parts = parts.iter().filter(|(number, _)| *number > 0).map(|(number, unit)| format!("{number} {unit}"));
+    Some(parts.collect::<Vec<_>>().join(" "))
+}
+
 /// A moment to the tenth of a second: `20 s`, `35.5 s`.
 pub fn seconds(time: Time) -> String {
+    if let Some(text) = long(time.since(Time::ZERO)) {
+        return text;
+    }
     let tenths = time.as_nanos() / 100_000_000;
     match tenths % 10 {
         0 => format!("{} s", tenths / 10),

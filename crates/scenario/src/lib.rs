@@ -34,6 +34,8 @@ pub use catalogue::DearRuns;
 pub use catalogue::{AnyPattern, AnyScenario, Catalogue, Group};
 #[doc(inline)]
 pub use faultlab_report::drawing;
+#[doc(hidden)]
+pub use faultlab_report::words;
 pub use faults::info::{
     FaultInfo, FaultSetting, faults, nemesis as nemesis_info, order as order_info, timetable, whom,
 };

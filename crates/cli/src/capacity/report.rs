@@ -233,7 +233,7 @@ fn missed(trial: &Trial) -> String {
             let share = trial.failed_jobs().unwrap_or_default();
             format!("{share} of the requests of batch jobs fail (a bound on `own_failures` would allow that)")
         }
-        None => format!("{name} breaks"),
+        None => format!("{name} is violated"),
     };
     let mut all: Vec<String> = trial.unmet().map(missed).collect();
     let last = all.pop().unwrap_or_default();

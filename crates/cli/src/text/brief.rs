@@ -118,9 +118,8 @@ fn counted(counts: &[(u64, &str)]) -> String {
 fn operations(report: &RunReport) -> String {
     let stats = &report.stats;
     if stats.invoked == 0 {
-        // The test of an application makes requests of its own, which a remark counts.
-        let has_requests = stats.remarks().iter().any(|remark| remark.about == "Requests");
-        return if has_requests { String::new() } else { "none".into() };
+        // Some patterns have no clients, and the test of an application makes requests of its own.
+        return String::new();
     }
     let ends = counted(&[
         (stats.ok, "ok"),
@@ -136,7 +135,7 @@ fn operations(report: &RunReport) -> String {
     let mut parts = Vec::new();
     if stats.ok > 0 {
         parts.push(throughput(report));
-        parts.push(format!("latency p50 {}, p99 {}", quantile(report, 500), quantile(report, 990)));
+        parts.push(latency(report));
     }
     if report.availability().is_some() {
         parts.push(format!("uptime {}", uptime(report)));
@@ -144,6 +143,16 @@ fn operations(report: &RunReport) -> String {
     let second =
         if parts.is_empty() { String::new() } else { format!("\n{FACT}{}", wrapped(&parts.join(" · "), FACT)) };
     wrapped(&first, FACT) + &second
+}
+
+/// An operation that needs no message and no disk takes no simulated time.
+fn latency(report: &RunReport) -> String {
+    let is_instant = |per_mille| report.stats.latency.quantile(per_mille).is_some_and(|span| span.is_zero());
+    match (is_instant(500), is_instant(990)) {
+        (_, true) => "answered at once".into(),
+        (true, false) => format!("most answered at once, latency p99 {}", quantile(report, 990)),
+        (false, false) => format!("latency p50 {}, p99 {}", quantile(report, 500), quantile(report, 990)),
+    }
 }
 
 /// What became of messages of all kinds together.

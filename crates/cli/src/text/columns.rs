@@ -126,6 +126,9 @@ fn number(reading: Reading) -> u64 {
 /// `31 of 209`, `21.6s`.
 fn reading(reading: Reading) -> String {
     let value = match reading.value {
+        Limit::Count(count) if reading.is_in_thousandths => {
+            format!("{}.{:03}", thousands(count / 1_000), count % 1_000)
+        }
         Limit::Count(count) => thousands(count),
         Limit::Time(span) => short(span),
         Limit::Share(share) => percent(share),

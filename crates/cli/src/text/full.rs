@@ -103,6 +103,9 @@ fn expectations(out: &mut String, report: &RunReport) {
 
 fn operations(out: &mut String, report: &RunReport) {
     let stats = &report.stats;
+    if stats.invoked == 0 {
+        return;
+    }
     let _ = writeln!(out, "{}", styled(BOLD, "Operations"));
     let counts = [("ok", stats.ok), ("failed", stats.failed), ("unknown", stats.unknown), ("still open", stats.open())];
     let counts: Vec<String> = counts.iter().map(|(name, count)| format!("{} {name}", thousands(*count))).collect();

@@ -296,11 +296,18 @@ fn head(report: &RunReport, more: &str) -> String {
 
 /// A quantile of latency, as a person reads it.
 fn quantile(report: &RunReport, per_mille: u32) -> String {
-    report.stats.latency.quantile(per_mille).map_or("none".into(), short)
+    report
+        .stats
+        .latency
+        .quantile(per_mille)
+        .map_or("none".into(), |span| if span.is_zero() { "instant".into() } else { short(span) })
 }
 
-/// Throughput: operations that succeeded in a second of simulated time.
+/// Throughput: operations that succeeded in a second of simulated time, or in a longer unit if they are rare.
 fn throughput(report: &RunReport) -> String {
-    let tenths = u128::from(report.stats.ok) * 10_000_000_000 / u128::from(report.ended.as_nanos().max(1));
-    format!("{}.{}/s", thousands((tenths / 10) as u64), tenths % 10)
+    let nanos = u128::from(report.ended.as_nanos().max(1));
+    let units = [(1, "s"), (60, "min"), (3_600, "h"), (86_400, "d")];
+    let rates = units.map(|(seconds, unit)| (u128::from(report.stats.ok) * seconds * 10_000_000_000 / nanos, unit));
+    let (tenths, unit) = rates.into_iter().find(|(tenths, _)| *tenths >= 5).unwrap_or(rates[0]);
+    format!("{}.{}/{unit}", thousands((tenths / 10) as u64), tenths % 10)
 }

@@ -31,7 +31,7 @@ pub(super) fn changes(what: &str, nodes: &[(String, Vec<Change>)], out: &mut For
 
 /// Writes the state of each node after the event. If they are too many, those that were `seen` to be part of it come first.
 pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> fmt::Result {
-    writeln!(out, "\n  How the nodes stood then")?;
+    writeln!(out, "\n  State of the nodes")?;
     let mut servers: Vec<_> = scene.nodes.iter().filter(|node| node.role != "client").collect();
     if servers.len() > NODES {
         let is_seen =
@@ -50,8 +50,8 @@ pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> f
         scene.open.iter().take(OPEN).map(|open| format!("op {} of {}", open.op, open.client)).collect();
     match open.as_slice() {
         [] if scene.nodes.iter().all(|node| node.role != "client") => Ok(()),
-        [] => writeln!(out, "  No operation was under way."),
-        open => write!(out, "{}", wrap(&format!("Operations under way: {}", open.join(", ")), "  ", LINES)),
+        [] => writeln!(out, "  No operation was in flight."),
+        open => write!(out, "{}", wrap(&format!("Operations in flight: {}", open.join(", ")), "  ", LINES)),
     }
 }
 

@@ -24,6 +24,7 @@ pub struct Headline {
     /// A number that must not be zero if this one is to mean anything.
     given: Option<&'static str>,
     unit: Option<Span>,
+    is_in_thousandths: bool,
 }
 
 /// What a [`Headline`] came to in one run.
@@ -34,17 +35,19 @@ pub struct Reading {
     pub value: Limit,
     /// The whole that the count is a part of: 209 in "31 of 209".
     pub out_of: Option<u64>,
+    /// Whether the count 143 stands for 0.143.
+    pub is_in_thousandths: bool,
 }
 
 impl Headline {
     /// One of the pattern's counters, under a label of one or two words.
     pub const fn counter(label: &'static str, name: &'static str) -> Self {
-        Self { label, remark: None, name, whole: None, given: None, unit: None }
+        Self { label, remark: None, name, whole: None, given: None, unit: None, is_in_thousandths: false }
     }
 
     /// One of the counts of the [`Remark`](faultlab_check::Remark) that is `about` this.
     pub const fn remark(label: &'static str, about: &'static str, name: &'static str) -> Self {
-        Self { label, remark: Some(about), name, whole: None, given: None, unit: None }
+        Self { label, remark: Some(about), name, whole: None, given: None, unit: None, is_in_thousandths: false }
     }
 
     /// The number is a part of this other counter, or of this other count of its remark.
@@ -60,6 +63,11 @@ impl Headline {
     /// The number is a length of time, counted in this unit.
     pub const fn in_units_of(self, unit: Span) -> Self {
         Self { unit: Some(unit), ..self }
+    }
+
+    /// The number counts thousandths, and is shown as a decimal.
+    pub const fn in_thousandths(self) -> Self {
+        Self { is_in_thousandths: true, ..self }
     }
 
     /// Its name in the head of a column.
@@ -83,7 +91,7 @@ impl Headline {
             Some(unit) => Limit::Time(Span::from_nanos(unit.as_nanos().saturating_mul(number))),
             None => Limit::Count(number),
         };
-        Some(Reading { value, out_of })
+        Some(Reading { value, out_of, is_in_thousandths: self.is_in_thousandths })
     }
 
     fn number(&self, stats: &Stats, name: &str) -> Option<u64> {

@@ -26,6 +26,7 @@ use faultlab_report::graph::CallGraph;
 use faultlab_report::groups;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
+use faultlab_report::words::with_names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How to run a scenario.
@@ -176,6 +177,12 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         "{}: `Protocol::kinds` does not list all that `kind` returns",
         about.name
     );
+    // What a real program has printed stays as it is.
+    for judged in ran.judged.iter_mut().filter(|_| !about.runs_programs) {
+        if let PropertyStatus::Broken(violation) = &mut judged.standing {
+            violation.text = with_names(&violation.text, &run.nodes);
+        }
+    }
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }

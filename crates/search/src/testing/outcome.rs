@@ -109,7 +109,7 @@ impl fmt::Display for Broken {
         writeln!(f, "\n{}", self.card.trim_end())?;
         match &self.file {
             None => write!(f, "\nThe scenario that shows it:\n\n{}", self.scenario),
-            Some(Ok(file)) => write!(f, "\nThe least scenario that shows it: {}", file.display()),
+            Some(Ok(file)) => write!(f, "\nThe smallest scenario that shows it: {}", file.display()),
             Some(Err((file, error))) => write!(f, "\nIt could not be kept in {}: {error}", file.display()),
         }
     }

@@ -89,7 +89,7 @@ faultlab_kit::settings! {
         timestamps: Timestamps = Timestamps::Client;
         /// What a read does about replicas that are out of date: "off", "background" or "blocking".
         read_repair: ReadRepair = ReadRepair::Blocking;
-        /// A coordinator keeps hints for a replica until that has been silent for this long. With "0s" it keeps none. A stand-in of a
+        /// A coordinator keeps hints for a replica until that has been silent for this long. With "0s" it keeps none. A fallback node of a
         /// sloppy quorum always keeps them.
         hint_window: Span = Span::from_secs(3 * 3_600);
         /// How often a server delivers hints, probes silent servers, purges tombstones and repeats a step of its join.
@@ -196,7 +196,7 @@ impl Config {
         self.nodes.saturating_add(self.join.len() as u32)
     }
 
-    /// How often a round may time out: once for the replicas, and once for each stand-in.
+    /// How often a round may time out: once for the replicas, and once for each fallback node.
     pub(super) fn attempts(&self) -> u64 {
         1 + if self.sloppy { u64::from(self.all_nodes() - self.n) } else { 0 }
     }

@@ -24,7 +24,7 @@ fn dynamo() -> ProfileInfo {
         .value("r", "section 6", "R")
         .value("w", "section 6", "W")
         .value("sloppy", "section 4.6", "the first N healthy servers form the quorum")
-        .value("hint_window", "section 4.6", "only stand-ins keep hints")
+        .value("hint_window", "section 4.6", "only fallback nodes keep hints")
         .value("conflicts", "section 4.4", "vector clocks, and the application merges")
         .value("read_repair", "section 5", "it follows the answer")
         .assumed("timestamps", "they decide nothing while all siblings are shown")
@@ -75,13 +75,13 @@ fn riak() -> ProfileInfo {
         .read("basho/riak_kv", "commit b02f24e of 2023-07-25, after 3.0.16")
         .value("r", SCHEMA, "r is quorum")
         .value("w", SCHEMA, "w and dw are quorum")
-        .value("sloppy", SCHEMA, "pr and pw are 0, so stand-ins count")
+        .value("sloppy", SCHEMA, "pr and pw are 0, so fallback nodes count")
         .value("conflicts", SCHEMA, "allow_mult is false")
         .value("anti_entropy", SCHEMA, "anti_entropy.trigger_interval")
         .value("exchanges", "src/riak_kv_entropy_manager.erl", "each tick starts one exchange")
         .value("reap_after", "src/riak_kv_vnode.erl", "delete_mode")
         .value("read_repair", "src/riak_kv_get_fsm.erl", "it follows the answer")
-        .assumed("hint_window", "only stand-ins keep hints")
+        .assumed("hint_window", "only fallback nodes keep hints")
         .assumed("timestamps", "clients send none")
         .rule("A read follows each deletion.", "src/riak_kv_delete.erl")
         .rule(
@@ -95,7 +95,7 @@ fn riak() -> ProfileInfo {
         .difference("An exchange repairs only the other replica. Riak repairs both.")
         .difference("Replicas sync each write. Riak leaves that to its storage backend.")
         .difference(
-            "A stand-in is asked after `timeout`, and gets its hints back every `handoff_every`. Both times are \
+            "A fallback node is asked after `timeout`, and gets its hints back every `handoff_every`. Both times are \
              those of the pattern, and short.",
         )
         .difference("Vector clocks have an entry for each client and are never pruned.")

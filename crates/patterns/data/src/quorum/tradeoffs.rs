@@ -47,7 +47,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(STALE, "a read can miss all replicas that have the last write")
             .cure("`r` + `w` above `n`"),
         Tradeoff::when(config.sloppy, &["sloppy"])
-            .gives_up(STALE, "a write can count on stand-ins that a read does not ask")
+            .gives_up(STALE, "a write can count on fallback nodes that a read does not ask")
             .cure("sloppy = false"),
         Tradeoff::when(config.read_repair != ReadRepair::Blocking || 2 * config.r <= config.n, &["read_repair", "r"])
             .gives_up(&["linearizable"], "a read can return a write that the next read misses")

@@ -131,7 +131,7 @@ impl Pattern for Twin {
         Headline::remark("overridden", "Setpoints", "overridden"),
         Headline::remark("lost readings", "Readings", "lost").out_of("all"),
         Headline::remark("mean age", "Twin", "mean_age_ms").in_units_of(MILLISECOND),
-        Headline::remark("error × 1000", "Twin", "error_thousandths"),
+        Headline::remark("RMS error", "Twin", "error_thousandths").in_thousandths(),
     ];
     const TIMEOUTS: &'static [&'static str] = &["keep_alive", "retransmit", "reconnect", "poll", "timeout"];
 

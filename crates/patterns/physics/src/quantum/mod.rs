@@ -132,7 +132,7 @@ impl Pattern for Quantum {
     const HEADLINES: &'static [Headline] = &[
         Headline::counter("pairs", "pairs"),
         Headline::counter("too noisy", "noisy_pairs"),
-        Headline::remark("fidelity ‰", "Pairs", "fidelity_per_mille"),
+        Headline::remark("fidelity", "Pairs", "fidelity_per_mille").in_thousandths(),
         Headline::counter("key bits", "key_bits"),
         Headline::counter("aborted blocks", "aborted"),
     ];

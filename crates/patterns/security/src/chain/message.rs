@@ -67,6 +67,13 @@ impl fmt::Debug for BlockId {
     }
 }
 
+/// For sentences. Messages in a trace have the short form.
+impl fmt::Display for BlockId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "block {} (hash {:04x})", self.height, self.hash >> 16)
+    }
+}
+
 /// A block.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]

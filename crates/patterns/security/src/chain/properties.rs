@@ -105,13 +105,11 @@ impl Chains {
 
     fn check_tip(&self, name: &str, tip: &Block, known: &Known, findings: &mut Findings) {
         if let Some(coin) = self.ledger.spent_twice(tip.id) {
-            findings
-                .violated(&SPENT_ONCE, format!("{name} follows {:?}, whose chain spends coin {coin} twice", tip.id));
+            findings.violated(&SPENT_ONCE, format!("{name} follows {}, whose chain spends coin {coin} twice", tip.id));
         }
         let (work, best) = known.best;
         if tip.chain_work < work {
-            let text =
-                format!("{name} follows {:?} with work {}, and knows {best:?} with {work}", tip.id, tip.chain_work);
+            let text = format!("{name} follows {} with work {}, and knows {best} with {work}", tip.id, tip.chain_work);
             findings.violated(&MOST_WORK, text);
         }
     }
@@ -119,20 +117,17 @@ impl Chains {
     fn check_merchant(&self, merchant: &Merchant, findings: &mut Findings) {
         let tree = &merchant.node.tree;
         if let Some((payment, block)) = merchant.confirmed.iter().find(|(_, block)| !tree.is_active(**block)) {
-            findings
-                .violated(&WALLET, format!("the wallet has {payment:?} in {block:?}, which its chain has abandoned"));
+            findings.violated(&WALLET, format!("the wallet has {payment:?} in {block}, which its chain has abandoned"));
         }
         let is_missing =
             |it: &&Transaction| it.payee == Payee::Merchant && merchant.confirmed.get(*it) != Some(&tree.tip().id);
         if let Some(payment) = tree.tip().transactions.iter().find(is_missing) {
-            findings.violated(&WALLET, format!("the wallet lacks {payment:?} from {:?}", tree.tip().id));
+            findings.violated(&WALLET, format!("the wallet lacks {payment:?} from {}", tree.tip().id));
         }
         for payment in self.known[self.merchant.index()].transactions.iter() {
             if let Some((block, rival)) = self.settled(payment, tree).filter(|(_, other)| other != payment) {
-                return findings.violated(
-                    &FINAL,
-                    format!("the merchant has shipped for {payment:?}, and {block:?} has {rival:?}"),
-                );
+                return findings
+                    .violated(&FINAL, format!("the merchant has shipped for {payment:?}, and {block} has {rival:?}"));
             }
         }
     }
@@ -162,7 +157,7 @@ impl Monitor<Msg> for Chains {
             {
                 findings.violated(
                     &INCLUDED,
-                    format!("{name} knows {lost:?}, and mines {:?} on a chain without it", known.tip),
+                    format!("{name} knows {lost:?}, and mines {} on a chain without it", known.tip),
                 );
             }
             if let Some(merchant) = world.actor::<Merchant>(*id) {

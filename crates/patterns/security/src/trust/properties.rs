@@ -5,7 +5,7 @@ use super::message::{Answer, CONTROL, Certificate, Msg, Refusal};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
 
 const AUTHENTIC: Property = Property::always(
@@ -91,18 +91,26 @@ fn opened(exchange: &Exchange<Msg>) -> Option<(NodeId, Certificate)> {
     exchange.sent().any(|(_, sent)| matches!(sent, Msg::Welcome(..) | Msg::Request(_))).then_some((from, certificate))
 }
 
+/// Certificates last for days.
+fn moment(time: LocalTime) -> String {
+    faultlab_scenario::words::long(time.since(LocalTime::default())).unwrap_or_else(|| time.to_string())
+}
+
 fn check_handshake(world: &World<Msg>, node: NodeId, peer: NodeId, certificate: Certificate, findings: &mut Findings) {
     let now = world.local_clock(node);
     let is_valid = |it: &Certificate| (it.not_before..it.not_after).contains(&now);
     let flaw = match world.node(node).disk().bundle.roots.get(certificate.root) {
         None => format!("from root {}, which it does not trust", certificate.root),
         Some(root) if !is_valid(root) => {
-            format!("whose root is valid from {} until {}", root.not_before, root.not_after)
+            format!("whose root is valid from {} until {}", moment(root.not_before), moment(root.not_after))
         }
         Some(_) if is_valid(&certificate) => return,
-        Some(_) => format!("that is valid from {} until {}", certificate.not_before, certificate.not_after),
+        Some(_) => {
+            format!("that is valid from {} until {}", moment(certificate.not_before), moment(certificate.not_after))
+        }
     };
     let (node, peer) = (&world.info(node).name, &world.info(peer).name);
+    let now = moment(now);
     findings.violated(&AUTHENTIC, format!("at {now} by its clock, {node} accepts a certificate of {peer} {flaw}"));
 }
 

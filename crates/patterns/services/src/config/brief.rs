@@ -88,8 +88,8 @@ macro_rules! brief_settings {
             $($(#[$doc:meta])+ $field:ident: $kind:ty = $default:expr;)*
         }
     ) => {
-        $(#[$about])+
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+        $(#[$about])+
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
             $(#[$first_doc])+ pub $first: $first_kind,

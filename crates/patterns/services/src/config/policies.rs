@@ -137,10 +137,12 @@ brief_settings! {
 
 brief_settings! {
     /// When a caller stops asking a service. With `failure_rate` or `slow_call` it counts rates, as resilience4j does.
+    #[schemars(extend("patternProperties" = { "^cooldown$": { "type": "string" } }))]
     pub struct Breaker, as in "5, { failures = 5, rest = \"5s\" } or { failure_rate = \"50%\" }" {
         /// After so many failures in a row, unless it counts rates.
         failures: u32 = 5;
-        /// How long it does not ask. Then one request, or its `probes`, try whether the service works again.
+        /// How long it does not ask, also written `cooldown`. Then one request, or its `probes`, try whether the service works again.
+        #[serde(alias = "cooldown")]
         rest: Span = Span::from_secs(5);
         /// At which share of failed calls it opens: 50%, if it counts rates.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -157,7 +159,7 @@ brief_settings! {
         /// How many calls the rates need: 100, or a full window of calls.
         #[serde(skip_serializing_if = "Option::is_none")]
         least: Option<u32> = None;
-        /// How many calls try after the rest. Their rates decide whether it closes: 10.
+        /// How many calls try after the cooldown. Their rates decide whether it closes: 10.
         #[serde(skip_serializing_if = "Option::is_none")]
         probes: Option<u32> = None;
     }

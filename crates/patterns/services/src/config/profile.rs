@@ -109,11 +109,11 @@ impl CallProfile {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ServiceProfile {
-    /// go-zero's servers: 10,000 requests, and a shedder that begins when the processor is busy for 90 % of its time. A request that waits
-    /// for its calls needs no processor (`rest/config.go`, `core/load/adaptiveshedder.go`).
+    /// go-zero's servers: 10,000 requests, and a shedder that begins when the CPU is busy for 90 % of its time. A request that waits
+    /// for its calls needs no CPU (`rest/config.go`, `core/load/adaptiveshedder.go`).
     GoZero,
     /// grpc-go's servers: any number of requests (`MaxConcurrentStreams` in `server.go`). One that waits for its calls needs no
-    /// processor.
+    /// CPU.
     GrpcGo,
     /// Tomcat, as in Spring Boot: a thread for each of 200 requests until it is answered, 8,192 connections, and 100 more that wait for
     /// one (`maxThreads`, `maxConnections` and `acceptCount`). A thread goes on when its caller has given up.

@@ -79,7 +79,7 @@ impl Monitor<Msg> for Healing {
                 let acted: u32 = recent.map(|(.., instances)| instances).sum();
                 if let Some(limit) = plan.table.limit.as_ref().filter(|limit| acted > limit.0.most) {
                     let text =
-                        format!("{name} acted on {acted} instances within {per}, and {} are allowed", limit.0.most);
+                        format!("{name} acted on {acted} instances within {per}, and the limit is {}", limit.0.most);
                     findings.violated(&WITHIN, text);
                 }
                 let done = |entry: &&Entry| entry.answer == Answer::Done;

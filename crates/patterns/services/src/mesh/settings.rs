@@ -37,11 +37,11 @@ impl Placing {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum MeshProfile {
-    /// Istio with sidecars: Envoy needs 0.2 of a processor for 1,000 requests a second (performance summary of Istio 1.24).
+    /// Istio with sidecars: Envoy needs 0.2 of a CPU for 1,000 requests a second (performance summary of Istio 1.24).
     Istio,
-    /// Istio without sidecars: waypoint proxies that services share, with 0.25 of a processor for 1,000 requests a second.
+    /// Istio without sidecars: waypoint proxies that services share, with 0.25 of a CPU for 1,000 requests a second.
     IstioAmbient,
-    /// Linkerd: sidecars that need 55 % of the processor time of Istio's (Linkerd's benchmark of November 2021).
+    /// Linkerd: sidecars that need 55 % of the CPU time of Istio's (Linkerd's benchmark of November 2021).
     Linkerd,
 }
 

@@ -72,7 +72,10 @@ impl Caller {
             let counted = route.balancer.open(instance as usize);
             if counted != open {
                 let name = step.name(route.plan.to[instance as usize]);
-                step.violated(&OPEN, format!("counts {counted} open requests at {name}, and {open} are"));
+                step.violated(
+                    &OPEN,
+                    format!("counts the open requests at {name} as {counted}, and the true number is {open}"),
+                );
             }
         }
         if routes.iter().any(|route| route.usable().is_empty() && !route.skips_all()) {
@@ -124,7 +127,7 @@ impl Traffic {
             NodeEvent::Ended { instance, attempt, status, .. } => {
                 self.open[instance as usize] -= 1;
                 if status == Status::Ok && !reports_success(step, attempt) {
-                    step.violated(&REAL, format!("takes an answer for that to {attempt:?}, which has none"));
+                    step.violated(&REAL, "reports success for a request that no instance has answered");
                 }
                 self.count_outcome(status == Status::Ok, route, step.now);
             }

@@ -78,7 +78,8 @@ impl Release {
         let share = controller.share();
         let checks = self.failed_checks;
         if checks >= release.failures && share > Share::NEVER {
-            let what = format!("still gives the new version {share} of the requests after {checks} failed checks");
+            let what =
+                format!("still gives the new version {share} of the requests after failed check number {checks}");
             step.violated(&ROLLBACK, what);
         }
     }
@@ -103,7 +104,7 @@ impl Release {
                 let running = count(|known| matches!(known, Known::Ready(_) | Known::Starting(_)));
                 let most = controller.rollout().most();
                 if running > most {
-                    step.violated(&BOUNDED, format!("runs {running} instances, and {most} are allowed"));
+                    step.violated(&BOUNDED, format!("runs {running} instances, and the limit is {most}"));
                 }
                 // Orders and reports overtake each other, so a place may be reported as free and be in use again.
                 let node = controller.plan.to[place];

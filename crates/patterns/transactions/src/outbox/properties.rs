@@ -243,7 +243,7 @@ impl Monitor<Msg> for Promises {
         if let Some((deal, events, (bank, since))) = lost.peek().copied() {
             let (id, name) = (Id((deal, events.trailing_zeros() as u16)), &self.names[bank.index()]);
             let count: u32 = lost.map(|(_, events, _)| events.count_ones()).sum();
-            let text = format!("{count} events were lost; the first is {id} of {name}, committed at {since}");
+            let text = format!("lost events: {count}; the first is {id} of {name}, committed at {since}");
             findings.violated(&LOST, text);
         }
     }

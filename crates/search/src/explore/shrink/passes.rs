@@ -173,7 +173,7 @@ pub(super) fn forget_expectations(document: &mut Document) {
 
 /// Says what the scenario shows, what it breaks, and what it is too short for.
 pub(super) fn say(document: &mut Document, broken: &Broken, violated: &[&'static str], missed: &[&'static str]) {
-    let title = format!("The least that breaks {}", broken.property);
+    let title = format!("The smallest scenario that violates {}", broken.property);
     let about = format!("At {}: {}", broken.time, broken.text);
     document.0.insert("title".into(), Value::String(title));
     document.0.insert("about".into(), Value::String(about));

@@ -93,9 +93,9 @@ impl Task for Softmax {
     fn about(&self) -> Remark {
         let sizes = || self.shards.iter().map(Vec::len);
         let text = format!(
-            "{} rows, {} features, {} classes; {} clients with {} to {} training rows",
+            "{} rows, {}, {} classes; {} clients with {} to {} training rows",
             self.data.labels.len(),
-            self.data.width - 1,
+            faultlab_core::engine::printable::count(self.data.width as u64 - 1, "feature"),
             self.data.classes.len(),
             self.shards.len(),
             sizes().min().unwrap_or(0),

@@ -51,9 +51,7 @@ pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
     let work = members.clone().filter(works).count();
     if work != spec.members as usize || !slots(&mut members.clone()) {
         let (there, desired, release) = (members.count(), spec.members, spec.release);
-        return Some(format!(
-            "has {there} members, {work} of them ready with release {release}, and should have {desired}"
-        ));
+        return Some(format!("has {there} of {desired} desired members, {work} of them ready with release {release}"));
     }
     let there = volumes.clone().count();
     (!slots(&mut volumes.clone())).then(|| format!("has {there} volumes, and should have {}", spec.members))

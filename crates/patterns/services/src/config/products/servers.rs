@@ -5,7 +5,8 @@ use crate::config::{Service, ServiceProfile};
 use faultlab_scenario::ProfileInfo;
 
 const GOROUTINES: &str = "each request has a goroutine, so `workers` stands for the cores";
-const WITH_CORES: &str = "`workers` bounds the requests that compute at once. To let all share the processor, set `cores` and many `workers`.";
+const WITH_CORES: &str =
+    "`workers` bounds the requests that compute at once. To let all share the CPU, set `cores` and many `workers`.";
 
 fn server(name: &'static str, profile: ServiceProfile) -> ProfileInfo {
     ProfileInfo::new(name, "config.services.NAME", Some(name), &Service::of(Some(profile)), &Service::default())
@@ -21,7 +22,7 @@ pub(super) fn all() -> Vec<ProfileInfo> {
             .value("queue", "rest/config.go", "MaxConns")
             .value("shed", "rest/config.go", "CpuThreshold, 90 %")
             .assumed("blocking", GOROUTINES)
-            .rule("The shedder stops a second after the processor was last overloaded.", SHEDDER)
+            .rule("The shedder stops a second after the CPU was last overloaded.", SHEDDER)
             .rule(
                 "For the shedder only a request that misses its deadline has failed.",
                 "zrpc/internal/serverinterceptors/sheddinginterceptor.go",
