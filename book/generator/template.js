@@ -2,6 +2,7 @@
 import { bugsOf, propertiesOf, seedsToFind, settingsOf, studiesOf } from './facts.js';
 import { drawBlocks, figuresOf, kindOf } from './figures/index.js';
 import { FOLDER, RELATIONS, at, linkTo } from './pages.js';
+import { propertyTest } from './property-test.js';
 import { Run, fillInNumbers } from './runs.js';
 import { apart, blocks, capital, commands, escape, folded, groupBy, list, plain, sentence, table, within } from './text.js';
 
@@ -144,6 +145,7 @@ function tests(page) {
     table(head, rows.slice(0, shown)),
     rows.length > shown && folded(`${rows.length - shown} more planted ${rows.length === shown + 1 ? 'bug' : 'bugs'}`, table(head, rows.slice(shown))),
     commands(...checks, ...new Set(packages)),
+    propertyTest(page),
   );
 }
 

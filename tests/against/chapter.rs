@@ -1,4 +1,4 @@
-//! The tests of `book/src/guides/tests/patterns.md`, but for those that `new --against` writes.
+//! The tests of `book/src/guides/test_a_pattern.md`, but for those that `new --against` writes.
 
 use faultlab::against::raft::*;
 use proptest::prelude::*;
@@ -11,7 +11,7 @@ fn a_leader_is_replaced() {
             assert!(world.run_until(|world| world.leader().is_some_and(|leader| leader.commit_index >= 5)));
             let (first, committed) = world.leader().map(|leader| (leader.id, leader.commit_index)).unwrap();
             world.crash(first);
-            assert!(world.run_until(|world| world.leader().is_some()), "nobody took over");
+            assert!(world.run_until(|world| world.leader().is_some()), "no new leader was elected");
             assert!(world.leader().unwrap().last_index >= committed, "the new leader lacks committed entries");
         })
         .seeds(50)

@@ -6,7 +6,7 @@ fn test(scenario: &str) -> Test {
         ensure!(executions <= requests, "{executions} executions for {requests} requests");
         Ok(())
     };
-    Test::of(&Echo).scenario(scenario).always("executed-once", "No request is executed twice", holds)
+    Test::of(&Echo).scenario(scenario).always("executed-once", "No more executions than requests", holds)
 }
 
 #[test]

@@ -7,22 +7,13 @@ fn test(scenario: &str) -> Test {
         for replica in world.replicas().iter().filter(|replica| replica.is_leader) {
             let (epoch, offset) = *committed.entry(replica.partition).or_insert((0, 0));
             if replica.epoch >= epoch {
-                ensure!(
-                    replica.end_offset >= offset,
-                    "{} ends at {}, not at {offset}",
-                    replica.name,
-                    replica.end_offset
-                );
+                ensure!(replica.end_offset >= offset, "{} ends before offset {offset}", replica.name);
                 committed.insert(replica.partition, (replica.epoch, offset.max(replica.high_watermark)));
             }
         }
         Ok(())
     };
-    Test::of(&Log).scenario(scenario).always(
-        "committed-stays",
-        "A new leader has all records that were committed",
-        holds,
-    )
+    Test::of(&Log).scenario(scenario).always("committed-stays", "A new leader has all committed records", holds)
 }
 
 #[test]

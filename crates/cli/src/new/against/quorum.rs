@@ -1,26 +1,19 @@
 use faultlab::against::quorum::*;
 
 fn test(scenario: &str) -> Test {
-    let mut stored: Vec<(NodeId, u32)> = Vec::new();
+    let mut stored = Vec::new();
     let holds = move |world: &World<Msg>| {
         let replicas = world.replicas(Key(1));
-        for (server, start) in
-            stored.iter().filter(|(server, start)| world.is_up(*server) && world.incarnation(*server) == *start)
-        {
-            ensure!(
-                replicas.iter().any(|replica| replica.id == *server),
-                "{} has lost k1 in start {start}",
-                world.name(*server)
-            );
+        // A crash may take a write back.
+        stored.retain(|&(server, start)| world.is_up(server) && world.incarnation(server) == start);
+        for &(server, _) in &stored {
+            ensure!(replicas.iter().any(|replica| replica.id == server), "{} has lost k1", world.name(server));
         }
         stored = replicas.iter().map(|replica| (replica.id, world.incarnation(replica.id))).collect();
         Ok(())
     };
-    Test::of(&Quorum).scenario(scenario).always(
-        "deletions-leave-a-trace",
-        "A replica that has stored k1 keeps a value or a tombstone",
-        holds,
-    )
+    let claim = "A replica that has stored k1 keeps a value or a tombstone";
+    Test::of(&Quorum).scenario(scenario).always("deletions-leave-a-trace", claim, holds)
 }
 
 #[test]

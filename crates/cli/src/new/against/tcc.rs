@@ -5,10 +5,7 @@ fn test(scenario: &str) -> Test {
     let holds = move |world: &World<Msg>| {
         let reservations = world.reservations();
         for transaction in reserved.iter().filter(|old| reservations.iter().all(|new| new.transaction != **old)) {
-            ensure!(
-                world.is_confirmed(*transaction).is_some(),
-                "{transaction} is undecided, and has no reservation left"
-            );
+            ensure!(world.is_confirmed(*transaction).is_some(), "{transaction} is released and undecided");
         }
         reserved = reservations.iter().map(|reservation| reservation.transaction).collect();
         Ok(())

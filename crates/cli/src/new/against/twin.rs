@@ -5,15 +5,13 @@ fn test(scenario: &str) -> Test {
     let mut reported = BTreeMap::new();
     let holds = move |world: &World<Msg>| {
         for device in world.devices() {
-            let before = reported
-                .insert((device.id, world.incarnation(world.id_of("shadow"))), device.reported_revision)
-                .flatten();
-            let now = device.reported_revision.or(before);
-            ensure!(now >= before, "the shadow of {} went from {before:?} to {now:?}", device.name);
+            let now = device.reported_revision;
+            let before = reported.insert((device.id, world.incarnation(world.id_of("shadow"))), now).flatten();
+            ensure!(now.is_none() || now >= before, "the shadow of {} went from {before:?} to {now:?}", device.name);
         }
         Ok(())
     };
-    Test::of(&Twin).scenario(scenario).always("reports-get-newer", "A shadow never goes back to an older report", holds)
+    Test::of(&Twin).scenario(scenario).always("reports-get-newer", "No report replaces a newer one", holds)
 }
 
 #[test]

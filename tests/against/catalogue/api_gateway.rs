@@ -1,0 +1,21 @@
+use faultlab::against::services::*;
+
+const SYSTEM: &str = "
+    config.services.gateway = { blocking = false, calls = ['orders'] }
+    config.services.orders = { workers = 1, time = '10ms', queue = 1000 }
+    workload.pace.rate = '30/s'
+    fault = [{ at = '2s', for = '3s', surge = 10 }]";
+
+#[test]
+fn backend_is_shielded() {
+    let holds = |world: &World<Msg>| {
+        for instance in world.instances("orders") {
+            ensure!(instance.waiting <= 60, "{} requests wait at {}", instance.waiting, instance.name);
+        }
+        Ok(())
+    };
+    let claim = "A flood at the gateway builds no queue behind it";
+    let test = Test::of(&Services).scenario(SYSTEM).always("backend-is-shielded", claim, holds).as_written();
+    test.clone().scenario("config.services.gateway.limit = '50/s'").seeds(20).check();
+    test.must_break("backend-is-shielded");
+}

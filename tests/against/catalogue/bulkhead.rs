@@ -1,0 +1,19 @@
+use faultlab::against::services::*;
+
+const SYSTEM: &str = "
+    config.services = { shop = { workers = 30, calls = ['reviews'] }, reviews = {} }
+    fault = [{ at = '2s', for = '3s', pause = 'reviews' }]";
+
+#[test]
+fn a_worker_is_free() {
+    let holds = |world: &World<Msg>| {
+        for instance in world.instances("shop") {
+            ensure!(instance.busy < instance.workers, "all workers of {} are busy", instance.name);
+        }
+        Ok(())
+    };
+    let claim = "Slow reviews never take all workers of the shop";
+    let test = Test::of(&Services).scenario(SYSTEM).always("a-worker-is-free", claim, holds).as_written();
+    test.clone().scenario("config.services.shop.calls = [{ to = 'reviews', at_once = 10 }]").seeds(20).check();
+    test.must_break("a-worker-is-free");
+}

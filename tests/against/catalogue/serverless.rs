@@ -1,0 +1,18 @@
+use faultlab::against::services::*;
+
+const SYSTEM: &str = "
+    config.services.report = { instances = 0, startup = '4s', scale = { profile = 'knative', min = 0, max = 5 } }
+    workload.pace.rate = '2/s'";
+
+#[test]
+fn cold_starts_fit() {
+    let holds = |world: &World<Msg>| {
+        let failed = world.stats().failed + world.stats().unknown;
+        ensure!(failed == 0, "a request has failed during a cold start");
+        Ok(())
+    };
+    let claim = "No request fails while the first instance starts";
+    let test = Test::of(&Services).scenario(SYSTEM).always("cold-starts-fit", claim, holds).as_written();
+    test.clone().scenario("config.calls.timeout = '10s'").seeds(20).check();
+    test.scenario("config.calls.timeout = '1s'").must_break("cold-starts-fit");
+}
