@@ -48,6 +48,11 @@ impl Schema {
             "DurationRange" | "Latency" => return Some(lengths(default, rng).to_string().into()),
             "Share" => return Some(rng.one_of(&["1%", "5%", "10%", "25%", "50%"]).into()),
             "Rate" => return Some(rng.one_of(&["2/s", "20/s", "100/s", "500/s"]).into()),
+            "Size" => return Some(rng.one_of(&["1kB", "100kB", "10MB"]).into()),
+            "Bandwidth" => return Some(rng.one_of(&["100kB/s", "10MB/s"]).into()),
+            "Cores" => return Some(rng.one_of(&[1, 2, 8]).into()),
+            "BreakerWindow" => return Some(rng.one_of(&["1s", "10s"]).into()),
+            "When" => return Some(rng.one_of(&["errors > 5%", "errors > 50%"]).into()),
             "Pace" => return Some(pace(default, rng)),
             _ => {}
         }
@@ -65,8 +70,17 @@ impl Schema {
         match schema["type"].as_str().or(schema["type"][0].as_str())? {
             "boolean" => Some(default.as_bool().map_or(rng.below(2) == 0, |default| !default).into()),
             "integer" => Some(number(schema, default, rng).into()),
+            "number" => {
+                let default = default.as_f64().filter(|default| *default != 0.0).unwrap_or(0.1);
+                Some((default * rng.one_of(&FACTORS) as f64 / 10.0).into())
+            }
             "array" => {
                 (0..=rng.below(2)).map(|_| self.draw(&schema["items"], rng)).collect::<Option<_>>().map(Value::Array)
+            }
+            // Such as endpoints and runbooks, whose names the file chooses.
+            "object" if schema["additionalProperties"].is_object() => {
+                let entry = self.draw(&schema["additionalProperties"], rng)?;
+                Some(Table::from_iter([("shop".to_owned(), entry)]).into())
             }
             "object" => Some(self.table(schema, rng).into()),
             _ => None,
@@ -81,7 +95,14 @@ impl Schema {
         let mut table = Table::new();
         for (name, setting) in settings {
             if required(name) || rng.below(count + 2) < 3 {
-                table.extend(self.draw(setting, rng).map(|value| (name.clone(), value)));
+                let drawn = match name.as_str() {
+                    // Raft's changes of members name servers.
+                    "to" | "add" | "add_learner" | "remove" if self.resolve(setting).1["minimum"].is_null() => {
+                        Some(format!("n{}", 1 + rng.below(7)).into())
+                    }
+                    _ => self.draw(setting, rng),
+                };
+                table.extend(drawn.map(|value| (name.clone(), value)));
             }
         }
         table
@@ -95,11 +116,6 @@ impl Schema {
         for (place, name) in names.iter().enumerate() {
             let mut table = self.table(service, rng);
             table.remove("calls");
-            // These plant a failure that never ends, so `it-recovers` rightly breaks.
-            table.remove("breaks");
-            if let Some(release) = table.get_mut("release").and_then(Value::as_table_mut) {
-                release.remove("errors");
-            }
             table.extend(names.get(place + 1).map(|next| ("calls".to_owned(), vec![*next].into())));
             services.insert((*name).to_owned(), table.into());
         }

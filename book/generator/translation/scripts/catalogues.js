@@ -45,7 +45,7 @@ function ofPatterns(patterns) {
     { texts: folders.flatMap(claimsIn), file: 'simulator/claims', areClaims: true },
     { texts: longestFirst(folders.flatMap(violations)), file: `simulator/violations/${file}`, topic: 'violations' },
   ];
-  const common = ofMonitors('common', ['crates/check/src', 'crates/kit/src', 'crates/history/src/linearizability', 'crates/scenario/src/running']);
+  const common = ofMonitors('common', ['crates/check/src', 'crates/kit/src', 'crates/history/src/linearizability', 'crates/scenario/src/running', 'crates/scenario/src/pattern']);
   // The patterns of a group share monitors.
   const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [`crates/patterns/${group}/src`])]));
   return patterns.flatMap(({ name, group }) => [

@@ -51,12 +51,13 @@ export function pictureLabels({ name, group }) {
   return noted('A label in a picture', words);
 }
 
-/** What the monitors in a folder say when a property breaks. @param {string} folder */
+/** What the monitors in a folder say when a property breaks, or was not tested. @param {string} folder */
 export function violations(folder) {
   const monitors = rustFiles(folder).filter((path) => CHECKING.test(path) || /\.(?:violated|broken)\(/.test(read(path)));
   // Claims and their reasons begin with a capital letter. A piece that is joined to others by hand never arrives alone.
   const isSaid = (/** @type {{ text: string }} */ { text }) => /^[a-z\d{`]/.test(text) && !/(?<!asked) (?:for|of|about)$/.test(text);
-  return stringsIn(monitors).filter(isSaid).filter(isDistinct);
+  const lacks = stringsIn(rustFiles(folder)).filter(({ before }) => /(?:\.need|::boxed)\(/.test(before));
+  return [...stringsIn(monitors), ...lacks].filter(isSaid).filter(isDistinct);
 }
 
 /** The claims in a folder. `faultlab explain` leaves out some of those that patterns share. @param {string} folder */
