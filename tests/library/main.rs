@@ -30,3 +30,4 @@ mod studies;
 mod sweep;
 mod swept_settings;
 mod tidy;
+mod verdicts;

@@ -16,7 +16,8 @@ fn repairs_go_slowly() {
         Ok(())
     };
     let claim = "A runbook takes out at most one of four instances at a time";
-    let test = Test::of(&Services).scenario(SYSTEM).always("repairs-go-slowly", claim, holds).as_written();
-    test.clone().scenario("config.services.shop.healing.limit = { most = 1, per = '10s' }").seeds(20).check();
-    test.scenario("config.services.shop.healing.limit = { most = 4, per = '10s' }").must_break("repairs-go-slowly");
+    let test = Test::of(&Services).always("repairs-go-slowly", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("healing.limit = { most = 1, per = '10s' }").seeds(20).check();
+    with("healing.limit = { most = 4, per = '10s' }").must_break("repairs-go-slowly");
 }

@@ -1,10 +1,13 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
-    duration = '40s'
-    config.services.shop = { instances = 2, workers = 1, time = '40ms', scale = { max = 3 } }
+    duration = '60s'
     workload.pace.rate = '68/s'
-    expect.ignores = ['it-recovers']";
+    expect.ignores = ['it-recovers']
+    [config.services.shop]
+    instances = 2
+    workers = 1
+    time = '40ms'";
 
 #[test]
 fn within_budget() {
@@ -14,7 +17,8 @@ fn within_budget() {
         Ok(())
     };
     let claim = "At most three instances run, whatever the load";
-    let test = Test::of(&Services).scenario(SYSTEM).always("within-budget", claim, holds).as_written();
-    test.clone().seeds(20).check();
-    test.scenario("config.bug = 'ignores-the-maximum'").must_break("within-budget");
+    let test = Test::of(&Services).always("within-budget", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("scale.max = 3").seeds(20).check();
+    with("scale.max = 10").must_break("within-budget");
 }

@@ -1,7 +1,9 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
-    config.services = { shop = { workers = 30, calls = ['reviews'] }, reviews = {} }
+    duration = '10s'
+    config.services.shop.workers = 30
+    config.services.reviews = {}
     fault = [{ at = '2s', for = '3s', pause = 'reviews' }]";
 
 #[test]
@@ -13,7 +15,8 @@ fn a_worker_is_free() {
         Ok(())
     };
     let claim = "Slow reviews never take all workers of the shop";
-    let test = Test::of(&Services).scenario(SYSTEM).always("a-worker-is-free", claim, holds).as_written();
-    test.clone().scenario("config.services.shop.calls = [{ to = 'reviews', at_once = 10 }]").seeds(20).check();
-    test.must_break("a-worker-is-free");
+    let test = Test::of(&Services).always("a-worker-is-free", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.services.shop.calls = [{ to = 'reviews', at_once = 10 }]").seeds(20).check();
+    with("config.services.shop.calls = ['reviews']").must_break("a-worker-is-free");
 }

@@ -1,7 +1,8 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
-    config.services.pages = { workers = 100, cache.ttl = '2s', calls = ['database'] }
+    config.services.pages.calls = ['database']
+    config.services.pages.cache.ttl = '2s'
     config.services.database.time = '200ms'
     workload.keys = 1";
 
@@ -14,7 +15,8 @@ fn no_stampede() {
         Ok(())
     };
     let claim = "The database computes an expired page once";
-    let test = Test::of(&Services).scenario(SYSTEM).always("no-stampede", claim, holds).as_written();
-    test.clone().scenario("config.services.pages.cache.one_flight = true").seeds(20).check();
-    test.scenario("config.services.pages.cache.one_flight = false").must_break("no-stampede");
+    let test = Test::of(&Services).always("no-stampede", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.services.pages.cache.one_flight = true").seeds(20).check();
+    with("config.services.pages.cache.one_flight = false").must_break("no-stampede");
 }

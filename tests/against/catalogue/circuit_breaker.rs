@@ -12,7 +12,8 @@ fn callers_back_off() {
         Ok(())
     };
     let claim = "A service that fails nine requests in ten gets few of them";
-    let test = Test::of(&Services).scenario(SYSTEM).always("callers-back-off", claim, holds).as_written();
-    test.clone().scenario("config.calls.breaker = { failures = 5, cooldown = '2s' }").seeds(20).check();
-    test.must_break("callers-back-off");
+    let test = Test::of(&Services).always("callers-back-off", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.calls.breaker = { failures = 5, cooldown = '2s' }").seeds(20).check();
+    with("").must_break("callers-back-off");
 }

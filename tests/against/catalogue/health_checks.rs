@@ -1,7 +1,9 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
-    config = { services.shop.instances = 3, calls.timeout = '100ms' }
+    duration = '10s'
+    config.services.shop.instances = 3
+    config.calls.timeout = '100ms'
     fault = [{ at = '2s', pause = 'shop-1' }]";
 
 #[test]
@@ -15,7 +17,8 @@ fn the_hung_are_ejected() {
         Ok(())
     };
     let claim = "Two seconds after an instance hangs, no caller asks it";
-    let test = Test::of(&Services).scenario(SYSTEM).always("the-hung-are-ejected", claim, holds).as_written();
-    test.clone().scenario("config.calls.eject = { failures = 3, most = '50%' }").seeds(20).check();
-    test.must_break("the-hung-are-ejected");
+    let test = Test::of(&Services).always("the-hung-are-ejected", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.calls.eject = { failures = 3, most = '50%' }").seeds(20).check();
+    with("").must_break("the-hung-are-ejected");
 }

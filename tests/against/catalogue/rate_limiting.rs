@@ -14,7 +14,8 @@ fn the_rate_is_kept() {
         Ok(())
     };
     let claim = "All instances together serve at most 50 requests a second, and a burst";
-    let test = Test::of(&Services).scenario(SYSTEM).always("the-rate-is-kept", claim, holds).as_written();
-    test.clone().scenario("config.services.search.limit = '25/s'").seeds(20).check();
-    test.scenario("config.services.search.limit = '50/s'").must_break("the-rate-is-kept");
+    let test = Test::of(&Services).always("the-rate-is-kept", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.services.search.limit = '25/s'").seeds(20).check();
+    with("config.services.search.limit = '50/s'").must_break("the-rate-is-kept");
 }

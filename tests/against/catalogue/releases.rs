@@ -12,7 +12,8 @@ fn capacity_stays() {
         Ok(())
     };
     let claim = "Three of four instances are ready throughout a release";
-    let test = Test::of(&Services).scenario(SYSTEM).always("capacity-stays", claim, holds).as_written();
-    test.clone().seeds(20).check();
-    test.scenario("config.bug = 'stops-too-many'").must_break("capacity-stays");
+    let test = Test::of(&Services).always("capacity-stays", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("").seeds(20).check();
+    with("config.bug = 'stops-too-many'").must_break("capacity-stays");
 }

@@ -13,7 +13,8 @@ fn retries_add_little() {
         Ok(())
     };
     let claim = "Retries add at most half to the load, after the first 150";
-    let test = Test::of(&Services).scenario(SYSTEM).always("retries-add-little", claim, holds).as_written();
-    test.clone().scenario("config.calls.budget = '20%'").seeds(20).check();
-    test.must_break("retries-add-little");
+    let test = Test::of(&Services).always("retries-add-little", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.calls.budget = '20%'").seeds(20).check();
+    with("").must_break("retries-add-little");
 }

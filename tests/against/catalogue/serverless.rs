@@ -1,6 +1,7 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
+    duration = '10s'
     config.services.report = { instances = 0, startup = '4s', scale = { profile = 'knative', min = 0, max = 5 } }
     workload.pace.rate = '2/s'";
 
@@ -12,7 +13,8 @@ fn cold_starts_fit() {
         Ok(())
     };
     let claim = "No request fails while the first instance starts";
-    let test = Test::of(&Services).scenario(SYSTEM).always("cold-starts-fit", claim, holds).as_written();
-    test.clone().scenario("config.calls.timeout = '10s'").seeds(20).check();
-    test.scenario("config.calls.timeout = '1s'").must_break("cold-starts-fit");
+    let test = Test::of(&Services).always("cold-starts-fit", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.calls.timeout = '10s'").seeds(20).check();
+    with("config.calls.timeout = '1s'").must_break("cold-starts-fit");
 }

@@ -15,7 +15,8 @@ fn three_attempts() {
         Ok(())
     };
     let claim = "The application and its sidecar together ask at most three times";
-    let test = Test::of(&Services).scenario(SYSTEM).always("three-attempts", claim, holds).as_written();
-    test.clone().scenario("config.mesh = { place = 'sidecar', direct.retries = 0 }").seeds(20).check();
-    test.scenario("config.mesh = { place = 'sidecar', direct.retries = 2 }").must_break("three-attempts");
+    let test = Test::of(&Services).always("three-attempts", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.mesh = { place = 'sidecar', direct.retries = 0 }").seeds(20).check();
+    with("config.mesh = { place = 'sidecar', direct.retries = 2 }").must_break("three-attempts");
 }

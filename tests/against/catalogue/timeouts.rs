@@ -1,6 +1,7 @@
 use faultlab::against::services::*;
 
 const SYSTEM: &str = "
+    duration = '10s'
     config.services = { shop = { workers = 30, calls = ['reviews'] }, reviews = {} }
     workload.pace.rate = '50/s'
     fault = [{ at = '2s', for = '3s', pause = 'reviews' }]";
@@ -14,7 +15,8 @@ fn a_worker_is_free() {
         Ok(())
     };
     let claim = "The shop always has a free worker";
-    let test = Test::of(&Services).scenario(SYSTEM).always("a-worker-is-free", claim, holds).as_written();
-    test.clone().scenario("config.calls.timeout = '100ms'").seeds(20).check();
-    test.scenario("config.calls.timeout = '10s'").must_break("a-worker-is-free");
+    let test = Test::of(&Services).always("a-worker-is-free", claim, holds).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.calls.timeout = '100ms'").seeds(20).check();
+    with("config.calls.timeout = '10s'").must_break("a-worker-is-free");
 }

@@ -5,7 +5,8 @@ const SYSTEM: &str = "config.services = { shop.calls = ['payment'], payment.erro
 #[test]
 fn failed_requests_leave_traces() {
     // The pattern has this property already, so the test only chooses the settings.
-    let test = Test::of(&Services).scenario(SYSTEM).as_written();
-    test.clone().scenario("config.tracing.tail = '2s'").seeds(20).check();
-    test.scenario("config.tracing.share = '1%'").must_break("bad-requests-leave-traces");
+    let test = Test::of(&Services).as_written();
+    let with = |setting| test.clone().scenario(&format!("{SYSTEM}\n{setting}"));
+    with("config.tracing.tail = '2s'").seeds(20).check();
+    with("config.tracing.share = '1%'").must_break("bad-requests-leave-traces");
 }

@@ -143,3 +143,57 @@ fn a_tick_that_splits_every_vote_is_named() {
     let weak = scenario::load(patterns::ALL, "case.toml", text).unwrap().weak_settings();
     assert!(weak.iter().any(|weak| weak.explains("leaders-return-when-healthy")));
 }
+
+#[test]
+fn an_overloaded_transactional_producer_goes_on_committing() {
+    let commits = |rate: &str| {
+        let file = format!("config.transactions = true\nworkload = {{ clients = 1, pace.rate = '{rate}' }}");
+        let outcome = run("log", "8s", &file, Class::Written, 1);
+        assert_eq!(outcome.first, None);
+        outcome.operations[0]
+    };
+    assert!(commits("200/s") >= commits("10/s"));
+}
+
+#[test]
+fn a_transaction_that_was_given_up_stays_open_until_its_timeout() {
+    let file = "config = { transactions = true, transaction_timeout = '5s', delivery_timeout = '400ms' }\n\
+        network.latency = '2ms'\noperation = [{ at = '1s', client = 'p1', ask = 'Send { key: 1, records: 1 }' }]\n\
+        fault = [{ at = '900ms', for = '1s', one_way = { from = 'p1', to = 'b*' } }]";
+    let outcome = run("log", "10s", file, Class::Written, 1);
+    assert_eq!((outcome.first, outcome.counters["aborts"]), (None, 1));
+}
+
+#[test]
+fn a_hint_expires_with_the_grace_of_tombstones() {
+    for (grace, handoffs) in [("1s", 0), ("1h", 1)] {
+        let file = format!(
+            "config = {{ profile = 'cassandra', nodes = 3, tombstone_grace = '{grace}' }}\n\
+            fault = [{{ at = '500ms', for = '10s', crash = 'n3' }}]\noperation = [{{ at = '1s', client = 'c1', ask = 'put k1=7' }}]"
+        );
+        let outcome = run("quorum", "30s", &file, Class::Written, 1);
+        assert_eq!((outcome.first, outcome.counters["handoffs"]), (None, handoffs));
+    }
+}
+
+#[test]
+fn a_surety_is_checked_before_anything_is_given() {
+    let file = "config = { isolation = 'none', business = { accounts = 2, balance = 30 } }\n\
+        workload = { clients = 8, deals.surety = '100%', pace.think = '0s' }";
+    passes("saga", "5s", file);
+}
+
+#[test]
+fn a_registry_counts_renewals_from_its_start_and_not_from_its_crash() {
+    let file = "config = { registries = 1, self_preservation = '25%', preserve_window = '10s', startup = '13s' }\n\
+        workload.clients = 1\noperation = [{ at = '1s', client = 'c1', ask = 'call' }]\n\
+        fault = [{ at = '16s', for = '1s', crash = ['r1', 'i2'] }, { at = '26s', for = '1s', crash = ['i1', 'i3', 'i4', 'i5'] }]";
+    assert_eq!(run("registry", "37s", file, Class::Written, 7_000_309).first, None);
+}
+
+#[test]
+fn an_overload_shows_in_a_short_baseline() {
+    let file = "config.services = { shop.calls = ['cart'], cart = {} }\nconfig.calls.timeout = '5s'\nnodes.work = '10ms'\n\
+        fault = [{ at = '1s', for = '1s', surge = 3 }]";
+    assert_eq!(run("services", "10s", file, Class::Written, 1).verdict, Verdict::Unknown);
+}

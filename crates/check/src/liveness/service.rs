@@ -221,6 +221,12 @@ impl<P: Protocol> Monitor<P> for Service<P> {
             self.look(world, findings);
         }
     }
+
+    fn end(&mut self, world: &World<P>, findings: &mut Findings) {
+        if (self.order)(world).is_none() {
+            findings.untested(SERVED.name, "at the end, servers were missing or too slow for the timeouts");
+        }
+    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,15 @@
 //! A sweep on one screen: what broke and which seed shows it best, then the numbers, and the verdict last.
 
 use super::{IDLE, Shown, head, measure, share};
+use crate::catalogue;
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
 use crate::run::CARDS;
 use crate::text::{command, plan_options, verdict};
-use faultlab_check::Verdict;
+use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_scenario::Class;
 use faultlab_search::explore::tally::{OurFault, Property, Tally, Verdicts};
 use std::cmp::Reverse;
 use std::fmt::Write as _;
@@ -44,6 +46,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     let mut out = head(shown, "") + "\n";
     broken(&mut out, shown);
     unknown(&mut out, shown);
+    recovery(&mut out, shown);
     out.push('\n');
     let indented = |text: &str| wrapped(text, FACT);
     out.push_str(&fact("Seeds", &indented(&classes(tally))));
@@ -123,6 +126,22 @@ fn unknown(out: &mut String, shown: &Shown<'_>) {
     let idle = shown.idle().map(|idle| format!("{idle}, {IDLE}"));
     for text in shown.doubts().into_iter().chain(idle).chain(fault) {
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "?"), wrapped(&text, "  "));
+    }
+}
+
+/// Drawn plans are not held to recovery in time, so the other numbers say less about it than they seem to.
+fn recovery(out: &mut String, Shown { tally, subject, .. }: &Shown<'_>) {
+    let seeds = tally.verdicts().seeds;
+    let written = tally.classes().get(&Class::Written).map_or(0, |verdicts| verdicts.seeds);
+    let Some(pattern) = catalogue::named(&subject.pattern).filter(|_| written < seeds) else { return };
+    for claim in pattern.claims().iter().filter(|claim| claim.kind == Kind::Settles) {
+        let text = format!(
+            "{} is judged only on the file as written, which {} of {} ran; --mix written judges it on all",
+            claim.name,
+            thousands(written),
+            count(seeds, "seed")
+        );
+        let _ = writeln!(out, "- {}", wrapped(&text, "  "));
     }
 }
 

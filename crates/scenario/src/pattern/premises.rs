@@ -14,11 +14,10 @@ pub struct Premises<'r> {
     pub stats: &'r Stats,
     /// How long it has lasted.
     pub length: Span,
-    /// Whether a server has crashed or stopped.
-    pub has_stopped_a_server: bool,
     /// The properties by which it is judged.
     pub(crate) properties: Vec<&'static str>,
     pub(crate) had_healthy_period: bool,
+    pub(crate) are_all_up: bool,
     pub(crate) untested: Untested,
 }
 
@@ -35,6 +34,9 @@ impl Premises<'_> {
         let mut properties = self.properties.clone();
         properties.retain(|name| !others.contains(name));
         self.need(&properties, self.stats.invoked > 0, "no client asked for anything");
+        let has_arrived =
+            self.stats.kinds().values().any(|kind| kind.sent > kind.lost + kind.cut + kind.dropped + kind.picked);
+        self.need(&properties, has_arrived, "no message reached a running node");
     }
 
     /// These properties are about what clients were told has succeeded.
@@ -45,6 +47,12 @@ impl Premises<'_> {
     /// These properties demand something only while nothing goes wrong. Those whose names end in `-when-healthy` need not be listed.
     pub fn need_healthy_period(&mut self, properties: &[&'static str]) {
         self.need(properties, self.had_healthy_period, "faults or lost messages left no healthy period");
+    }
+
+    /// The same for properties that also demand nothing while a server is down.
+    pub fn need_all_servers(&mut self, properties: &[&'static str]) {
+        self.need_healthy_period(properties);
+        self.need(properties, self.are_all_up, "it does not apply while a server is down, and one stayed down");
     }
 
     /// Whether a node has noted this counter.

@@ -39,6 +39,8 @@ pub enum Hazard {
     LastingFault,
     /// The run is longer than this.
     RunLongerThan(Span),
+    /// The same, and it has faults, losses, or settings of its own for the network, the machines or the load.
+    TroubledRunLongerThan(Span),
 }
 
 impl Tradeoff {

@@ -93,7 +93,8 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
     suspects.retain(|(weak, weakness)| {
         let needs_crash = match weakness {
             Weakness::Tradeoff(tradeoff) => tradeoff.needs_crash,
-            Weakness::Assumption(assumption) => *assumption != Assumption::IntactMessages,
+            // Monitors notice at once that an answer has overtaken its write.
+            Weakness::Assumption(assumption) => !matches!(assumption, Assumption::Barrier | Assumption::IntactMessages),
         };
         weak.explains(property) && (!needs_crash || has_crash || report.stats.disk_failures > 0)
     });
@@ -119,22 +120,30 @@ impl Replays {
         if !self.violates(&alone, property) {
             return false;
         }
-        match alone.without(reason, weakness) {
-            Some(cured) => !self.violates(&without_all(&cured, property, None), property),
-            // No setting takes it away, and no other explanation is left.
-            None => true,
-        }
+        // If no setting takes it away, no other explanation is left.
+        let Some(cured) = alone.without(reason, weakness) else { return true };
+        let cured = without_all(&cured, property, None);
+        // A replay refutes nothing if the cure has only traded this weakness for another.
+        let known = remaining(original, property);
+        let is_traded =
+            remaining(&cured, property).iter().any(|(new, _)| known.iter().all(|(old, _)| old.reason != new.reason));
+        is_traded || !self.violates(&cured, property)
     }
+}
+
+/// The weak settings that give up a property, and have not been removed.
+fn remaining(scenario: &Cured, property: &str) -> Vec<(WeakSetting, Weakness)> {
+    let mut left = weak::settings(&scenario.file, &*scenario.settings);
+    left.retain(|(weak, _)| weak.explains(property) && !scenario.removed.contains(&weak.reason));
+    left
 }
 
 /// Removes the weak settings that give up a property, but for one. A cure may bring another to light, which then goes too.
 fn without_all(scenario: &Cured, property: &str, kept: Option<&str>) -> Cured {
     let mut cured = scenario.clone();
     loop {
-        let mut left = weak::settings(&cured.file, &*cured.settings);
-        left.retain(|(weak, _)| {
-            weak.explains(property) && Some(weak.reason) != kept && !cured.removed.contains(&weak.reason)
-        });
+        let mut left = remaining(&cured, property);
+        left.retain(|(weak, _)| Some(weak.reason) != kept);
         match left.iter().find_map(|(weak, weakness)| cured.without(weak.reason, *weakness)) {
             Some(next) => cured = next,
             None => return cured,

@@ -62,9 +62,13 @@ impl Cured {
         let mut file = self.file.clone();
         file.fault.retain(|fault| fault.at <= self.file.duration);
         file.expect = Default::default();
-        choices.iter().filter_map(|config| self.settings.with_config(config)).find(|settings| {
-            is_sensible(&file, &**settings)
-                && weak::tradeoffs(&file, &**settings).iter().all(|left| left.reason != tradeoff.reason)
+        // The cures of two tradeoffs can undo each other.
+        let is_unwanted = |left: &Tradeoff| {
+            left.reason == tradeoff.reason || left.hazard.is_none() && self.removed.contains(&left.reason)
+        };
+        let mut choices = choices.iter().filter_map(|config| self.settings.with_config(config));
+        choices.find(|settings| {
+            is_sensible(&file, &**settings) && !weak::tradeoffs(&file, &**settings).iter().any(is_unwanted)
         })
     }
 }

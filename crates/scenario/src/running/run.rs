@@ -241,20 +241,15 @@ fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
     let properties: Vec<_> = promises.map(|claim| claim.name).collect();
     let when_healthy: Vec<_> = properties.iter().copied().filter(|name| name.ends_with("-when-healthy")).collect();
     let length = ran.ended.since(Time::ZERO);
-    // Each bound includes a timeout. A run that is shorter than its timeouts can still show that work gets done.
-    let needed = settings.tolerance().patience.min(length / 4);
+    // Each bound includes several timeouts. A run that is shorter than its timeouts can still show that work gets done.
+    let needed = settings.tolerance().patience.times(3).min(length / 4);
     let untested = ran.stats.attached::<Untested>().cloned().unwrap_or_default();
     let had_healthy_period = ran.longest_fault_free >= needed;
-    let mut premises = Premises {
-        stats: &ran.stats,
-        length,
-        has_stopped_a_server: ran.has_stopped_a_server,
-        properties,
-        had_healthy_period,
-        untested,
-    };
+    let mut premises =
+        Premises { stats: &ran.stats, length, properties, had_healthy_period, are_all_up: ran.are_all_up, untested };
     settings.premises(&mut premises);
     premises.need_healthy_period(&when_healthy);
+    premises.need_all_servers(&["work-ends-when-healthy"]);
     let untested = premises.untested;
     ran.stats.attach([Attachment::new(untested)]);
 }

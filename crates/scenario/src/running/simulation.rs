@@ -26,7 +26,8 @@ pub(crate) struct Ran {
     pub(crate) fault_effects: Vec<FaultEffect>,
     pub(super) last_record: RecordId,
     pub(super) longest_fault_free: Span,
-    pub(super) has_stopped_a_server: bool,
+    /// Whether all servers run at the end.
+    pub(super) are_all_up: bool,
     /// What only a run with records has.
     pub(crate) kept: Option<Kept>,
 }
@@ -177,7 +178,7 @@ pub(super) fn run<P: Protocol>(
         fault_effects: world.fault_effects().collect(),
         last_record: world.last_record(),
         longest_fault_free: world.longest_fault_free(),
-        has_stopped_a_server: world.ids().any(|id| !world.info(id).client && world.incarnation(id) > 0),
+        are_all_up: world.ids().all(|id| world.info(id).client || world.is_up(id)),
         kept,
         stats: world.into_stats().with_remarks(remarks),
     };

@@ -10,8 +10,8 @@ use crate::pattern::tradeoff::{Hazard, Tradeoff};
 use crate::tables::machines::{ClockTable, OnCrashSetting};
 use crate::tables::select::Selector;
 use faultlab_check::{Kind, NO_PANIC};
-use faultlab_core::engine::Drift;
 use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::engine::{Drift, Share};
 use serde::Serialize;
 use toml::{Table, Value};
 
@@ -108,7 +108,7 @@ impl Assumption {
         match self {
             Self::Barrier => [
                 "[disk] barrier = false",
-                "a node answers before its write is durable, and a crash takes the write back",
+                "a node answers before its write is durable, so a crash can take the write back",
                 "barrier = true",
             ],
             Self::HonestSync => {
@@ -159,6 +159,14 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
             file.fault.iter().filter(stops).any(lasts)
         }
         Hazard::RunLongerThan(length) => file.duration > length,
+        Hazard::TroubledRunLongerThan(length) => {
+            let has_faults = !file.fault.is_empty() || file.nemesis.is_some() || file.schedule.is_some();
+            let has_own = file
+                .written
+                .iter()
+                .any(|(table, _)| ["network", "disk", "nodes", "workload"].contains(&table.as_str()));
+            file.duration > length && (has_faults || has_own || file.network.loss != Share::NEVER)
+        }
     }
 }
 

@@ -176,8 +176,11 @@ impl Pattern for Echo {
     }
 
     fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
-        // Drawn faults may keep a server away for longer than any other patience.
-        config.give_up = NEVER;
+        // Drawn faults may keep a server away for longer than any other patience. But a client that never repeats a request
+        // must give up, or nothing would show that the request is lost.
+        if config.delivery != Delivery::AtMostOnce {
+            config.give_up = NEVER;
+        }
         config.vary(class, rng);
     }
 
@@ -203,8 +206,10 @@ impl Pattern for Echo {
         monitors
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
+        let could_tell = config.give_up < run.length || run.stats.stuck() == 0;
+        run.need(&["every-request-is-answered"], could_tell, "the run ended before waiting clients could give up");
         run.need_success(&["a-reply-echoes-its-request"]);
         run.need(&["no-request-is-executed-twice"], run.has_counted("executions"), "no request was executed");
     }

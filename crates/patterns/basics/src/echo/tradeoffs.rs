@@ -4,6 +4,11 @@ use super::{Config, Delivery, Numbering};
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
+    // If nothing is in the way, only a bug makes a client wait as long as the default.
+    let hazard = match config.give_up < Config::default().give_up {
+        true => Hazard::RunLongerThan(config.give_up),
+        false => Hazard::TroubledRunLongerThan(config.give_up),
+    };
     vec![
         Tradeoff::when(config.delivery == Delivery::AtMostOnce, &["delivery"])
             .gives_up(&["every-request-is-answered"], "a lost request is never repeated")
@@ -18,9 +23,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("numbering = \"boots\"")
             .only_with(Hazard::WrongClocks),
-        Tradeoff::when(true, &["give_up"])
-            .gives_up(&["every-request-is-answered"], "a client gives up if the server is away for longer")
-            .cure("a `give_up` that outlasts the faults")
-            .only_with(Hazard::RunLongerThan(config.give_up)),
+        Tradeoff::when(config.delivery != Delivery::AtMostOnce, &["give_up"])
+            .gives_up(&["every-request-is-answered"], "a client gives up if faults, losses or delays last longer")
+            .cure("a `give_up` that outlasts them")
+            .only_with(hazard),
     ]
 }

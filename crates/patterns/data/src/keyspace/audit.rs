@@ -163,9 +163,17 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         let (writes, lost, reads, stale) =
             (tally.acknowledged, tally.lost.len() as u64, tally.reads, tally.stale.len() as u64);
         if writes == 0 {
-            findings.untested("no-write-is-lost", "no write was acknowledged");
-            findings.untested("no-read-is-stale", "no write was acknowledged");
-            findings.untested("writes-are-replicated", "no write was acknowledged");
+            for property in [
+                "no-write-is-lost",
+                "no-read-is-stale",
+                "writes-are-replicated",
+                "writes-apply-once",
+                "only-failovers-lose-data",
+                "new-primaries-are-complete",
+                "no-write-is-overwritten-unseen",
+            ] {
+                findings.untested(property, "no write was acknowledged");
+            }
         }
         if reads == 0 {
             findings.untested("no-read-is-stale", "no read was answered");

@@ -127,12 +127,12 @@ impl Pattern for Quorum {
 
     fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&["work-ends-when-healthy"]);
-        run.need_success(&["quorums-are-complete", "no-write-is-overwritten-unseen"]);
+        run.need_success(&["quorums-are-complete"]);
         let has_hints = !config.hint_window.is_zero();
         let repairs =
             has_hints || !config.anti_entropy.is_zero() || config.read_repair == super::ReadRepair::Background;
         run.need(&["replicas-catch-up"], repairs, "hints, anti-entropy and background repair are off");
-        run.need_healthy_period(&["replicas-catch-up"]);
+        run.need_all_servers(&["replicas-catch-up"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

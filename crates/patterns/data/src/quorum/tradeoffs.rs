@@ -17,8 +17,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("sync_every = \"0s\"; a larger `w` makes it rarer")
             .after_a_crash(),
         Tradeoff::when(config.tombstone_grace.is_some(), &["tombstone_grace"])
-            .gives_up(LOST, "a replica that is away for longer brings a deleted value back")
-            .cure("a `tombstone_grace` that outlasts every outage")
+            .gives_up(
+                LOST,
+                "hints and tombstones expire, so a replica that is not repaired in time misses a write or a deletion",
+            )
+            .cure("a `tombstone_grace` that outlasts every outage and the repair after it")
             .only_with(Hazard::RunLongerThan(config.tombstone_grace.unwrap_or_default())),
         Tradeoff::when(config.reap_after.is_some(), &["reap_after"])
             .gives_up(LOST, "a hint or a late write brings a deleted value back")

@@ -161,13 +161,11 @@ impl Pattern for Shards {
 
     fn premises(_: &Config, run: &mut Premises) {
         run.need_operations_except(&["failed-primaries-are-replaced", "one-owner-per-slot", "work-ends-when-healthy"]);
-        run.need_success(&["writes-are-replicated", "only-failovers-lose-data"]);
         run.need(
             &["new-primaries-are-complete", "failed-primaries-are-replaced"],
             run.has_counted("failovers"),
             "there was no failover",
         );
-        run.need(&["isolated-primaries-refuse"], run.has_counted("refusals"), "no server refused anything");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -186,7 +186,11 @@ impl Pattern for Gossip {
         run.need(&["catalog-catches-up"], config.catalog_interval.is_some(), "there is no catalog");
         run.need(&["one-leader-at-a-time"], config.election.is_some(), "there are no elections");
         run.need(&["commands-stay-in-effect"], run.stats.ok > 0, "no command was acknowledged");
-        run.need(&["failures-are-detected"], run.has_stopped_a_server, "no member crashed");
+        run.need(
+            &["failures-are-detected"],
+            run.has_remarked("Deaths", "stopped"),
+            "no member was down long enough to be declared dead",
+        );
         run.need_healthy_period(&["catalog-catches-up"]);
     }
 

@@ -14,17 +14,21 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     };
     vec![
         Tradeoff::when(config.liars > 0 && config.rule == Rule::Mean, &["liars", "rule"])
-            .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "one large update can move a mean anywhere")
+            .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "every false update moves a mean")
             .cure("rule = \"median\" or \"trimmed-mean\""),
         Tradeoff::when(
             liars_win(config.goal.or(config.per_round).unwrap_or(config.clients)),
-            &["liars", "per_round", "goal"],
+            match (config.goal, config.per_round) {
+                (Some(_), _) => &["liars", "goal"],
+                (_, Some(_)) => &["liars", "per_round"],
+                _ => &["liars", "clients"],
+            },
         )
         .gives_up(
             &["model-does-not-diverge"],
             "liars win a round in which they send more updates than the rule cuts off",
         )
-        .cure("more honest updates in each round, or a larger `trim`"),
+        .cure("more honest updates in each round, or a larger `trim` for a trimmed mean"),
         Tradeoff::when(liars_win(config.min_updates), &["deadline", "min_updates"])
             .gives_up(
                 &["model-does-not-diverge"],

@@ -210,7 +210,11 @@ impl Pattern for Configuration {
             "files-are-good",
             "changes-arrive",
         ]);
-        run.need(&["rollbacks-hold"], run.has_counted("withdrawn"), "no revision was withdrawn");
+        let of_instances = ["revisions-never-go-back", "revisions-are-whole", "settings-are-kept", "files-are-good"];
+        run.need(&of_instances, run.has_counted("applied"), "no instance got any settings");
+        run.need(&["files-are-good"], config.trial < run.length, "the run is shorter than `trial`");
+        let has_changed = run.stats.note("applied") > config.instances.into();
+        run.need(&["changes-arrive", "rollbacks-hold"], has_changed, "no change reached an instance");
         run.need_healthy_period(&["changes-arrive", "rollbacks-hold", "rollouts-go-on"]);
     }
 

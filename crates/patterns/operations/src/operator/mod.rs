@@ -384,7 +384,13 @@ impl Pattern for ControlPlane {
             run.has_sent("delete"),
             "nothing was deleted",
         );
-        run.need_healthy_period(&["clusters-become-as-wished", "copies-catch-up", "an-operator-leads"]);
+        run.need_success(&[
+            "copies-catch-up",
+            "clusters-become-as-wished",
+            "no-wish-is-lost",
+            "one-process-per-member",
+        ]);
+        run.need_all_servers(&["clusters-become-as-wished", "copies-catch-up", "an-operator-leads"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -8,9 +8,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let is_chain = config.mode == Mode::Chain;
     let may_be_too_noisy = is_chain && config.worst_fidelity() < probability(config.min_fidelity);
     vec![
-        Tradeoff::when(may_be_too_noisy, &["cutoff", "repeaters", "min_fidelity"])
-            .gives_up(&["fidelity-is-reached"], "links that wait until the cut-off make a pair below `min_fidelity`")
-            .cure("a shorter `cutoff`, fewer `repeaters`, or `purify = true`"),
+        Tradeoff::when(may_be_too_noisy, &["cutoff", "repeaters", "fidelity", "min_fidelity"])
+            .gives_up(
+                &["fidelity-is-reached"],
+                "the noise of links, swaps and waiting adds up to a pair below `min_fidelity`",
+            )
+            .cure("links of a higher `fidelity`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`"),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(
                 &["pairs-are-fresh", "fidelity-is-reached"],

@@ -119,4 +119,14 @@ impl Monitor<Msg> for Progress {
             self.watch = self.look(world, findings);
         }
     }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        match self.watch.map(|watch| watch.position.1) {
+            None => findings.untested(GROWS.name, "at the end there was a fault, or no quorum of correct validators"),
+            Some(round @ 1..) if !self.timeouts_suffice(world, round) => {
+                findings.untested(GROWS.name, "the timeouts are too short for the delays")
+            }
+            Some(_) => {}
+        }
+    }
 }

@@ -264,14 +264,9 @@ impl Pattern for Trust {
         vec![Box::new(properties::Mesh::new(config))]
     }
 
-    fn premises(config: &Config, run: &mut Premises) {
+    fn premises(_: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
-        run.need(
-            &["withdrawn-permissions-end"],
-            config.withdraw_at.is_some_and(|at| at < run.length),
-            "no permission was withdrawn",
-        );
-        run.need_healthy_period(&["withdrawn-permissions-end", "permitted-calls-succeed"]);
+        run.need_all_servers(&["withdrawn-permissions-end", "permitted-calls-succeed"]);
     }
 
     fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

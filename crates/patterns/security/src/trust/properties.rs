@@ -31,11 +31,15 @@ pub(super) struct Mesh {
     config: Config,
     /// The proxy whose permission is withdrawn, and since when.
     withdrawn: Option<(NodeId, Time)>,
+    /// Whether that proxy has been refused.
+    has_refused: bool,
+    /// Whether a call has failed without a fault, and was excused because the settings leave too little time.
+    has_excused: bool,
 }
 
 impl Mesh {
     pub(super) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), withdrawn: None }
+        Self { config: config.clone(), withdrawn: None, has_refused: false, has_excused: false }
     }
 
     fn check_withdrawal(&self, world: &World<Msg>, callee: NodeId, caller: NodeId, findings: &mut Findings) {
@@ -57,12 +61,25 @@ impl Mesh {
         healthy_since(world).is_some_and(|since| since + recovery <= invoked) && self.config.too_short(delay).is_none()
     }
 
-    fn check_call(&self, world: &World<Msg>, caller: NodeId, answer: Answer, invoked: Time, findings: &mut Findings) {
+    fn check_call(
+        &mut self,
+        world: &World<Msg>,
+        caller: NodeId,
+        answer: Answer,
+        invoked: Time,
+        findings: &mut Findings,
+    ) {
         let what = match answer {
             Answer::Served => return findings.reached(&CALLED),
-            Answer::Refused(_) if self.withdrawn.is_some_and(|(proxy, _)| proxy == caller) => return,
+            Answer::Refused(_) if self.withdrawn.is_some_and(|(proxy, _)| proxy == caller) => {
+                self.has_refused = true;
+                return;
+            }
             // A reset, a handshake and the call are six messages, and each may wait for a sync and in an inbox.
-            Answer::TimedOut if world.on_fastest_clock(self.config.timeout) <= world.slowest().times(18) => return,
+            Answer::TimedOut if world.on_fastest_clock(self.config.timeout) <= world.slowest().times(18) => {
+                self.has_excused |= healthy_since(world).is_some_and(|since| since <= invoked);
+                return;
+            }
             Answer::TimedOut => "no answer came",
             Answer::Refused(Refusal::NoCertificate) => "one side has no certificate",
             Answer::Refused(Refusal::UnknownRoot) => "one side does not trust the other's root",
@@ -70,6 +87,7 @@ impl Mesh {
             Answer::Refused(Refusal::NotYetValid) => "a certificate is not valid yet",
             Answer::Refused(Refusal::Denied) => "the policy denies it",
         };
+        self.has_excused |= healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some();
         if self.must_serve(world, invoked) {
             findings
                 .violated(&SERVED, format!("a call of {} fails without any fault: {what}", world.info(caller).name));
@@ -133,6 +151,17 @@ impl Monitor<Msg> for Mesh {
             if let HistoryEvent::Return { client, ret: Some(answer), invoked, .. } = event {
                 self.check_call(world, *client, *answer, *invoked, findings);
             }
+        }
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if self.withdrawn.is_none() {
+            findings.untested(WITHDRAWN.name, "no permission was withdrawn");
+        } else if !self.has_refused {
+            findings.untested(WITHDRAWN.name, "the run ended before the withdrawal had to take effect");
+        }
+        if self.has_excused {
+            findings.untested(SERVED.name, "the timeouts are too short for the delays");
         }
     }
 }

@@ -19,9 +19,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(!config.recheck, &["recheck"])
             .gives_up(&["withdrawn-permissions-end"], "the policy applies only to new connections")
             .cure("recheck = true"),
-        Tradeoff::when(true, &["backdate"])
-            .gives_up(SERVED, "a proxy whose clock is wrong by more than this refuses good certificates")
-            .cure("a longer backdate, or better clocks")
+        Tradeoff::when(true, &["backdate", "renew_at"])
+            .gives_up(
+                SERVED,
+                "a clock is wrong by more than these margins, so good certificates look too new or expired",
+            )
+            .cure("better clocks; a longer `backdate` allows for slow ones, and an earlier `renew_at` for fast ones")
             .only_with(Hazard::WrongClocks),
     ]
 }

@@ -201,12 +201,15 @@ impl Recovery {
     }
 
     /// Whether operations piled up before anything had happened: their number grew by half in the second half of the baseline. In a short
-    /// baseline it is enough that it grew, and that more are open than have ended.
+    /// baseline it is enough that it grew, and that more are open than have ended, or a tenth have failed.
     fn was_overloaded(&self) -> bool {
         let open = |place: usize| self.began.get(place).map_or(0, |(_, open)| *open);
         let halfway = open(self.undisturbed / 2);
         let last = open(self.undisturbed.saturating_sub(1));
-        last > halfway + halfway / 2 + FLUCTUATION || last > self.baseline.all.max(halfway + FLUCTUATION / 2)
+        let is_failing = self.baseline.failed * 10 > self.baseline.all && last * 4 > self.baseline.all;
+        is_failing && last > halfway.max(FLUCTUATION)
+            || last > halfway + halfway / 2 + FLUCTUATION
+            || last > self.baseline.all.max(halfway + FLUCTUATION / 2)
     }
 
     /// Whether no operation has begun for much longer than chance explains: all clients of a closed loop wait.

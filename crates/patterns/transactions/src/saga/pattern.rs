@@ -121,7 +121,7 @@ impl Pattern for Saga {
             "the steps run in parallel",
         );
         run.need(
-            &["a-compensation-follows-its-step", "compensations-go-in-reverse"],
+            &["a-compensation-follows-its-step"],
             run.has_sent("compensate") || run.has_sent("pass_back"),
             "no step was compensated",
         );

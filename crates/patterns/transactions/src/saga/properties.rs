@@ -303,5 +303,8 @@ impl Monitor<Msg> for Promises {
         }
         self.receipts.end(findings);
         self.audit.end(findings);
+        if self.sequential && self.sagas.iter().all(|(_, seen)| seen.compensated.count_ones() < 2) {
+            findings.untested(REVERSE.name, "no saga compensated two steps");
+        }
     }
 }

@@ -107,8 +107,8 @@ impl Pattern for Tcc {
         run.need_operations_except(&[]);
         run.need(
             &["an-empty-cancel-changes-nothing"],
-            run.has_counted("empty_cancels"),
-            "no cancel came without its try",
+            run.has_counted("empty_cancels") || run.has_counted("tries_refused"),
+            "no cancel came without a reservation",
         );
         run.need(&["a-confirm-follows-its-try"], run.has_sent("confirm"), "nothing was confirmed");
     }

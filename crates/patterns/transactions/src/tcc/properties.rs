@@ -151,7 +151,7 @@ impl Promises {
         if seen.confirmed != 0 && seen.cancelled != 0 {
             findings.violated(
                 &ATOMIC,
-                format!("{name} has {word} {deal:?}, but another participant has done the opposite"),
+                format!("{name} has {word} {deal:?}, but it or another participant has done the opposite"),
             );
         }
     }

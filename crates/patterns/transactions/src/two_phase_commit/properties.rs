@@ -48,6 +48,8 @@ struct Place {
     effect: Totals,
     /// How it ended there, if it ever did.
     ever: Option<Decision>,
+    /// Whether it voted yes there and was then aborted, as three phases allow after a timeout.
+    has_withdrawn: bool,
     /// Since when it has held or wanted locks there, if it does.
     since: Option<Time>,
 }
@@ -130,7 +132,14 @@ impl Promises {
             Some(place) => place,
             None => {
                 let effect = Totals::default();
-                seen.branches.push(Place { party: node.0, state: None, effect, ever: None, since: None });
+                seen.branches.push(Place {
+                    party: node.0,
+                    state: None,
+                    effect,
+                    ever: None,
+                    has_withdrawn: false,
+                    since: None,
+                });
                 seen.branches.len() - 1
             }
         };
@@ -200,6 +209,7 @@ impl Promises {
         if seen.branches[place].ever.replace(Decision::Abort) == Some(Decision::Commit) {
             findings.violated(&FINAL, format!("{name} had committed {txn} and now aborts it"));
         }
+        seen.branches[place].has_withdrawn |= self.phases == Phases::Three && before.is_some_and(State::in_doubt);
         let committed = seen.branches.iter().find(|other| other.ever == Some(Decision::Commit));
         if seen.acknowledged && committed.is_none() {
             findings.violated(&SURVIVAL, format!("{name} aborts {txn}, which was reported to its client as committed"));
@@ -233,8 +243,10 @@ impl Promises {
         for participant in logged.participants.iter() {
             let place = seen.branches.iter().find(|place| place.party == participant.0);
             let state = place.and_then(|place| place.state);
-            if !state.is_some_and(|state| state.in_doubt() || state == State::Committed) {
-                let name = &world.info(*participant).name;
+            let name = &world.info(*participant).name;
+            if place.is_some_and(|place| place.has_withdrawn) {
+                findings.violated(&ATOMICITY, format!("{txn} is aborted at {name} and committed by its coordinator"));
+            } else if !state.is_some_and(|state| state.in_doubt() || state == State::Committed) {
                 findings.violated(&EVERY_VOTE, format!("{txn} is committed, but {name} has not voted yes"));
             }
         }
@@ -294,7 +306,10 @@ impl Promises {
         let durable =
             |txn, place: &Place| world.synced(NodeId(place.party)).branches.get(txn).map(|branch| branch.state);
         let again = |txn, place: &Place| durable(txn, place).is_some_and(State::in_doubt);
-        let goes = |txn, seen: &Seen| !seen.branches.iter().any(|place| open(place) || again(txn, place));
+        // The answer to its client may still be on its way.
+        let is_split = |seen: &Seen| seen.decided && seen.branches.iter().any(|place| place.has_withdrawn);
+        let goes =
+            |txn, seen: &Seen| !is_split(seen) && !seen.branches.iter().any(|place| open(place) || again(txn, place));
         self.txns.remove_if(Txn::first(place, 0), mark, goes);
     }
 
@@ -331,6 +346,13 @@ impl Promises {
                     }
                     if let Some(seen) = self.txns.get_mut(*txn) {
                         seen.acknowledged = true;
+                        if let Some(place) = seen.branches.iter().find(|place| place.has_withdrawn) {
+                            let name = world.name(NodeId(place.party));
+                            findings.violated(
+                                &SURVIVAL,
+                                format!("{name} has lost {txn}, which was reported to its client as committed"),
+                            );
+                        }
                     }
                 }
                 Answer::Aborted(Why::Refused(refusal)) if refusal.free >= refusal.needed.into() => {

@@ -18,7 +18,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                     "nothing-is-overdrawn",
                     "orders-add-up",
                 ],
-                "participants that cannot reach each other decide by timeout, and may differ",
+                "participants decide by timeout, and may differ from each other or from the coordinator",
             )
             .cure("phases = \"two\""),
         Tradeoff::when(config.phases == Phases::Two, &["phases"])

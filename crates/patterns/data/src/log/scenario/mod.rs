@@ -179,9 +179,15 @@ impl Pattern for Log {
         run.need(&["one-consumer-per-partition"], config.consumers > 1, "there are fewer than two consumers");
         run.need(
             &["no-acknowledged-record-is-lost"],
-            run.has_remarked("Log", "reported"),
-            "no record was acknowledged",
+            config.acks != super::Acks::None,
+            "producers ask for no acknowledgement",
         );
+        run.need(
+            &["no-acknowledged-record-is-lost"],
+            run.has_remarked("Log", "reported"),
+            "no write or commit was reported to its application",
+        );
+        run.need(&["aborts-have-a-reason"], run.has_counted("aborts"), "no transaction was aborted");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

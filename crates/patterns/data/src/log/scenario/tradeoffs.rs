@@ -38,9 +38,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.unclean_election, &["unclean_election"])
             .gives_up(LOST, "a replica that lacks committed records may lead")
             .cure("unclean_election = false"),
-        Tradeoff::when(!config.syncs(), &["flush_every", "min_insync_replicas"])
+        Tradeoff::when(!config.syncs(), &["flush_every"])
             .gives_up(LOST, "a record is lost if all brokers that have it crash before they flush")
-            .cure("flush_every = \"0s\"; min_insync_replicas = 2 with eligible_leaders = true makes it rarer")
+            .cure("flush_every = \"0s\"; more replicas in sync, and `eligible_leaders`, make it rarer")
             .after_a_crash(),
     ]
 }

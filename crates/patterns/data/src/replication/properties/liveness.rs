@@ -49,6 +49,8 @@ pub(super) struct Liveness<Q> {
     /// Where the prevailing log of each group ended at the last look.
     ends: Vec<Position>,
     last_failover: Time,
+    /// Whether a running primary has ever had to refuse writes.
+    was_isolated: bool,
     look_at: Time,
     /// When the first success, and the first failure, of each client in a recovered store began and ended.
     firsts: OrderedMap<(NodeId, bool), (Time, Time)>,
@@ -66,6 +68,7 @@ impl<Q> Liveness<Q> {
             quorums,
             ends,
             last_failover: Time::ZERO,
+            was_isolated: false,
             look_at: Time::ZERO,
             firsts: OrderedMap::new(),
             open: OrderedMap::new(),
@@ -130,10 +133,11 @@ impl<Q> Liveness<Q> {
                 format!("{name} has been down for more than {healthy_for}, and is still the primary"),
             );
         }
+        let must_refuse = healthy_for > self.promises.detection && self.quorums.must_refuse(world, primary);
+        self.was_isolated |= must_refuse && world.is_up(primary);
         let new = log.backlog.iter().rev().take_while(|entry| entry.position > before);
         if let Some(op) = new.filter_map(|entry| entry.change.as_ref()).find_map(P::Contents::op)
-            && healthy_for > self.promises.detection
-            && self.quorums.must_refuse(world, primary)
+            && must_refuse
         {
             findings.violated(
                 &REFUSES,
@@ -170,6 +174,12 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
                 }
             }
             self.returned(world, event, findings);
+        }
+    }
+
+    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+        if !self.was_isolated {
+            findings.untested(REFUSES.name, "no server that a primary needs stayed down");
         }
     }
 }

@@ -166,7 +166,7 @@ impl Pattern for Registry {
             config.automation.is_some_and(|it| it.version_check),
             "`version_check` is off",
         );
-        run.need(&["unmarked-lists-are-fresh"], config.stale_after.is_some(), "there is no `stale_after`");
+        run.need(&["unmarked-lists-are-fresh"], run.has_sent("call"), "no call was made");
         run.need(&["the-departed-stay-away"], run.has_sent("deregister"), "no instance deregistered");
         run.need(
             &["no-lease-outlives-its-bound", "a-renewed-lease-is-kept"],
@@ -174,6 +174,13 @@ impl Pattern for Registry {
             "no instance registered",
         );
         run.need_success(&["nobody-else-answers", "served-when-healthy"]);
+        run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
+        let may_expire = config.self_preservation.is_none() || run.has_counted("expiries");
+        run.need(
+            &["no-lease-outlives-its-bound"],
+            may_expire,
+            "self-preservation may suspend it, and no lease expired",
+        );
         run.need_healthy_period(&["the-new-become-visible"]);
     }
 

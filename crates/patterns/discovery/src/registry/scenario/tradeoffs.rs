@@ -8,7 +8,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(!config.keep_last_good, &["keep_last_good"])
             .gives_up(
                 &["clients-never-run-out"],
-                "a client believes an empty list, as after leases have expired in a partition",
+                "a client drops its last good list when that is outdated, or when it gets an empty one",
             )
             .cure("keep_last_good = true"),
         Tradeoff::when(config.reuse && !config.verify, &["verify", "reuse"])

@@ -36,12 +36,20 @@ pub(in crate::federated) struct Aggregation {
     /// What clients have computed, as long as it is not too old.
     computed: OrderedMap<(Job, NodeId), faultlab_kit::Vector>,
     counted: OrderedSet<(Job, NodeId)>,
+    /// Whether a model was made with more liars than the rule can outvote.
+    had_too_many_liars: bool,
 }
 
 impl Aggregation {
     pub(in crate::federated) fn new(federation: &Fixed<Federation>) -> Self {
         let checkpoints = Checkpoints::default();
-        Self { federation: federation.clone(), checkpoints, computed: OrderedMap::new(), counted: OrderedSet::new() }
+        Self {
+            federation: federation.clone(),
+            checkpoints,
+            computed: OrderedMap::new(),
+            counted: OrderedSet::new(),
+            had_too_many_liars: false,
+        }
     }
 
     fn max_staleness(&self) -> u64 {
@@ -120,6 +128,7 @@ impl Aggregation {
         let liars = votes.iter().filter(|vote| !vote.is_honest).count();
         let tolerated =
             if config.rule == Rule::TrimmedMean { config.trimmed(votes.len()) } else { (votes.len() - 1) / 2 };
+        self.had_too_many_liars |= liars > tolerated;
         let rounding = self.rounding(&votes);
         for (weight, (old, new)) in before.model.iter().zip(after.model.iter()).enumerate() {
             let step = new - old;
@@ -161,5 +170,11 @@ impl Monitor<Msg> for Aggregation {
         let oldest = before.round.saturating_sub(self.max_staleness());
         self.computed.retain(|(job, _), _| job.round >= oldest);
         self.counted.retain(|(job, _)| job.round >= oldest);
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if self.had_too_many_liars {
+            findings.untested(OUTVOTED.name, "liars sent more updates than can be outvoted");
+        }
     }
 }

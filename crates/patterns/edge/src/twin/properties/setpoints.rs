@@ -76,6 +76,8 @@ impl Monitor<Msg> for Setpoints {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if self.turned_at.is_empty() {
             findings.untested(HAND.name, "nothing was changed by hand");
+        } else if self.desired_at.is_empty() {
+            findings.untested(HAND.name, "no desired value was stored");
         }
         let shadows = &world.node(SHADOW).disk().shadows;
         let pending = shadows.values().filter(|(document, _)| document.delta().is_some()).count() as u64;

@@ -63,6 +63,10 @@ impl Account {
         self.released.get(&version)
     }
 
+    pub(super) fn has_withdrawn(&self) -> bool {
+        self.released.values().any(|entry| entry.withdrawn.is_some())
+    }
+
     /// The last stand that began at this time or earlier.
     pub(super) fn stand(&self, time: Time) -> Option<&Stand> {
         self.stands.iter().rfind(|stand| stand.since <= time)

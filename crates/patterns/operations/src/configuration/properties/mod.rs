@@ -166,6 +166,12 @@ impl Monitor<Msg> for Watchman {
             self.look_closely(world, findings);
         }
     }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if !self.account.has_withdrawn() {
+            findings.untested(ROLLED_BACK.name, "no revision was withdrawn");
+        }
+    }
 }
 
 /// How long a timer takes at most: on the slowest clock, and a tenth more.

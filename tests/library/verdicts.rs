@@ -1,0 +1,127 @@
+//! A verdict says no more than the run has shown: about the settings that it blames, and the guarantees that hold.
+
+use crate::common;
+use faultlab::check::Untested;
+use faultlab::explore::mix::Mix;
+use faultlab::explore::scoreboard;
+use faultlab::patterns;
+use faultlab::scenario::{self, AnyScenario, Class, Orders, RunOptions};
+
+fn load(pattern: &str, duration: &str, more: &str) -> Box<dyn AnyScenario> {
+    let text = format!("title = 'T'\npattern = '{pattern}'\nduration = '{duration}'\n{more}");
+    scenario::load(patterns::ALL, pattern, &text).unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
+#[track_caller]
+fn blamed(scenario: &dyn AnyScenario, property: &str) -> Vec<String> {
+    assert!(scenario.run(&RunOptions::default()).violations().any(|(name, _)| name == property));
+    scenario.blamed_settings(property).into_iter().map(|weak| weak.setting).collect()
+}
+
+#[test]
+fn a_setting_that_did_no_harm_is_not_blamed() {
+    let lossy = load("echo", "2s", "config = { delivery = 'at-most-once', give_up = '500ms' }\nnetwork.loss = '10%'");
+    assert_eq!(blamed(&*lossy, "every-request-is-answered"), ["delivery = \"at-most-once\""]);
+    let twice = "config.delivery = 'at-least-once'\nnetwork.duplicate = '30%'\ndisk.barrier = false";
+    assert_eq!(blamed(&*load("echo", "2s", twice), "no-request-is-executed-twice"), ["delivery = \"at-least-once\""]);
+    let bug = "config.bug = 'any-reply'\nnetwork.duplicate = '50%'\ndisk.barrier = false\nworkload.pace.think = '0s'";
+    assert_eq!(blamed(&*load("echo", "2s", bug), "a-reply-echoes-its-request"), [""; 0]);
+}
+
+#[test]
+fn an_answer_that_overtakes_its_write_needs_no_crash() {
+    let file = load("outbox", "1s", "disk = { barrier = false, sync = '50ms' }");
+    assert_eq!(blamed(&*file, "clients-are-told-what-is-committed"), ["[disk] barrier = false"]);
+}
+
+#[test]
+fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
+    let file =
+        load("echo", "5s", "config.delivery = 'at-most-once'\nfault = [{ at = '1s', for = '3s', crash = 'server' }]");
+    assert_eq!(blamed(&*file, "every-request-is-answered"), ["delivery = \"at-most-once\""]);
+}
+
+#[test]
+fn a_sweep_does_not_hide_a_lost_request_behind_a_long_wait() {
+    let file = load("echo", "5s", "config.delivery = 'at-most-once'\nnetwork.loss = '10%'");
+    let plan = file.draw(Class::Calm, Orders::default(), 1);
+    assert_eq!(blamed(&*plan, "every-request-is-answered").len(), 1);
+}
+
+#[test]
+fn three_phases_that_abort_after_a_yes_lose_a_commit_and_no_vote() {
+    let file = "config.phases = 'three'\nfault = [{ at = '1s', for = '100ms', drop = { kind = 'pre-commit' } }]";
+    let report = load("two_phase_commit", "5s", file).run(&RunOptions::default());
+    let is_violated = |property| report.violations().any(|(name, _)| name == property);
+    assert!(is_violated("atomicity") && is_violated("acknowledged-commits-survive"));
+    assert!(!is_violated("commit-needs-every-vote"));
+}
+
+#[test]
+fn a_sweep_draws_no_round_that_the_liars_of_the_file_can_win() {
+    let file = load("federated", "10s", "config = { rule = 'median', liars = 1 }");
+    for seed in 0..20 {
+        let plan = file.draw(Class::Swarm, Orders::default(), seed).document().0;
+        for key in ["per_round", "goal", "buffer"] {
+            assert_ne!(plan["config"].get(key), Some(&2.into()), "{key}, seed {seed}");
+        }
+    }
+}
+
+/// Mutants run under these plans too. Without a weak setting, nothing can be blamed in the place of a bug.
+#[test]
+#[ignore = "long"]
+fn the_plans_that_look_for_bugs_have_no_weak_setting() {
+    let mut weak = std::collections::BTreeSet::new();
+    for pattern in patterns::ALL {
+        let file = scoreboard::scenario(*pattern, None).unwrap();
+        for seed in 0..100 {
+            let plan = file.draw(Mix::default().class(seed), Orders::default(), seed);
+            weak.extend(plan.weak_settings().into_iter().map(|weak| (pattern.name(), weak.reason)));
+        }
+    }
+    assert!(weak.is_empty(), "{weak:#?}");
+}
+
+#[test]
+fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
+    for (pattern, property, without, with) in [
+        ("federated", "no-client-is-unmasked", "", "config.secure = 'shares'"),
+        ("federated", "liars-are-outvoted", "config.liars = 6", "config = { liars = 1, rule = 'median' }"),
+        ("lock", "served-when-healthy", "fault = [{ at = '1s', crash = 'all' }]", ""),
+        ("log", "no-acknowledged-record-is-lost", "config.acks = '0'", ""),
+        ("log", "transactions-are-atomic", "", "config.transactions = true"),
+        ("raft", "reads-are-fresh", "workload.mix = { read = 0, write = 1 }", ""),
+        ("raft", "served-when-healthy", "network.loss = '30%'", ""),
+        ("saga", "a-compensation-follows-its-step", "", "config.refuse = '30%'"),
+        ("services", "it-recovers", "", "fault = [{ at = '500ms', for = '50ms', pause = 'all' }]"),
+        ("two_phase_commit", "looks-add-up", "", "workload.deals.mix.look = 1"),
+    ] {
+        let why = |more| load(pattern, "2s", more).run(&RunOptions::default()).why_untested(property);
+        assert!(why(without).is_some(), "{property}");
+        assert_eq!(why(with), None, "{property}");
+    }
+}
+
+/// A run that violates a property has put it to the test, so this finds premises that demand too much.
+#[test]
+#[ignore = "long"]
+fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
+    let mut wrong = Vec::new();
+    for (name, text) in common::scenarios() {
+        let file = scenario::load(patterns::ALL, &name, &text).unwrap();
+        if file.violates().is_empty() {
+            continue;
+        }
+        let report = file.run(&RunOptions::default());
+        let Untested(untested) = report.stats.attached().unwrap();
+        let lacks = untested.iter().filter(|(property, _)| file.violates().iter().any(|violated| violated == property));
+        // What these lack is the very thing that they demand.
+        let demands = ["failures-are-detected", "withdrawn-permissions-end", "changes-arrive"];
+        let lacks = lacks.filter(|(property, _)| !demands.contains(property));
+        wrong.extend(lacks.map(|lack| format!("{name}: {lack:?}")));
+        let blamed = file.violates().iter().filter(|_| name.contains("bugs")).flat_map(|it| file.blamed_settings(it));
+        wrong.extend(blamed.map(|weak| format!("{name}: {}", weak.setting)));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
