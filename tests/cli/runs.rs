@@ -200,7 +200,7 @@ fn numbers_are_rounded_to_what_a_reader_can_use() {
     let one = stopped("20s", 1);
     assert!(one.contains("stopped at 0 s of 20 s, after 1 event\n"), "{one}");
     let many = stopped("77583540629us", 2_049);
-    assert!(many.contains(" of 77,583.541 s, after 2,049 events\n"), "{many}");
+    assert!(many.contains(" of 21 h 33 min 3 s, after 2,049 events\n"), "{many}");
 }
 
 #[test]

@@ -228,10 +228,10 @@ fn a_wrong_list_is_described_by_its_differences() {
         report.violations().map(|(_, text)| text.to_string()).collect::<String>()
     };
     let lacks = told(include_str!("../../../../../scenarios/registry/bugs/ignores_gaps.toml"));
-    assert!(lacks.contains("c1 lacks #4.2 in its list as of revision 23"), "{lacks}");
+    assert!(lacks.contains("c1 lacks i2.2 in its list as of revision 23"), "{lacks}");
     let both = told(include_str!("../../../../../scenarios/registry/bugs/watch_skips_compacted.toml"));
     assert!(
-        both.contains("c1 lacks #4.3, #6.3") && both.contains("and has #4.2, #6.2") && both.contains("too many in")
+        both.contains("c1 lacks i2.3, i4.3") && both.contains("and has i2.2, i4.2") && both.contains("too many in")
     );
 }
 
