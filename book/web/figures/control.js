@@ -1,6 +1,7 @@
 // The sliders of a figure, and when its runs are made.
 //
 // Results are kept. While a reader looks at one, the neighbouring values of its sliders are run, so the next step shows at once.
+// A slider that the reader has pointed at also runs its other values, since a click on its track may jump to any.
 import { t, translated } from '../shell/language.js';
 import { Refusal } from '../simulator/client.js';
 import { element } from './dom.js';
@@ -54,6 +55,7 @@ export function control(place, sliders, view) {
   let shown = start;
   /** The slider that has the reader's attention, or is the most likely to get it. */
   let inUse = 0;
+  let isTouched = false;
   let isNear = false;
   let isWorking = false;
   /** @type {Map<string, Result | Refusal>} */
@@ -84,8 +86,9 @@ export function control(place, sliders, view) {
     // A finger gives no warning, as a pointer does. All figures share one worker, so only those near the screen run ahead.
     const ahead = isNear ? [inUse, ...sliders.keys()] : [];
     const neighbours = ahead.flatMap((index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step)));
+    const jumps = isNear && isTouched ? sliders[inUse].values.map((_, value) => wanted.with(inUse, value)) : [];
     const exists = (/** @type {number[]} */ choice) => choice.every((value, index) => sliders[index].values[value] !== undefined);
-    return [start, wanted, ...neighbours].find((choice) => exists(choice) && !isKnown(choice));
+    return [start, wanted, ...neighbours, ...jumps].find((choice) => exists(choice) && !isKnown(choice));
   }
 
   async function work() {
@@ -113,6 +116,7 @@ export function control(place, sliders, view) {
     for (const event of ['pointerenter', 'focus']) {
       input.addEventListener(event, () => {
         inUse = index;
+        isTouched = true;
         work();
       });
     }
