@@ -86,6 +86,7 @@ fn the_plans_that_look_for_bugs_have_no_weak_setting() {
 #[test]
 fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
     for (pattern, property, without, with) in [
+        ("crdt", "replicas-converge", "config = { push = false, anti_entropy = '1h' }", ""),
         ("federated", "no-client-is-unmasked", "", "config.secure = 'shares'"),
         ("federated", "liars-are-outvoted", "config.liars = 6", "config = { liars = 1, rule = 'median' }"),
         ("lock", "served-when-healthy", "fault = [{ at = '1s', crash = 'all' }]", ""),

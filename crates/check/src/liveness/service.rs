@@ -224,7 +224,7 @@ impl<P: Protocol> Monitor<P> for Service<P> {
 
     fn end(&mut self, world: &World<P>, findings: &mut Findings) {
         if (self.order)(world).is_none() {
-            findings.untested(SERVED.name, "at the end, servers were missing or too slow for the timeouts");
+            findings.untested(SERVED.name, "at the end, a fault, a missing server or long delays had suspended it");
         }
     }
 }

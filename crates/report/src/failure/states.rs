@@ -5,6 +5,7 @@ use crate::words::{WIDTH, clip, wrap};
 use faultlab_check::violation::{Change, Scene};
 use faultlab_core::actor::Line;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::printable::count;
 use std::fmt::{self, Formatter};
 
 /// How many changes are told, how many nodes, how many lines of each, and how many elements at the end of a list.
@@ -44,7 +45,7 @@ pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> f
         write!(out, "{}", wrap(&standing(&node.state), "      ", LINES))?;
     }
     if let more @ 1.. = servers.len().saturating_sub(NODES) {
-        writeln!(out, "    and {more} nodes more")?;
+        writeln!(out, "    and {} more", count(more as u64, "node"))?;
     }
     let open: Vec<String> =
         scene.open.iter().take(OPEN).map(|open| format!("op {} of {}", open.op, open.client)).collect();

@@ -34,8 +34,7 @@ impl Premises<'_> {
         let mut properties = self.properties.clone();
         properties.retain(|name| !others.contains(name));
         self.need(&properties, self.stats.invoked > 0, "no client asked for anything");
-        let has_arrived =
-            self.stats.kinds().values().any(|kind| kind.sent > kind.lost + kind.cut + kind.dropped + kind.picked);
+        let has_arrived = self.stats.kinds().keys().any(|kind| self.has_delivered(kind));
         self.need(&properties, has_arrived, "no message reached a running node");
     }
 
@@ -60,9 +59,12 @@ impl Premises<'_> {
         self.stats.note(counter) > 0
     }
 
-    /// Whether a node has sent a message of this kind.
-    pub fn has_sent(&self, kind: &str) -> bool {
-        self.stats.kinds().contains_key(kind)
+    /// Whether a message of this kind has got through, or was still on its way at the end.
+    pub fn has_delivered(&self, kind: &str) -> bool {
+        self.stats
+            .kinds()
+            .get(kind)
+            .is_some_and(|it| it.sent + it.duplicated > it.lost + it.cut + it.dropped + it.picked)
     }
 
     /// Whether a count of the [`Remark`](faultlab_check::Remark) that is `about` this is above zero.

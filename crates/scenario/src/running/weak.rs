@@ -121,7 +121,7 @@ impl Assumption {
             ],
             Self::DiskStays => [
                 "wipe = true",
-                "a node returns under its old name without what it has promised",
+                "a node loses its disk, and with it what it has promised",
                 "keep the disk, or let the node join as a new one",
             ],
             Self::IntactMessages => {

@@ -152,7 +152,7 @@ impl Pattern for Crdt {
         monitors
     }
 
-    fn premises(config: &Config, run: &mut Premises) {
+    fn premises(_: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
         run.need(
             &["updates-arrive-in-causal-order", "same-updates-same-value", "no-update-is-lost", "replicas-converge"],
@@ -161,8 +161,8 @@ impl Pattern for Crdt {
         );
         run.need(
             &["updates-arrive-in-causal-order", "same-updates-same-value", "replicas-converge"],
-            config.nodes > 1,
-            "there is only one replica",
+            run.has_delivered("changes"),
+            "no update reached another replica",
         );
         run.need_success(&["replies-are-true", "no-update-is-lost"]);
         run.need_healthy_period(&["replicas-converge"]);

@@ -191,7 +191,7 @@ impl Pattern for Gossip {
             run.has_remarked("Deaths", "stopped"),
             "no member was down long enough to be declared dead",
         );
-        run.need_healthy_period(&["catalog-catches-up"]);
+        run.need_all_servers(&["catalog-catches-up"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -381,7 +381,7 @@ impl Pattern for ControlPlane {
         run.need(&["one-leader-at-a-time"], config.operators > 1, "there is only one operator");
         run.need(
             &["no-used-volume-is-deleted", "one-member-at-a-time", "nothing-is-left-behind"],
-            run.has_sent("delete"),
+            run.has_delivered("delete"),
             "nothing was deleted",
         );
         run.need_success(&[

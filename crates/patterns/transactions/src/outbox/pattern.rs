@@ -102,7 +102,7 @@ impl Pattern for Outbox {
         run.need_operations_except(&[]);
         run.need(
             &["each-event-takes-effect-once", "what-is-acknowledged-is-done"],
-            run.has_sent("deliver"),
+            run.has_delivered("deliver"),
             "no event was delivered",
         );
     }

@@ -122,7 +122,7 @@ impl Pattern for Saga {
         );
         run.need(
             &["a-compensation-follows-its-step"],
-            run.has_sent("compensate") || run.has_sent("pass_back"),
+            run.has_delivered("compensate") || run.has_delivered("pass_back"),
             "no step was compensated",
         );
     }

@@ -110,7 +110,7 @@ impl Pattern for Tcc {
             run.has_counted("empty_cancels") || run.has_counted("tries_refused"),
             "no cancel came without a reservation",
         );
-        run.need(&["a-confirm-follows-its-try"], run.has_sent("confirm"), "nothing was confirmed");
+        run.need(&["a-confirm-follows-its-try"], run.has_delivered("confirm"), "nothing was confirmed");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

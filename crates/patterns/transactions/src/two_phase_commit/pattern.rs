@@ -9,7 +9,7 @@ use super::participant::Participant;
 use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
-use faultlab_check::Monitor;
+use faultlab_check::{Monitor, NeedsAnswer};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::random::Stream;
@@ -121,7 +121,7 @@ impl Pattern for TwoPhaseCommit {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         let lookahead: Box<dyn Monitor<Msg>> = Box::new(super::lookahead::monitor(config));
         let is_look = |answer: &_| matches!(answer, super::message::Answer::Committed { seen: Some(_), .. });
-        let looks = faultlab_check::NeedsAnswer::<Msg>::boxed("looks-add-up", "no transaction read accounts", is_look);
+        let looks = NeedsAnswer::<Msg>::boxed("looks-add-up", "no transaction read accounts", is_look);
         std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead, looks]).collect()
     }
 
@@ -130,7 +130,7 @@ impl Pattern for TwoPhaseCommit {
         run.need(&["a-yes-vote-binds"], config.phases == super::config::Phases::Two, "there are three phases");
         run.need(
             &["atomicity", "commit-needs-every-vote", "a-yes-vote-binds", "locks-exclude"],
-            run.has_sent("vote"),
+            run.has_delivered("vote"),
             "no participant voted",
         );
         run.need_success(&["acknowledged-commits-survive"]);

@@ -25,7 +25,7 @@ use crate::raft::properties::watchers::Watchers;
 use crate::raft::properties::{Leadership, Operator, liveness, quiescence, rules};
 use crate::raft::server::core_of;
 use crate::raft::{Bug, Client, Config, Msg, Op, Server};
-use faultlab_check::{Linearizable, Monitor};
+use faultlab_check::{Linearizable, Monitor, NeedsAnswer};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
@@ -147,7 +147,7 @@ impl Pattern for Raft {
         ];
         let rules: Box<dyn Monitor<Msg>> = Box::new(rules::monitor(config));
         let is_read = |answer: &_| matches!(answer, super::Answer::Done { output: super::Output::Value(_), .. });
-        let reads = faultlab_check::NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no read was answered", is_read);
+        let reads = NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no read was answered", is_read);
         own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules, reads]).collect()
     }
 
@@ -161,6 +161,7 @@ impl Pattern for Raft {
                 "state-machine-safety",
                 "committed-entries-survive",
                 "leaders-stay-when-healthy",
+                "leaders-return-when-healthy",
                 "work-ends-when-healthy",
             ],
             run.has_counted("elections"),

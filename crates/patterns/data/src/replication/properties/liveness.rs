@@ -179,7 +179,7 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
 
     fn end(&mut self, _: &World<P>, findings: &mut Findings) {
         if !self.was_isolated {
-            findings.untested(REFUSES.name, "no server that a primary needs stayed down");
+            findings.untested(REFUSES.name, "under these settings and faults, no primary had to refuse");
         }
     }
 }

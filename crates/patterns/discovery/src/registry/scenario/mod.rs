@@ -166,8 +166,8 @@ impl Pattern for Registry {
             config.automation.is_some_and(|it| it.version_check),
             "`version_check` is off",
         );
-        run.need(&["unmarked-lists-are-fresh"], run.has_sent("call"), "no call was made");
-        run.need(&["the-departed-stay-away"], run.has_sent("deregister"), "no instance deregistered");
+        run.need(&["unmarked-lists-are-fresh"], run.has_delivered("call"), "no call was made");
+        run.need(&["the-departed-stay-away"], run.has_delivered("deregister"), "no instance deregistered");
         run.need(
             &["no-lease-outlives-its-bound", "a-renewed-lease-is-kept"],
             run.has_counted("registrations"),

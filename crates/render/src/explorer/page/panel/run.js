@@ -72,7 +72,7 @@ function property(page, { name, claim, standing, status, at_ns: at, record, seen
   return h('div.property', {},
     h('div.head', {}, h('b', {}, name), h('span.standing', { class: untested && status === 'met' ? 'ignored' : look }, word)),
     h('div.muted.small', {}, marked(translated(claim))),
-    untested && h('div.small', {}, recognised('violations', untested)),
+    untested && h('div.small', {}, marked(recognised('violations', untested))),
     seen && h('div.small', {}, T.seen(recognised('violations', seen))),
     row !== NONE && h('button.linklike', { onclick: () => page.showViolation(row) }, isHindsight(page.model.run, row) ? T.showAll : T.showBreak));
 }
