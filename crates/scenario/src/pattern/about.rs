@@ -10,6 +10,7 @@ use faultlab_core::actor::Protocol as _;
 pub(crate) struct About {
     pub(crate) name: &'static str,
     pub(crate) notation: &'static str,
+    pub(crate) writes_node_ids: bool,
     pub(crate) roles: &'static [&'static str],
     /// The roles that drawn faults aim at.
     pub(crate) aims: &'static [&'static str],
@@ -50,6 +51,7 @@ impl About {
         Self {
             name: P::NAME,
             notation: P::NOTATION,
+            writes_node_ids: P::WRITES_NODE_IDS,
             roles: P::ROLES,
             aims: P::AIMS,
             clients_fail: P::CLIENTS_FAIL,

@@ -177,8 +177,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         "{}: `Protocol::kinds` does not list all that `kind` returns",
         about.name
     );
-    // What a real program has printed stays as it is.
-    for judged in ran.judged.iter_mut().filter(|_| !about.runs_programs) {
+    for judged in ran.judged.iter_mut().filter(|_| about.writes_node_ids) {
         if let PropertyStatus::Broken(violation) = &mut judged.standing {
             violation.text = with_names(&violation.text, &run.nodes);
         }

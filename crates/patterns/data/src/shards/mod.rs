@@ -62,6 +62,7 @@ impl Pattern for Shards {
     const SUMMARY: &'static str = "keys in hash slots, with failover and resharding, after Redis Cluster";
     const ESSAY: &'static str = include_str!("README.md");
     const NOTATION: &'static str = "7@2 is entry 7 of a log, written by the primary of epoch 2; PFAIL is the suspicion of one server, FAIL that of a majority";
+    const WRITES_NODE_IDS: bool = true;
     const ROLES: &'static [&'static str] = &["primary", "replica", "controller", "leader"];
     const AIMS: &'static [&'static str] = &["primary", "primary", "primary", "replica"];
     const STAY_DOWN: &'static [&'static str] = &["primary", "primary", "primary", "replica", "leader", "leader"];

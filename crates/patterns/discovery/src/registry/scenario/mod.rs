@@ -49,6 +49,7 @@ impl Pattern for Registry {
     const SUMMARY: &'static str =
         "Clients find running instances of a service: leases, watches, caches, health checks.";
     const ESSAY: &'static str = include_str!("../README.md");
+    const WRITES_NODE_IDS: bool = true;
     const ROLES: &'static [&'static str] = &[
         "registry",
         "follower",
