@@ -231,7 +231,7 @@ fn a_wrong_list_is_described_by_its_differences() {
     assert!(lacks.contains("c1 lacks i2.2 in its list as of revision 23"), "{lacks}");
     let both = told(include_str!("../../../../../scenarios/registry/bugs/watch_skips_compacted.toml"));
     assert!(
-        both.contains("c1 lacks i2.3, i4.3") && both.contains("and has i2.2, i4.2") && both.contains("too many in")
+        both.contains("c1 lacks i4.3, i6.3") && both.contains("and has i4.2, i6.2") && both.contains("too many in")
     );
 }
 
