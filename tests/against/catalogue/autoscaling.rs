@@ -6,6 +6,7 @@ const SYSTEM: &str = "
     expect.ignores = ['it-recovers']
     [config.services.shop]
     instances = 2
+    scale.every = '5s'
     workers = 1
     time = '40ms'";
 
