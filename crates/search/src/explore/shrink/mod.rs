@@ -192,8 +192,8 @@ pub(crate) fn shrink_to(
     // Candidates stop at the violation. The file runs to its end, and must say all that happens until then.
     let mut document = search.best.document();
     let size_after = size(&document);
+    let last = search.whole_run(false);
     let violation = search.found.broken;
-    let last = draft::load(pattern, &document).map(|scenario| scenario.run(&RunOptions::default()));
     if let Some(last) = &last {
         let violated: Vec<_> = self::broken(last).into_iter().map(|broken| broken.property).collect();
         passes::say(&mut document, &violation, &violated, &missed(last));

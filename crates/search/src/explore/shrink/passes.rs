@@ -65,7 +65,7 @@ const LAST: [Pass; 4] = [
 
 /// Where runs start programs, a search can afford some dozens of them. It cuts first what makes them shorter, tries no other seeds, and
 /// repeats only the passes over the lists.
-const DEAR: [Pass; 15] = [
+const DEAR: [Pass; 16] = [
     ("repetitions", explicit),
     ("the end of the run", end::trim),
     ("faults without effect", without_effect),
@@ -73,6 +73,7 @@ const DEAR: [Pass; 15] = [
     ("operations", list_operations),
     ("operations", |search| ddmin::minimise(search, List::Operations)),
     ("the end of the run", load::bisect),
+    ("settings", settings::all_at_once),
     ("settings", settings::minimise),
     ("details of faults", details_of_faults),
     ("clients and servers", names::fewer),

@@ -1,6 +1,6 @@
 //! A search under way: the best candidate so far, and the ways in which a pass proposes better ones.
 
-use super::draft::{self, Draft};
+use super::draft::Draft;
 use super::trials::{Trial, Tried};
 use super::{Budget, Cost, Found, Progress, Size, end};
 use crate::explore::parallel;
@@ -187,7 +187,11 @@ impl<'a> Search<'a> {
 
     /// The run of the best so far with its trace, unless the search was stopped.
     pub(super) fn traced(&self) -> Option<RunReport> {
-        let scenario = draft::load(self.trial.pattern, &self.best.document()).filter(|_| !self.stopped)?;
-        Some(scenario.run(&RunOptions { trace: true, ..RunOptions::default() }))
+        if self.stopped { None } else { self.whole_run(true) }
+    }
+
+    /// The run of the best so far, to its end. The candidate's own scenario may have a tape, and then no program is started.
+    pub(super) fn whole_run(&self, trace: bool) -> Option<RunReport> {
+        Some(self.best.scenario(self.trial.pattern)?.run(&RunOptions { seed: Some(self.best.seed()), trace }))
     }
 }

@@ -28,6 +28,19 @@ pub(super) fn minimise(search: &mut Search<'_>) {
     }
 }
 
+/// Takes away at once all settings that a scenario can do without. The pattern of programs refuses to lose most of those that
+/// matter, so the others often go together. That takes one run in place of one for each.
+pub(super) fn all_at_once(search: &mut Search<'_>) {
+    let mut bare = search.best.clone();
+    for setting in keys(&search.best) {
+        let candidate = without(&bare, &setting);
+        if candidate.scenario(search.trial.pattern).is_some() {
+            bare = candidate;
+        }
+    }
+    search.attempt(&bare);
+}
+
 /// The draft without each of its settings.
 pub(super) fn without_each(draft: &Draft) -> Vec<Draft> {
     keys(draft).iter().chain(&items(draft)).map(|setting| without(draft, setting)).collect()

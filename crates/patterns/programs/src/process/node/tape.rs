@@ -109,6 +109,14 @@ impl Tape {
         !self.is_claimed.swap(true, Ordering::Relaxed)
     }
 
+    /// Takes the steps of a whole run of the same scenario, unless it has its own.
+    pub(in super::super) fn adopt(&self, other: &Self) {
+        let mut entries = lock(&self.entries);
+        if self.claim() {
+            entries.clone_from(&lock(&other.entries));
+        }
+    }
+
     /// Whether it was read from a file.
     #[doc(hidden)]
     pub fn is_read(&self) -> bool {

@@ -27,6 +27,7 @@ use super::settings::Timing;
 use super::{Nodes, consent};
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::sim::End;
 use faultlab_report::failure::Failure;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
@@ -250,9 +251,14 @@ impl AnyScenario for Scenario {
         Some(Box::new(pattern::Candidates::new(&self.file, &self.explicit(&[]))))
     }
 
-    /// A run that is cut off leaves a part of a tape, so it gets a tape of its own.
+    /// A run that is cut off leaves a part of a tape, so it gets a tape of its own. A whole one is kept for later runs.
     fn run_until(&self, seed: u64, cutoff: Cutoff) -> RunReport {
-        self.reseeded(seed).inner.run_until(seed, cutoff)
+        let copy = self.reseeded(seed);
+        let report = copy.inner.run_until(seed, cutoff);
+        if report.end == End::Finished && seed == self.seed() && !self.file.config.crash_points {
+            self.tape.adopt(&copy.tape);
+        }
+        report
     }
 
     fn states(&self, options: &RunOptions, window: Interval, last: RecordId) -> States {
