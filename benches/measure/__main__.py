@@ -18,7 +18,7 @@ from dataclasses import dataclass
 import programs
 import scores
 import speed
-from commands import ROOT, Rows
+from commands import ROOT, Rows, rows_of
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,6 @@ class Table:
 
 
 TABLES = [
-    Table("speed", "machine", "| version | processor |", speed.machine),
     Table("speed", "building", "| build |", speed.building),
     Table("speed", "commands", "| task | command |", speed.commands),
     Table("speed", "instructions", "| work | events |", speed.instructions),
@@ -51,14 +50,33 @@ TABLES = [
 ]
 
 
+def line_of(cells: list[str]) -> str:
+    return f"| {' | '.join(cells)} |"
+
+
+def rows_under(head: str, lines: list[str]) -> slice:
+    heads = [index for index, line in enumerate(lines) if line.startswith(head)]
+    if len(heads) != 1:
+        sys.exit(f"the page must have one table that begins with `{head}`")
+    first = heads[0] + 2
+    return slice(first, lines.index("", first))
+
+
+def name_machine(table: Table, lines: list[str]) -> None:
+    """Lists the table in the row of this machine, and in no other. A single table may be measured on another machine than the rest."""
+    place = rows_under("| version | processor |", lines)
+    name = f"`{table.name}`"
+    machines = {tuple(machine): set(names.split()) - {name} for *machine, names in rows_of("\n".join(lines[place]))}
+    machines.setdefault(speed.machine(), set()).add(name)
+    lines[place] = [line_of([*machine, " ".join(sorted(names))]) for machine, names in machines.items() if names]
+
+
 def write(table: Table, rows: list[str]) -> None:
     path = ROOT / f"book/src/results/{table.page}.md"
     lines = path.read_text().split("\n")
-    heads = [index for index, line in enumerate(lines) if line.startswith(table.head)]
-    if len(heads) != 1:
-        sys.exit(f"{path} must have one table that begins with `{table.head}`")
-    first = heads[0] + 2
-    lines[first : lines.index("", first)] = rows
+    lines[rows_under(table.head, lines)] = rows
+    if table.page == "speed":
+        name_machine(table, lines)
     draft = path.with_suffix(".new")
     draft.write_text("\n".join(lines))
     draft.replace(path)
@@ -86,7 +104,7 @@ def measure(table: Table) -> None:
         for name in ["benches", "examples"]:
             os.symlink(ROOT / name, name)
         for cells in table.rows():
-            rows.append(f"| {' | '.join(cells)} |")
+            rows.append(line_of(cells))
             print(rows[-1], flush=True)
         os.chdir(ROOT)
     if not rows and not table.may_be_empty:

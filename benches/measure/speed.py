@@ -13,10 +13,10 @@ from commands import ROOT, TARGET, Rows, build, median, rows_of, run
 GENERAL_MIX = "written=3,calm=5,faults=10,swarm=27,storm=40,zombies=15"
 
 
-def machine() -> Rows:
+def machine() -> tuple[str, ...]:
     version = re.findall(r'(?m)^version = "(.*)"', (ROOT / "Cargo.toml").read_text())[0]
     processor = re.findall(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())[0]
-    yield [version, f"`{processor}`", str(os.cpu_count()), run("rustc --version").output.split()[1]]
+    return version, f"`{processor}`", str(os.cpu_count()), run("rustc --version").output.split()[1]
 
 
 def building() -> Rows:
@@ -101,7 +101,11 @@ def sliders() -> Rows:
     run("book/modules/build && book/build", ROOT)
     figures = [json.loads(line) for line in run("node book/benches/sliders.js", ROOT).output.splitlines()]
     print("the slowest:", *sorted(figures, key=lambda figure: -figure["run"])[:10], sep="\n", file=sys.stderr)
-    for move, key in [("to the next value", "step"), ("to a value that was not run ahead", "run")]:
+    for move, key in [
+        ("to the next value", "step"),
+        ("to the farther end, 300 ms after pointing at the slider", "jump"),
+        ("to a value that was not run ahead", "run"),
+    ]:
         times = [figure[key] for figure in figures]
         quick = sum(time <= 150 for time in times)
         yield [move, f"{quick} / {len(times)}", f"{statistics.median(times):,.0f} ms", f"{max(times):,} ms"]

@@ -1,19 +1,22 @@
 // How long a reader waits from a slider to its new figure. It needs the site of `book/build`, with the modules of `book/modules/build`.
-// For each live figure it prints a line of JSON with two times in milliseconds:
+// For each live figure it prints a line of JSON with three times in milliseconds:
 //
 // - `step`: the reader has looked at the figure for two seconds, and moves its first slider by one value, without pointing at it before.
-// - `run`: the same move on a page that runs nothing ahead, which is what a jump over several values costs.
+// - `jump`: the reader then points at the slider, and 300 ms later clicks on its farther end.
+// - `run`: the first move on a page that runs nothing ahead.
 import { chromium } from 'playwright-core';
 import { serve } from '../generator/server.js';
 import { chapters } from '../generator/site.js';
 
 const LOOK = 2_000;
+const AIM = 300;
 
-/** Runs in the page. @param {HTMLInputElement} slider */
-async function move(slider) {
+/** Runs in the page. @param {HTMLInputElement} slider @param {boolean} isJump */
+async function move(slider, isJump) {
   const figure = /** @type {HTMLElement} */ (slider.closest('figure'));
   const begun = performance.now();
-  slider.valueAsNumber += slider.value === slider.max ? -1 : 1;
+  if (isJump) slider.value = 2 * slider.valueAsNumber > Number(slider.max) ? slider.min : slider.max;
+  else slider.valueAsNumber += slider.value === slider.max ? -1 : 1;
   slider.dispatchEvent(new Event('input'));
   do await new Promise(globalThis.requestAnimationFrame);
   while (figure.ariaBusy === 'true');
@@ -43,15 +46,22 @@ async function measure(url, index, runsAhead) {
   // The module and the still figure's own run are there in both cases.
   if (!runsAhead) await slider.dispatchEvent('focus');
   await page.waitForTimeout(LOOK);
-  const time = await slider.evaluate(move);
+  const times = [await slider.evaluate(move, false)];
+  if (runsAhead) {
+    await slider.dispatchEvent('pointerenter');
+    await page.waitForTimeout(AIM);
+    times.push(await slider.evaluate(move, true));
+  }
   await page.close();
-  return time;
+  return times;
 }
 
 try {
   for (const { url, main } of chapters()) {
     for (const index of (main.match(/ data-live=/g) ?? []).keys()) {
-      console.log(JSON.stringify({ url, index, step: await measure(url, index, true), run: await measure(url, index, false) }));
+      const [step, jump] = await measure(url, index, true);
+      const [run] = await measure(url, index, false);
+      console.log(JSON.stringify({ url, index, step, jump, run }));
     }
   }
 } finally {
