@@ -16,6 +16,9 @@ const UNKNOWN = 4;
 const FIXED = 'without the bug';
 const WITHOUT_THE_BUG = ['config.bug=', 'expect='];
 
+/** With the usual limit, the charts of long runs would end early. */
+const WHOLE_TRACE = 'limits.trace=2000000';
+
 /** @param {string[]} changes */
 const asOptions = (changes) => changes.flatMap((change) => ['--set', change]);
 
@@ -105,7 +108,7 @@ export class Run {
   /** One run with a trace gives all answers. */
   #trace() {
     return inScratchFolder((folder) => {
-      const summary = this.#simulate(['--no-page', '--out', folder]);
+      const summary = this.#simulate(['--no-page', '--out', folder, ...asOptions([WHOLE_TRACE])]);
       keep(this.#key('summary'), summary);
       const trace = fs.readdirSync(folder, { recursive: true }).map(String).find((path) => path.endsWith('trace.jsonl'));
       const reduced = sketchOf(fs.readFileSync(join(folder, String(trace)), 'utf8'));

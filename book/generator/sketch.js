@@ -11,23 +11,29 @@
  * @typedef {{ nodes: Node[], duration: number, changes: Change[], links: Link[], faults: Fault[], invoked: number[],
  *   ok: number[], failed: number[], median: (number | null)[], p99: (number | null)[], counters: Record<string, number[]> }} Sketch
  *   `ok`, `failed` and `counters` are rates a second, with one value for each slice of the run.
+ * @typedef {{ times: number[], values: number[] }} Columns
+ * @typedef {{ ok: Columns, failed: number[], notes: Record<string, Columns> }} Samples
+ *   When operations ended, with the latencies of the successful ones, and when counters grew, with the amounts.
  */
 
 const SLICES = 40;
 
 /** The value at a share of the sorted values. @param {number[]} values @param {number} share */
 export function quantile(values, share) {
-  return [...values].sort((a, b) => a - b)[Math.ceil(values.length * share) - 1] ?? null;
+  return Float64Array.from(values).sort()[Math.ceil(values.length * share) - 1] ?? null;
 }
 
-/** @param {string} text A trace.jsonl. @returns {{ sketch: Sketch, messages: Message[] }} */
-export function sketchOf(text) {
+/**
+ * @param {string} text A trace.jsonl. @param {Samples} [samples] Its operations and notes, if it does not have them as records.
+ * @returns {{ sketch: Sketch, messages: Message[] }}
+ */
+export function sketchOf(text, samples) {
   const [head, ...lines] = text.trimEnd().split('\n');
   const header = JSON.parse(head);
   /** @type {TraceRecord[]} */
   const records = lines.map((line) => JSON.parse(line));
-  // A trace that reached its limit ends early.
-  const duration = header.left_out > 0 ? records[records.length - 1].t : header.duration_ns;
+  // A trace that reached its limit ends early, but still has the violations from after that.
+  const duration = header.left_out > 0 ? records.findLast(({ event }) => event !== 'violation')?.t : header.duration_ns;
   const messages = messagesOf(records);
   const sketch = {
     nodes: header.nodes,
@@ -36,7 +42,7 @@ export function sketchOf(text) {
     links: linksOf(messages),
     faults: faultsOf(records, duration),
     invoked: records.filter((record) => record.event === 'invoke').map((record) => record.t),
-    ...seriesOf(records, duration),
+    ...seriesOf(samples ?? samplesOf(records), duration),
   };
   return { sketch, messages };
 }
@@ -90,32 +96,46 @@ function faultsOf(records, duration) {
   });
 }
 
-/** @param {TraceRecord[]} records @param {number} duration */
-function seriesOf(records, duration) {
-  const zeros = () => Array.from({ length: SLICES }, () => 0);
-  const perSecond = (1e9 * SLICES) / duration;
-  const ok = zeros();
-  const failed = zeros();
-  /** @type {number[][]} */
-  const latencies = zeros().map(() => []);
-  /** @type {Record<string, number[]>} */
-  const counters = {};
+/** @param {TraceRecord[]} records */
+function samplesOf(records) {
+  /** @type {Samples} */
+  const samples = { ok: { times: [], values: [] }, failed: [], notes: {} };
   const invoked = new Map();
-  for (const record of records) {
-    const slice = Math.min(SLICES - 1, Math.floor((record.t / duration) * SLICES));
-    if (record.event === 'invoke') {
-      invoked.set(`${record.node} ${record.op}`, record.t);
-    } else if (record.event === 'note') {
-      counters[record.name] ??= zeros();
-      counters[record.name][slice] += record.amount * perSecond;
-    } else if (record.event === 'return' && record.outcome === 'ok') {
-      ok[slice] += perSecond;
-      latencies[slice].push(record.t - invoked.get(`${record.node} ${record.op}`));
-    } else if (record.event === 'return') {
-      failed[slice] += perSecond;
+  for (const { t, event, op, outcome, name, amount } of records) {
+    if (event === 'invoke') {
+      invoked.set(op, t);
+    } else if (event === 'note') {
+      samples.notes[name] ??= { times: [], values: [] };
+      samples.notes[name].times.push(t);
+      samples.notes[name].values.push(amount);
+    } else if (event === 'return' && outcome === 'ok') {
+      samples.ok.times.push(t);
+      samples.ok.values.push(t - invoked.get(op));
+    } else if (event === 'return') {
+      samples.failed.push(t);
     }
   }
-  const median = latencies.map((values) => quantile(values, 0.5));
-  const p99 = latencies.map((values) => quantile(values, 0.99));
-  return { ok, failed, median, p99, counters };
+  return samples;
+}
+
+/** @param {Samples} samples @param {number} duration */
+function seriesOf({ ok, failed, notes }, duration) {
+  const perSecond = (1e9 * SLICES) / duration;
+  const sliceAt = (/** @type {number} */ t) => Math.min(SLICES - 1, Math.floor((t / duration) * SLICES));
+  /** @param {number[]} times @param {number[]} [amounts] */
+  const rates = (times, amounts) => {
+    const sums = Array.from({ length: SLICES }, () => 0);
+    times.forEach((t, index) => { sums[sliceAt(t)] += amounts?.[index] ?? 1; });
+    return sums.map((sum) => sum * perSecond);
+  };
+  /** @type {number[][]} */
+  const latencies = Array.from({ length: SLICES }, () => []);
+  ok.times.forEach((t, index) => latencies[sliceAt(t)].push(ok.values[index]));
+  return {
+    ok: rates(ok.times),
+    failed: rates(failed),
+    median: latencies.map((values) => quantile(values, 0.5)),
+    p99: latencies.map((values) => quantile(values, 0.99)),
+    counters: Object.fromEntries(Object.entries(notes).map(([name, { times, values }]) => [name, rates(times, values)])),
+  };
 }

@@ -7,11 +7,12 @@ import { test } from 'node:test';
 import { inflateSync } from 'node:zlib';
 import { BINARY, ROOT, ask, inScratchFolder, read } from '../generator/faultlab.js';
 import { MODULES } from '../generator/site.js';
+import { sketchOf } from '../generator/sketch.js';
 import { groupBy } from '../generator/text.js';
 import { start } from '../web/simulator/module.js';
 
-const lines = read('tests/snapshots/scenarios__digests.snap').matchAll(/^([0-9a-f]{32}) +\d+ events +((\w+)\/[^#\n]*)#?(.*)$/gm);
-const recorded = [...lines].map(([, digest, file, pattern, variant]) => ({ digest, file, pattern, variant }));
+const lines = read('tests/snapshots/scenarios__digests.snap').matchAll(/^([0-9a-f]{32}) +(\d+) events +((\w+)\/[^#\n]*)#?(.*)$/gm);
+const recorded = [...lines].map(([, digest, events, file, pattern, variant]) => ({ digest, events: Number(events), file, pattern, variant }));
 const groups = groupBy(recorded, ({ pattern }) => ask('list').patterns.find(({ name }) => name === pattern).group);
 const fileOf = (name) => join(MODULES, `${name}.wasm`);
 const started = async (name) => start(await WebAssembly.compile(fs.readFileSync(fileOf(name))));
@@ -28,7 +29,32 @@ for (const [group, runs] of groups) {
     const digestOf = ({ file, variant }) => answer({ do: 'run', source: { text: read(`scenarios/${file}`), variant } }).summary?.digest;
     assert.deepEqual(runs.filter((run) => digestOf(run) !== run.digest), []);
   });
+
+  test(`a live figure of the group ${group} gets the numbers and charts of a whole trace`, async () => {
+    const answer = await started(group);
+    const shown = ({ summary: { digest, properties, operations, counters, gauges }, trace, samples }) => {
+      const verdicts = properties.map((property) => ({ ...property, failure: null }));
+      return { digest, verdicts, operations, counters, gauges, ...sketchOf(trace, samples).sketch, invoked: null, links: null };
+    };
+    const short = runs.filter(({ events }) => events < 5_000).filter((_, index) => index % 4 === 0);
+    assert.ok(short.length > 0);
+    for (const { file, variant } of short) {
+      const source = { text: read(`scenarios/${file}`), variant };
+      assert.deepEqual(shown(answer({ do: 'figure', source, charts: true, gauges: true })), shown(answer({ do: 'run', source, trace: true })), file);
+    }
+  });
 }
+
+test('a chart ends where its trace was cut, and that of a live figure is not cut', async () => {
+  const answer = await started('services');
+  const source = { text: read('scenarios/services/retry_storm.toml'), set: ['limits.trace=1000'] };
+  const [cut, live] = [{ do: 'run', trace: true }, { do: 'figure', charts: true }].map((request) => answer({ ...request, source }));
+  assert.ok(cut.summary.properties.some(({ standing }) => standing === 'broken'));
+  assert.ok(sketchOf(cut.trace).sketch.duration < cut.summary.duration_ns / 10);
+  const { ok, duration } = sketchOf(live.trace, live.samples).sketch;
+  assert.equal(duration, live.summary.duration_ns);
+  assert.equal(Math.round(ok.reduce((sum, rate) => sum + rate) * duration / 1e9 / ok.length), live.summary.operations.ok);
+});
 
 /** The digest of a lesson's scenario in the command, which writes it only into the run's page. */
 function nativeDigest(lesson, scenario) {

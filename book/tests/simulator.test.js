@@ -116,6 +116,38 @@ test('a slider runs the figure again, to the numbers of its command', async () =
   assert.ok(await now.isHidden());
 });
 
+/** Runs in the page: notes the changes of each run that a worker gets. Those with the change `held` never end. */
+function watchWorkers(held) {
+  const { postMessage } = globalThis.Worker.prototype;
+  globalThis.asked = [];
+  globalThis.Worker.prototype.postMessage = function post(job) {
+    globalThis.asked.push(...(job.request.source?.set ?? []));
+    if (!job.request.source?.set.includes(held)) postMessage.call(this, job);
+  };
+  // No worker is given up for being slow.
+  const { setTimeout: later } = globalThis;
+  globalThis.setTimeout = (action, delay) => (delay >= 5_000 ? 0 : later(action, delay));
+}
+
+test('a slider that is pointed at runs all its values ahead', async () => {
+  const page = await open('catalogue/locks/index.html', (fresh) => fresh.addInitScript(watchWorkers));
+  const { sliders } = JSON.parse(await page.locator('.live').first().getAttribute('data-live'));
+  const { key, values, start } = sliders.find(({ label }) => label === 'lease');
+  assert.ok(values.length > 3);
+  await page.getByRole('slider', { name: 'lease' }).first().hover();
+  const changes = values.toSpliced(start, 1).map((value) => `${key}=${value}`);
+  await page.waitForFunction((all) => all.every((change) => globalThis.asked.includes(change)), changes);
+});
+
+test('a reader does not wait for a run that is made ahead', async () => {
+  const page = await open('catalogue/locks/index.html', (fresh) => fresh.addInitScript(watchWorkers, 'config.lease=400ms'));
+  const slider = page.getByRole('slider', { name: 'lease' }).first();
+  await slider.hover();
+  await page.waitForFunction(() => globalThis.asked.includes('config.lease=400ms'));
+  await slider.press('End');
+  assert.match(await page.locator('tbody.changed tr').first().innerText(), new RegExp(`lease ${await slider.getAttribute('aria-valuetext')}`));
+});
+
 test('without WebAssembly the still figure remains', async () => {
   const page = await open('catalogue/etcd/index.html', (fresh) => fresh.addInitScript(() => { delete globalThis.WebAssembly; }));
   assert.ok(await page.isVisible('figure.runs svg') && await page.isVisible('figure.runs table'));

@@ -3,9 +3,8 @@ import { capView } from './figures/cap.js';
 import { control } from './figures/control.js';
 import { runsView } from './figures/runs.js';
 import { studyView } from './figures/study.js';
-import { Simulator, site } from './simulator/client.js';
+import { site } from './simulator/client.js';
 
-const simulator = new Simulator();
 const { groups, modules } = await site();
 
 for (const place of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('[data-live]'))) {
@@ -14,7 +13,7 @@ for (const place of /** @type {NodeListOf<HTMLElement>} */ (document.querySelect
   const figure = /** @type {HTMLElement} */ (place.closest('figure'));
   const patterns = live.kind === 'cap' ? live.stores.map(({ pattern }) => pattern) : [live.pattern];
   if (!patterns.every((pattern) => modules[groups[pattern]])) continue;
-  if (live.kind === 'runs') control(place, live.sliders, runsView(figure, live, simulator));
-  if (live.kind === 'study') control(place, live.sliders, studyView(figure, live, simulator));
-  if (live.kind === 'cap') control(place, live.sliders, capView(figure, live, simulator));
+  if (live.kind === 'runs') control(place, live.sliders, runsView(figure, live));
+  if (live.kind === 'study') control(place, live.sliders, studyView(figure, live));
+  if (live.kind === 'cap') control(place, live.sliders, capView(figure, live));
 }

@@ -19,12 +19,13 @@ async function work({ name, module, request, seconds = Infinity }) {
   started.set(name, ask);
   const onCall = request.answers && (await import('./lesson/programs.js')).programs(request.answers, () => reply({ progress: {} }));
   const end = performance.now() + seconds * 1000;
-  const { trace, ...answer } = ask(request, (progress) => {
+  const { trace, samples, ...answer } = ask(request, (progress) => {
     reply({ progress });
     return performance.now() < end;
   }, onCall);
-  // A trace has megabytes, so it is reduced here and not in the page's thread.
-  return typeof trace === 'string' ? { ...answer, sketch: sketchOf(trace).sketch } : answer;
+  if (typeof trace !== 'string') return answer;
+  // Samples can have megabytes, so they are reduced here and not in the page's thread.
+  return { ...answer, sketch: sketchOf(trace, /** @type {import('../generator/sketch.js').Samples} */ (samples)).sketch };
 }
 
 addEventListener('message', async (/** @type {MessageEvent<Job>} */ { data: job }) => {

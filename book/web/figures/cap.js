@@ -5,17 +5,16 @@ import { element, parsed, rowOf, standIn } from './dom.js';
 
 /**
  * @param {HTMLElement} figure @param {import('../../generator/figures/sliders.js').LiveCap} live
- * @param {import('../simulator/client.js').Simulator} simulator
  * @returns {import('./control.js').View<import('../../generator/draw/cap.js').Store[]>}
  */
-export function capView(figure, live, simulator) {
+export function capView(figure, live) {
   const stillPanels = /** @type {Element} */ (figure.querySelector('.panels'));
   const panels = standIn(stillPanels);
   const table = /** @type {HTMLTableElement} */ (figure.querySelector('table'));
   const rows = standIn(table.tBodies[0]);
 
   return {
-    compute: (set) => Promise.all(live.stores.map(({ store, pattern }) => simulator.cap(pattern, store, { set }))),
+    compute: (set, simulator) => Promise.all(live.stores.map(({ store, pattern }) => simulator.cap(pattern, store, { set }))),
 
     show(stores, before, names) {
       panels.replaceChildren(...stores.map((store, index) => {

@@ -3,7 +3,7 @@
 // Results are kept. While a reader looks at one, the neighbouring values of its sliders are run, so the next step shows at once.
 // A slider that the reader has pointed at also runs its other values, since a click on its track may jump to any.
 import { t, translated } from '../shell/language.js';
-import { Refusal } from '../simulator/client.js';
+import { Refusal, Simulator } from '../simulator/client.js';
 import { element } from './dom.js';
 
 /** @typedef {import('../../generator/figures/sliders.js').Slider} Slider */
@@ -12,11 +12,15 @@ import { element } from './dom.js';
  * One kind of figure. `changes` are those from the still figure, as `KEY=VALUE`.
  * @template Result
  * @typedef {object} View
- * @property {(changes: string[]) => Promise<Result>} compute
+ * @property {(changes: string[], simulator: Simulator) => Promise<Result>} compute
  * @property {(result: Result, before: Result | undefined, names: { now: string, before: string }) => string} show Returns the result in words.
  * @property {(changes: string[]) => string} command
  * @property {(changes: string[]) => URL} [link] Where the playground opens this run.
  */
+
+// A run cannot be interrupted. So the runs that are made ahead have a worker of their own, and a reader never waits behind one.
+const foreground = new Simulator();
+const background = new Simulator();
 
 /** A value as the reader sees it. @param {string} value */
 function inWords(value) {
@@ -57,7 +61,8 @@ export function control(place, sliders, view) {
   let inUse = 0;
   let isTouched = false;
   let isNear = false;
-  let isWorking = false;
+  /** The simulators that are working for this figure. @type {Set<Simulator>} */
+  const working = new Set();
   /** @type {Map<string, Result | Refusal>} */
   const results = new Map();
 
@@ -81,25 +86,34 @@ export function control(place, sliders, view) {
     shown = wanted;
   }
 
-  /** The next run to make. The still figure's own comes first, since it becomes the grey curve. */
-  function next() {
-    // A finger gives no warning, as a pointer does. All figures share one worker, so only those near the screen run ahead.
-    const ahead = isNear ? [inUse, ...sliders.keys()] : [];
-    const neighbours = ahead.flatMap((index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step)));
-    const jumps = isNear && isTouched ? sliders[inUse].values.map((_, value) => wanted.with(inUse, value)) : [];
+  /** The run that the reader waits for. The still figure's own comes first, since it becomes the grey curve. */
+  const needed = () => [start, wanted].find((choice) => !isKnown(choice));
+
+  /** The run that the reader is the most likely to want next. */
+  function likely() {
+    // A finger gives no warning, as a pointer does. So all figures near the screen run ahead.
+    if (!isNear || needed()) return undefined;
+    const neighbours = (/** @type {number} */ index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step));
+    const jumps = isTouched ? sliders[inUse].values.map((_, value) => wanted.with(inUse, value)) : [];
     const exists = (/** @type {number[]} */ choice) => choice.every((value, index) => sliders[index].values[value] !== undefined);
-    return [start, wanted, ...neighbours, ...jumps].find((choice) => exists(choice) && !isKnown(choice));
+    return [...neighbours(inUse), ...jumps, ...[...sliders.keys()].flatMap(neighbours)].find((choice) => exists(choice) && !isKnown(choice));
   }
 
-  async function work() {
-    if (isWorking) return;
-    isWorking = true;
-    for (let choice = next(); choice; choice = next()) {
-      const result = await view.compute(changesOf(choice)).catch((error) => (error instanceof Refusal ? error : new Refusal('crash', String(error))));
-      results.set(String(choice), result);
-      show();
-    }
-    isWorking = false;
+  /** @param {Simulator} simulator @param {number[] | undefined} choice */
+  async function compute(simulator, choice) {
+    if (!choice || working.has(simulator)) return;
+    working.add(simulator);
+    const result = await view.compute(changesOf(choice), simulator).catch((error) => (error instanceof Refusal ? error : new Refusal('crash', String(error))));
+    working.delete(simulator);
+    // Both workers may have made this run, and only one may have been too slow.
+    if (!(result instanceof Refusal && isKnown(choice))) results.set(String(choice), result);
+    show();
+    work();
+  }
+
+  function work() {
+    compute(foreground, needed());
+    compute(background, likely());
   }
 
   function onChange() {

@@ -28,10 +28,10 @@ function verdictOf({ summary }, atStake) {
 }
 
 /**
- * @param {HTMLElement} figure @param {LiveRuns} live @param {import('../simulator/client.js').Simulator} simulator
+ * @param {HTMLElement} figure @param {LiveRuns} live
  * @returns {import('./control.js').View<Result>}
  */
-export function runsView(figure, live, simulator) {
+export function runsView(figure, live) {
   const { scenario, variant, set, show, numbers, atStake } = live;
   const stillPanel = figure.querySelector('.panels')?.children[live.panel];
   const panel = stillPanel && standIn(stillPanel);
@@ -46,11 +46,10 @@ export function runsView(figure, live, simulator) {
   const row = (name, result) => rowOf(table, [[name], ...numbersIn(result, numbers).map((value) => [value]), verdictOf(result, atStake)]);
 
   return {
-    async compute(changes) {
+    async compute(changes, simulator) {
       const text = await scenarioText(scenario);
-      // Only a run with a trace watches gauges.
-      const sketch = show.length > 0 || numbers.some((name) => name.startsWith('most:'));
-      return simulator.run({ text, variant, set: [...set, ...changes] }, { sketch, quick: true });
+      const gauges = numbers.some((name) => name.startsWith('most:'));
+      return simulator.figure({ text, variant, set: [...set, ...changes] }, { charts: show.length > 0, gauges });
     },
 
     show(result, before, names) {

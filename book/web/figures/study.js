@@ -9,17 +9,16 @@ const PATIENCE = 20;
 
 /**
  * @param {HTMLElement} figure @param {import('../../generator/figures/sliders.js').LiveStudy} live
- * @param {import('../simulator/client.js').Simulator} simulator
  * @returns {import('./control.js').View<import('../../generator/draw/bars.js').Result[]>}
  */
-export function studyView(figure, { study, pattern, set, trials, cases }, simulator) {
+export function studyView(figure, { study, pattern, set, trials, cases }) {
   const table = /** @type {HTMLTableElement} */ (figure.querySelector('table'));
   const rows = standIn(table.tBodies[0]);
   /** All parameters, each once. @param {string[]} changes */
   const parameters = (changes) => [...new Map([...set, ...changes].map((change) => [change.split('=')[0], change])).values()];
 
   return {
-    async compute(changes) {
+    async compute(changes, simulator) {
       return resultsOf(await simulator.study(pattern, study, { set: parameters(changes), trials, patience: PATIENCE }), cases);
     },
 

@@ -60,13 +60,25 @@ export class Simulator {
   }
 
   /**
-   * Runs a scenario. `block` asks for the explorer's data and the failure card, and `sketch` for what the book's charts draw.
-   * `quick` leaves out the further runs that check the causes of a failure.
-   * @param {Source} source @param {Options & { block?: boolean, sketch?: boolean, quick?: boolean }} [options] @returns {Promise<Finished | Panicked>}
+   * Runs a scenario. `block` asks for the explorer's data and the failure card.
+   * @param {Source} source @param {Options & { block?: boolean }} [options] @returns {Promise<Finished | Panicked>}
    */
-  async run(source, { block = false, sketch = false, quick = false, ...options } = {}) {
+  run(source, { block = false, ...options } = {}) {
+    return this.#run(source, { do: 'run', block, card: block }, options);
+  }
+
+  /**
+   * A quicker run, which explains no failure. `charts` asks for the sketch that the book's charts draw, and `gauges` for the summary's gauges.
+   * @param {Source} source @param {Options & { charts?: boolean, gauges?: boolean }} [options]
+   */
+  figure(source, { charts, gauges, ...options } = {}) {
+    return this.#run(source, { do: 'figure', charts, gauges }, options);
+  }
+
+  /** @param {Source} source @param {object} request @param {Options} options @returns {Promise<Finished | Panicked>} */
+  async #run(source, request, options) {
     try {
-      return await this.#ask(patternOf(source), { do: 'run', source, block, card: block, trace: sketch, quick }, options);
+      return await this.#ask(patternOf(source), { ...request, source }, options);
     } catch (error) {
       if (!(error instanceof Panic)) throw error;
       const broken = { name: 'no-panic', claim: t`No handler panics`, standing: 'broken', status: 'unmet', seen: error.message };

@@ -1,7 +1,7 @@
 //! One run of a scenario.
 
 use crate::{Control, Loaded, Result};
-use faultlab_scenario::{RunOptions, RunReport};
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
 
 /// What a run keeps.
 #[derive(Clone, Debug, Default)]
@@ -19,13 +19,21 @@ pub struct Options {
 /// # Errors
 /// If the limits forbid the scenario, or the caller stops the run.
 pub fn run(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<RunReport> {
-    control.perform_on(loaded, |loaded, control| {
-        control.step(0, Some(1))?;
-        let plan = loaded.plan();
+    with(loaded, control, &|plan| {
         let mut report = plan.run_with_graph(&RunOptions { seed: None, trace: options.trace });
         if options.controls {
             plan.check_causes(&mut report);
         }
+        report
+    })
+}
+
+/// Lets a function run the plan, within the limits.
+#[doc(hidden)]
+pub fn with(loaded: &Loaded, control: &mut Control, run: &dyn Fn(&dyn AnyScenario) -> RunReport) -> Result<RunReport> {
+    control.perform_on(loaded, |loaded, control| {
+        control.step(0, Some(1))?;
+        let report = run(&*loaded.plan());
         control.step(1, Some(1))?;
         Ok(report)
     })

@@ -170,6 +170,12 @@ pub trait AnyScenario: Send + Sync {
     fn run_with_graph(&self, options: &RunOptions) -> RunReport {
         self.run(options)
     }
+    /// Runs it for charts over time. The report has the history, and the gauges if they are asked for. Its trace need only have faults,
+    /// crashes, roles, notes and operations, and its failures need not be explained.
+    #[doc(hidden)]
+    fn run_outline(&self, _gauges: bool) -> RunReport {
+        self.run(&RunOptions { seed: None, trace: true })
+    }
     /// Checks the causes in the call graph of one of its runs, by runs without some of its faults, and names the settings that are to
     /// blame.
     #[doc(hidden)]

@@ -166,9 +166,20 @@ impl Store {
         experiment: &Experiment,
         requests: &[Request],
     ) -> Result<Run, ScenarioError> {
+        self.run_with(patterns, experiment, requests, |scenario| scenario.run(&TRACED))
+    }
+
+    /// The same with another way to run the scenario, which must keep its history.
+    pub(crate) fn run_with(
+        &'static self,
+        patterns: &Catalogue,
+        experiment: &Experiment,
+        requests: &[Request],
+        run: fn(&dyn AnyScenario) -> RunReport,
+    ) -> Result<Run, ScenarioError> {
         let text = self.scenario(experiment, requests);
         let scenario = faultlab_scenario::load(patterns, &format!("{}.toml", self.name), &text)?;
-        let report = scenario.run(&TRACED);
+        let report = run(&*scenario);
         let marks =
             report.history.as_ref().map(|history| outcomes::judge(history, experiment.end())).unwrap_or_default();
         Ok(Run { store: self, text, scenario, report, marks })

@@ -1,6 +1,7 @@
 //! Requests about scenarios and studies.
 
 mod challenge;
+mod figure;
 mod request;
 mod run;
 mod search;
@@ -54,6 +55,7 @@ impl Limits {
 /// |---|---|---|
 /// | `load` | `source` | `title`, `about`, `pattern`, `seed`, `duration_ns`, `variants`, `nodes`, and the `text` of the source as one file |
 /// | `run` | `source`, `card`, `block`, `trace` | `summary`; if asked for, the failure card, the explorer's block, and the trace without messages |
+/// | `figure` | `source`, `charts`, `gauges` | `summary` without causes; for charts, a `trace` of faults and roles, and `samples` of operations and counters |
 /// | `sweep` | `source`, `from`, `seeds`, `fail_fast` | `summary`, and the first `failure` |
 /// | `shrink` | `source`, `property`, `runs` | `summary`, and the `text` of the smallest scenario |
 /// | `impact` | `source`, `for`, `cures` | `summary` |
@@ -89,11 +91,12 @@ impl<'a> Simulator<'a> {
 
     fn handle(&self, Request { action, patterns }: Request, progress: Progress<'_>) -> Result {
         let load = |source| self.load(source, &patterns);
+        let silent = || Control::default().with_limits(self.limits.of_operations());
         match &action {
             Action::Load { source } => Ok(source::describe(&load(source)?, source)),
-            Action::Run { source, wanted } => {
-                let mut control = Control::default().with_limits(self.limits.of_operations());
-                run::run(&load(source)?, wanted, &mut control)
+            Action::Run { source, wanted } => run::run(&load(source)?, wanted, &mut silent()),
+            Action::Figure { source, charts, gauges } => {
+                figure::figure(&load(source)?, *charts, *gauges, &mut silent())
             }
             Action::Sweep { source, from, seeds, fail_fast } => {
                 let seeds = u64::from(self.runs("seeds", *seeds, 1_000)?);

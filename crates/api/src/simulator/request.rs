@@ -23,6 +23,13 @@ pub(super) enum Action {
         #[serde(flatten)]
         wanted: Wanted,
     },
+    Figure {
+        source: Source,
+        #[serde(default)]
+        charts: bool,
+        #[serde(default)]
+        gauges: bool,
+    },
     Sweep {
         source: Source,
         #[serde(default)]
@@ -85,6 +92,4 @@ pub(super) struct Wanted {
     pub(super) card: bool,
     pub(super) block: bool,
     pub(super) trace: bool,
-    /// Leaves out the further runs that check the causes of a failure.
-    pub(super) quick: bool,
 }

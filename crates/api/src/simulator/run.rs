@@ -15,8 +15,8 @@ use serde_json::json;
 pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Result {
     let mut options = ops::run::Options::default();
     options.trace = wanted.card || wanted.block || wanted.trace;
-    // Charts over time show no causes, and a slider waits for them.
-    options.controls = wanted.block || !wanted.trace && !wanted.quick;
+    // Charts over time show no causes.
+    options.controls = wanted.block || !wanted.trace;
     let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
     let summary = Data::of(&report, loaded.pattern().self_checks());
@@ -32,19 +32,20 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Re
         answer["block"] = BASE64_STANDARD.encode(block).into();
     }
     if let Some(trace) = report.trace.take().filter(|_| wanted.trace) {
-        answer["trace"] = without_messages(trace).into();
+        use RecordKind::{Invoke, Note, Return};
+        answer["trace"] = lines_of(trace, |what| matches!(what, Invoke { .. } | Return { .. } | Note { .. })).into();
     }
     Ok(answer)
 }
 
-/// The lines of `trace.jsonl` that charts over time need. The last line stays too, since it tells where a cut trace ends.
-fn without_messages(mut trace: Trace) -> String {
-    use RecordKind::{Crash, FaultBegin, FaultEnd, Invoke, Note, Return, Role};
-    let last = trace.records.last().map(|record| record.id);
+/// The lines of `trace.jsonl` with faults and roles, and those that are wanted. The last line stays too, since it tells where a cut trace ends.
+pub(super) fn lines_of(mut trace: Trace, is_wanted: fn(&RecordKind) -> bool) -> String {
+    use RecordKind::{Crash, FaultBegin, FaultEnd, Role, Violation};
+    // Violations are recorded even beyond the limit.
+    let last = trace.records.iter().rfind(|record| !matches!(record.what, Violation { .. })).map(|record| record.id);
     let is_kept = |record: &Record| {
-        let is_operation = matches!(record.what, Invoke { .. } | Return { .. } | Note { .. });
         let is_change = matches!(record.what, Role { .. } | Crash { .. } | FaultBegin { .. } | FaultEnd { .. });
-        is_operation || is_change || Some(record.id) == last
+        is_change || is_wanted(&record.what) || Some(record.id) == last
     };
     trace.records.retain(is_kept);
     trace.gauges.clear();

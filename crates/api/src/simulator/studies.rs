@@ -46,7 +46,7 @@ impl Simulator<'_> {
         if let Some((message, help)) = experiment.problem() {
             return Err(Refusal::new(message, help));
         }
-        let run = store.run(self.patterns, &experiment, &experiment.requests());
+        let run = store.run_with(self.patterns, &experiment, &experiment.requests(), |plan| plan.run_outline(false));
         let run = run.map_err(|error| Refusal { mistakes: Vec::new(), ..Refusal::of("", &error) })?;
         Ok(run.json(&experiment))
     }

@@ -133,6 +133,8 @@ pub struct World<P: Protocol> {
     last_record: RecordId,
     ops: u64,
     sink: Option<Box<dyn Sink>>,
+    /// Whether there is a sink that gets all records, and not only the outline.
+    is_traced: bool,
     panic: Option<Panic>,
     end: Option<End>,
     /// Scratch space for the effects of one handler.
@@ -201,6 +203,7 @@ impl<P: Protocol> World<P> {
             last_record: RecordId::default(),
             ops: 0,
             sink: None,
+            is_traced: false,
             panic: None,
             end: None,
             effects: Vec::new(),
@@ -238,6 +241,15 @@ impl<P: Protocol> World<P> {
     /// Sends every record to `sink` from now on. It does not change the run.
     pub fn record_into(&mut self, sink: Box<dyn Sink>) {
         self.sink = Some(sink);
+        self.is_traced = true;
+    }
+
+    /// Sends only the outline of the run: faults, crashes, roles, notes, and operations without their texts. That is enough for charts
+    /// over time, and much cheaper, because no message is formatted.
+    #[doc(hidden)]
+    pub fn outline_into(&mut self, sink: Box<dyn Sink>) {
+        self.sink = Some(sink);
+        self.is_traced = false;
     }
 
     /// The sink, as its own type.
@@ -320,9 +332,24 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Counts a record, and writes it if there is a recorder.
+    /// Counts a record, and writes it if the run is traced.
     #[inline(always)]
     fn trace(&mut self, cause: Option<RecordId>, node: Option<NodeId>, what: impl FnOnce() -> RecordKind) -> RecordId {
+        let id = self.number_record();
+        if self.is_traced {
+            self.record(cause, node, what());
+        }
+        id
+    }
+
+    /// The same for a record that also belongs to the [outline](Self::outline_into).
+    #[inline(always)]
+    fn outline(
+        &mut self,
+        cause: Option<RecordId>,
+        node: Option<NodeId>,
+        what: impl FnOnce() -> RecordKind,
+    ) -> RecordId {
         let id = self.number_record();
         if self.sink.is_some() {
             self.record(cause, node, what());

@@ -140,6 +140,10 @@ impl AnyScenario for Loaded {
         run::run(&self.file, &*self.settings, options, true)
     }
 
+    fn run_outline(&self, gauges: bool) -> RunReport {
+        run::outline(&self.file, &*self.settings, gauges)
+    }
+
     fn run_until(&self, seed: u64, cutoff: Cutoff) -> RunReport {
         run::until(&self.file, &*self.settings, seed, cutoff)
     }

@@ -5,7 +5,7 @@
 //! is compiled again for each pattern, so it does no more than call the pattern and hand on what it gets.
 
 use super::blueprint::Blueprint;
-use super::simulation::{self, Onlookers, Ran};
+use super::simulation::{self, Keep, Onlookers, Ran};
 use crate::file::write;
 use crate::pattern::about::About;
 use crate::pattern::added::Added;
@@ -67,8 +67,8 @@ pub(crate) trait AnyConfigured: Send + Sync {
     fn vary(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
     /// Another load for a drawn plan. What the file `said` in `[workload]` stays.
     fn vary_load(&self, class: Class, rng: &mut Stream, said: Option<&Table>) -> Arc<dyn AnyConfigured>;
-    /// Runs the scenario, keeps up to so many records, and perhaps measures its call graph.
-    fn run(&self, run: &Blueprint, records: Option<usize>, graph: bool) -> Ran;
+    /// Runs the scenario, and perhaps measures its call graph.
+    fn run(&self, run: &Blueprint, keep: Keep, graph: bool) -> Ran;
     /// The handled event that left each of these records.
     fn events_of(&self, run: &Blueprint, records: &BTreeSet<RecordId>) -> BTreeMap<RecordId, u64>;
     /// The states of the nodes around these events, in ascending order.
@@ -227,16 +227,17 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         Arc::new(Self { config: self.config.clone(), load: keep(&self.load, load, said), added: self.added.clone() })
     }
 
-    fn run(&self, run: &Blueprint, records: Option<usize>, graph: bool) -> Ran {
+    fn run(&self, run: &Blueprint, keep: Keep, graph: bool) -> Ran {
         let world = self.world(run);
-        let is_watched = records.is_some() && !P::gauges().is_empty();
+        let is_traced = matches!(keep, Keep::Trace { .. });
+        let is_watched = (is_traced || keep == Keep::Outline { gauges: true }) && !P::gauges().is_empty();
         let onlookers = Onlookers {
             monitors: self.monitors(run),
             watch: if is_watched { Some(Watch::new(P::gauges(), P::is_summed, &world)) } else { None },
             observer: if graph { P::graph_observer(&self.config, &self.load, &world) } else { None },
-            painter: if records.is_some() { P::drawing(&self.config, &self.load, &world) } else { None },
+            painter: if is_traced { P::drawing(&self.config, &self.load, &world) } else { None },
         };
-        simulation::run(run, world, onlookers, records)
+        simulation::run(run, world, onlookers, keep)
     }
 
     fn events_of(&self, run: &Blueprint, records: &BTreeSet<RecordId>) -> BTreeMap<RecordId, u64> {

@@ -4,7 +4,7 @@ use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
 use super::cutoff::Cutoff;
 use super::effects::{self, DrawnFault, FaultReport};
-use super::simulation::Ran;
+use super::simulation::{Keep, Ran};
 use super::troubles;
 use crate::file::own::Common;
 use crate::pattern::about::About;
@@ -124,8 +124,22 @@ pub struct RunReport {
 pub(crate) fn run(file: &Common, settings: &dyn AnyConfigured, options: &RunOptions, graph: bool) -> RunReport {
     let about = settings.about();
     let run = Blueprint::of(file, &about, settings.nodes(), options.seed.unwrap_or(file.seed));
-    let ran = settings.run(&run, options.trace.then_some(file.limits.trace), graph);
-    report(file, settings, &about, &run, ran)
+    let keep = if options.trace { Keep::Trace { records: file.limits.trace } } else { Keep::Nothing };
+    let mut report = report(file, settings, &about, &run, settings.run(&run, keep, graph));
+    if let Some(trace) = &report.trace {
+        report.failures = failures(settings, &about, &run, &report.properties, trace);
+    }
+    report
+}
+
+/// Runs a valid scenario, and keeps the outline of its trace.
+pub(crate) fn outline(file: &Common, settings: &dyn AnyConfigured, gauges: bool) -> RunReport {
+    let about = settings.about();
+    let run = Blueprint::of(file, &about, settings.nodes(), file.seed);
+    // The steps of a schedule record all or nothing.
+    let keep =
+        if file.schedule.is_some() { Keep::Trace { records: file.limits.trace } } else { Keep::Outline { gauges } };
+    report(file, settings, &about, &run, settings.run(&run, keep, false))
 }
 
 /// Checks the causes of a run by control runs, if it has come to its end and something went wrong.
@@ -136,7 +150,7 @@ pub(crate) fn check_causes(file: &Common, settings: &dyn AnyConfigured, report: 
         for fault in without {
             run.faults[*fault].at = Time::ZERO + file.duration.times(2);
         }
-        let ran = settings.run(&run, None, true);
+        let ran = settings.run(&run, Keep::Nothing, true);
         (ran.end == End::Finished && ran.ended == report.ended).then_some(ran.stats)
     };
     let has_trouble = |graph: &&CallGraph| !graph.causes.is_empty() || report.verdict != Verdict::Pass;
@@ -155,7 +169,7 @@ pub(crate) fn until(file: &Common, settings: &dyn AnyConfigured, seed: u64, cuto
     let mut run = Blueprint::of(file, &about, settings.nodes(), seed);
     run.limits.events = run.limits.events.min(cutoff.events);
     run.awaited = cutoff.violation;
-    let ran = settings.run(&run, None, false);
+    let ran = settings.run(&run, Keep::Nothing, false);
     report(file, settings, &about, &run, ran)
 }
 
@@ -226,9 +240,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         let gauge = |track: &Track| GaugeReport::of(track, name(track));
         report.gauges = kept.gauges.iter().filter_map(gauge).collect();
         report.history = kept.history;
-        let trace = trace(file, about, run, kept.recorder, kept.gauges);
-        report.failures = failures(settings, about, run, &report.properties, &trace);
-        report.trace = Some(trace);
+        report.trace = Some(trace(file, about, run, kept.recorder, kept.gauges));
     }
     report
 }

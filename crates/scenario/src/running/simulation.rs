@@ -16,6 +16,23 @@ use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::graph::CallGraph;
 
+/// What a run keeps beside its counts and verdicts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Keep {
+    Nothing,
+    /// The records that charts over time need, the history, and perhaps the gauges.
+    Outline {
+        gauges: bool,
+    },
+    /// Up to so many records of all kinds, the history, the gauges and the pattern's picture.
+    Trace {
+        records: usize,
+    },
+}
+
+/// An outline ends after so many records, which bounds its memory.
+const OUTLINE_RECORDS: usize = 1_000_000;
+
 /// What a run leaves before its scenario judges it.
 pub(crate) struct Ran {
     pub(crate) end: End,
@@ -111,16 +128,13 @@ pub(super) fn add_monitors<P: Protocol>(
     }
 }
 
-/// Runs a world to its end, and keeps up to so many records.
-pub(super) fn run<P: Protocol>(
-    run: &Blueprint,
-    mut world: World<P>,
-    onlookers: Onlookers<P>,
-    records: Option<usize>,
-) -> Ran {
+/// Runs a world to its end.
+pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: Onlookers<P>, keep: Keep) -> Ran {
     let Onlookers { monitors, mut watch, mut observer, mut painter } = onlookers;
-    if let Some(most) = records {
-        world.record_into(Box::new(Recorder::new(most)));
+    match keep {
+        Keep::Nothing => {}
+        Keep::Outline { .. } => world.outline_into(Box::new(Recorder::new(OUTLINE_RECORDS))),
+        Keep::Trace { records } => world.record_into(Box::new(Recorder::new(records))),
     }
     let mut judge = Judge::new(monitors);
     let mut broken = Vec::new();
@@ -158,7 +172,7 @@ pub(super) fn run<P: Protocol>(
             }
         }
     }
-    let history = records.and_then(|_| judge.history().cloned());
+    let history = if keep == Keep::Nothing { None } else { judge.history().cloned() };
     let (judged, remarks, mut attachments) = judge.conclude_with_attachments(&world);
     let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
     let kept = recorder.map(|recorder| Kept {

@@ -24,7 +24,7 @@ impl<P: Protocol> World<P> {
         let paced = if surge.is_some() { self.paced_clients() } else { Vec::new() };
         self.timetable.choose(index, &candidates, paced, &self.network);
         let shown = self.sink.is_some().then(|| self.timetable.beginning(index, &candidates, &self.network));
-        let record = self.trace(None, None, || shown.expect("there is a recorder"));
+        let record = self.outline(None, None, || shown.expect("there is a recorder"));
         self.digest_event(NodeId(index as u32), code::FAULT_BEGIN);
         self.timetable.states[index].record = record;
         self.timetable.last_change = Some(self.now);
@@ -69,7 +69,7 @@ impl<P: Protocol> World<P> {
             return;
         }
         let began = self.timetable.states[index].record;
-        let cause = self.trace(Some(began), None, || RecordKind::FaultEnd { fault: index as u32 });
+        let cause = self.outline(Some(began), None, || RecordKind::FaultEnd { fault: index as u32 });
         self.digest_event(NodeId(index as u32), code::FAULT_END);
         if self.now < self.until {
             self.timetable.last_change = Some(self.now);
@@ -143,7 +143,7 @@ impl<P: Protocol> World<P> {
             }
         }
         let open = host.ops.clone();
-        let id = self.trace(Some(cause), Some(node), || RecordKind::Crash { lost_writes });
+        let id = self.outline(Some(cause), Some(node), || RecordKind::Crash { lost_writes });
         self.digest_event(node, code::CRASH);
         self.send_for(node, resets, id);
         for op in open.iter() {

@@ -226,7 +226,7 @@ impl<P: Protocol> World<P> {
         let host = &mut self.hosts[node.index()];
         if role != host.role && host.up {
             host.role = role;
-            self.trace(Some(id), Some(node), || RecordKind::Role { role });
+            self.outline(Some(id), Some(node), || RecordKind::Role { role });
         }
     }
 
@@ -275,7 +275,7 @@ impl<P: Protocol> World<P> {
                 Effect::Reply { op, ret } => self.complete(node, op, ret, cause),
                 Effect::Note { name, amount } => {
                     self.stats.count_note(name, amount);
-                    self.trace(Some(cause), Some(node), || RecordKind::Note { name, amount });
+                    self.outline(Some(cause), Some(node), || RecordKind::Note { name, amount });
                 }
                 Effect::Work(span) => {
                     self.hosts[node.index()].defer(&mut self.effects);
@@ -306,7 +306,7 @@ impl<P: Protocol> World<P> {
         if self.timetable.is_waiting() {
             self.noticed(from, NodeEvent::Sends, kind);
         }
-        if self.sink.is_none()
+        if !self.is_traced
             && let Some(at) = self.network.send_plainly(self.now, from, to)
         {
             self.stats.count_message(kind, size);

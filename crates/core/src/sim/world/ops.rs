@@ -38,7 +38,9 @@ impl<P: Protocol> World<P> {
         self.ops += 1;
         let id = OpId(self.ops);
         self.stats.count_invoke(self.now);
-        let record = self.trace(None, Some(node), || RecordKind::Invoke { op: id.0, text: format!("{op:?}") });
+        let is_traced = self.is_traced;
+        let text = || if is_traced { format!("{op:?}") } else { String::new() };
+        let record = self.outline(None, Some(node), || RecordKind::Invoke { op: id.0, text: text() });
         self.history.push(HistoryEvent::Invoke { id, client: node, op: op.clone(), time: self.now });
         let host = &mut self.hosts[node.index()];
         host.ops.begin(OpenOp { id, invoked: self.now, record });
@@ -72,11 +74,13 @@ impl<P: Protocol> World<P> {
     /// Ends an operation, unless it has ended already, and lets a closed loop go on.
     pub(super) fn end_op(&mut self, node: NodeId, id: OpId, ret: Option<P::Ret>, outcome: Outcome, cause: RecordId) {
         let Some(OpenOp { invoked, .. }) = self.hosts[node.index()].ops.end(id) else { return };
+        let is_traced = self.is_traced;
         let text = || match &ret {
+            _ if !is_traced => String::new(),
             Some(ret) => format!("{ret:?}"),
             None => "no answer".into(),
         };
-        self.trace(Some(cause), Some(node), || RecordKind::Return { op: id.0, text: text(), outcome });
+        self.outline(Some(cause), Some(node), || RecordKind::Return { op: id.0, text: text(), outcome });
         self.digest_event(node, code::RETURN);
         (id, &ret, outcome as u64).hash(&mut self.digest);
         self.stats.count_return(outcome, self.now.since(invoked), self.now);
