@@ -63,6 +63,7 @@ fn shrinking_leaves_a_server_its_time_to_recover() {
     place.run(&["shrink", "s.toml", "--out", "small.toml"]).exits(PASSED);
     let small = place.read("small.toml");
     assert!(small.contains("duration = \"4s\"") && small.matches("ask =").count() == 1, "{small}");
+    says(&place.run(&["run", "small.toml", "--no-files"]).exits(PASSED), "spread unfinished");
 }
 
 #[test]

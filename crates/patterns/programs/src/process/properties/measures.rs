@@ -40,15 +40,27 @@ pub(super) fn remark(kind: Kind, history: &History, stats: &Stats) -> Remark {
         cost = format!("{cost} · {}", traffic::commonest(stats));
     }
     let spreads = if matches!(kind, Kind::Broadcast | Kind::GSet) { spreads(history) } else { Vec::new() };
-    let Some(&longest) = spreads.last() else { return Remark::new("Cost", cost) };
-    let median = spreads[spreads.len() / 2];
+    let Some(longest) = spreads.last().map(|spread| spread.nanos) else { return Remark::new("Cost", cost) };
+    let median = spreads[spreads.len() / 2].nanos;
     let [p50, max] = [median, longest].map(|nanos| Span::from_millis(nanos / 1_000_000));
-    Remark::new("Cost", format!("{cost} · spread p50 {p50}, max {max}"))
-        .with_counts([(SPREAD_P50, median), (SPREAD_MAX, longest)])
+    let spread = match spreads.iter().any(|spread| spread.is_unfinished) {
+        true => "spread unfinished: a client's last read still lacks a value".into(),
+        false => format!("spread p50 {p50}, max {max}"),
+    };
+    Remark::new("Cost", format!("{cost} · {spread}")).with_counts([(SPREAD_P50, median), (SPREAD_MAX, longest)])
 }
 
-/// For each value the nanoseconds from its acknowledgement or first read to the beginning of the last read that lacks it, ascending.
-fn spreads(history: &History) -> Vec<u64> {
+/// How one value has spread.
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Spread {
+    /// From its acknowledgement or first read to the beginning of the last read that lacks it.
+    nanos: u64,
+    /// Whether that read was the last of its client, so that the value may never arrive.
+    is_unfinished: bool,
+}
+
+/// The spread of each value, ascending.
+fn spreads(history: &History) -> Vec<Spread> {
     let is_read = |operation: &Operation| history.function(operation) == "read";
     let mut known: OrderedMap<&Datum, Time> = OrderedMap::new();
     let mut reads = Vec::new();
@@ -60,15 +72,20 @@ fn spreads(history: &History) -> Vec<u64> {
             *since = end.at.time.min(*since);
         }
         values.sort_unstable();
-        reads.extend(is_read(operation).then_some((operation.invoked.time, values)));
+        reads.extend(is_read(operation).then_some((operation.invoked.time, operation.process, values)));
+    }
+    let mut last_reads = OrderedMap::new();
+    for (begun, client, _) in &reads {
+        last_reads.insert(*client, *begun);
     }
     let spread = |(value, since): (&&Datum, &Time)| {
-        let mut later = reads.iter().rev().take_while(|(begun, _)| begun > since);
-        later
-            .find(|(_, values)| values.binary_search(value).is_err())
-            .map_or(0, |(begun, _)| begun.since(*since).as_nanos())
+        let mut later = reads.iter().rev().take_while(|(begun, ..)| begun > since);
+        let Some((begun, client, _)) = later.find(|(.., values)| values.binary_search(value).is_err()) else {
+            return Spread::default();
+        };
+        Spread { nanos: begun.since(*since).as_nanos(), is_unfinished: last_reads.get(client) == Some(begun) }
     };
-    let mut spreads: Vec<u64> = known.iter().map(spread).collect();
+    let mut spreads: Vec<Spread> = known.iter().map(spread).collect();
     spreads.sort_unstable();
     spreads
 }
