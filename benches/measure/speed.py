@@ -103,7 +103,7 @@ def sliders() -> Rows:
     print("the slowest:", *sorted(figures, key=lambda figure: -figure["run"])[:10], sep="\n", file=sys.stderr)
     for move, key in [
         ("to the next value", "step"),
-        ("to the farther end, 300 ms after pointing at the slider", "jump"),
+        ("right after that, to the farther end", "jump"),
         ("to a value that was not run ahead", "run"),
     ]:
         times = [figure[key] for figure in figures]

@@ -2,14 +2,13 @@
 // For each live figure it prints a line of JSON with three times in milliseconds:
 //
 // - `step`: the reader has looked at the figure for two seconds, and moves its first slider by one value, without pointing at it before.
-// - `jump`: the reader then points at the slider, and 300 ms later clicks on its farther end.
+// - `jump`: right after that, the reader taps on the slider's farther end.
 // - `run`: the first move on a page that runs nothing ahead.
 import { chromium } from 'playwright-core';
 import { serve } from '../generator/server.js';
 import { chapters } from '../generator/site.js';
 
 const LOOK = 2_000;
-const AIM = 300;
 
 /** Runs in the page. @param {HTMLInputElement} slider @param {boolean} isJump */
 async function move(slider, isJump) {
@@ -47,11 +46,7 @@ async function measure(url, index, runsAhead) {
   if (!runsAhead) await slider.dispatchEvent('focus');
   await page.waitForTimeout(LOOK);
   const times = [await slider.evaluate(move, false)];
-  if (runsAhead) {
-    await slider.dispatchEvent('pointerenter');
-    await page.waitForTimeout(AIM);
-    times.push(await slider.evaluate(move, true));
-  }
+  if (runsAhead) times.push(await slider.evaluate(move, true));
   await page.close();
   return times;
 }
