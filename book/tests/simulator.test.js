@@ -112,7 +112,9 @@ test('a slider runs the figure again, to the numbers of its command', async () =
   assert.match(await earlier.innerText(), /Before: lease 200ms.*✗/s);
   const command = await figure.locator('pre.changed').innerText();
   assert.equal(await now.locator('td').nth(1).innerText(), String(native(...command.trim().split(' ').slice(1), '--no-files').operations.ok));
+  assert.match(await figure.locator('.caption').innerText(), /^With the original settings: /);
   await figure.getByRole('button', { name: 'Reset' }).click();
+  assert.doesNotMatch(await figure.locator('.caption').innerText(), /original settings/);
   assert.ok(await now.isHidden());
 });
 
@@ -129,12 +131,12 @@ function watchWorkers(held) {
   globalThis.setTimeout = (action, delay) => (delay >= 5_000 ? 0 : later(action, delay));
 }
 
-test('a slider that is pointed at runs all its values ahead', async () => {
+test('a slider on the screen runs all its values ahead', async () => {
   const page = await open('catalogue/locks/index.html', (fresh) => fresh.addInitScript(watchWorkers));
   const { sliders } = JSON.parse(await page.locator('.live').first().getAttribute('data-live'));
   const { key, values, start } = sliders.find(({ label }) => label === 'lease');
   assert.ok(values.length > 3);
-  await page.getByRole('slider', { name: 'lease' }).first().hover();
+  await page.getByRole('slider', { name: 'lease' }).first().scrollIntoViewIfNeeded();
   const changes = values.toSpliced(start, 1).map((value) => `${key}=${value}`);
   await page.waitForFunction((all) => all.every((change) => globalThis.asked.includes(change)), changes);
 });

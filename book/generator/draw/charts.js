@@ -158,7 +158,9 @@ function drawTime(sketch, left, bottom) {
   for (const { begin, end, text } of sketch.faults.slice(0, 30)) {
     const bar = tag('rect', { x: xOf(begin), y: TOP - 6, width: Math.max(2, xOf(end) - xOf(begin)), height: 4, class: 'fault' });
     parts.push(hinted(recognised('faults', text), [bar, tag('path', { d: `M${xOf(begin).toFixed(1)} ${TOP - 6}V${bottom}`, class: 'onset' })]));
-    const word = translated(text.split(/[ :,]/)[0]);
+    const [first] = text.split(/[ :,]/);
+    // The text of a surge begins with its factor.
+    const word = /^\d/.test(first) ? `×${first}` : translated(first);
     const x = Math.min(xOf(begin), WIDTH - widthOf(word));
     if (x < free) continue;
     parts.push(label(x, TOP - 14, word));

@@ -1,7 +1,7 @@
 // The sliders of a figure, and when its runs are made.
 //
 // Results are kept. While a reader looks at one, the neighbouring values of its sliders are run, so the next step shows at once.
-// A slider that the reader has pointed at also runs its other values, since a click on its track may jump to any.
+// Their other values follow, since a click on a track may jump to any.
 import { t, translated } from '../shell/language.js';
 import { Refusal, Simulator } from '../simulator/client.js';
 import { element } from './dom.js';
@@ -52,6 +52,8 @@ export function control(place, sliders, view) {
   place.append(...inputs.map(({ field }) => field), actions, problem, spoken);
   figure.querySelector(':scope > pre')?.classList.add('still');
   figure.querySelector(':scope > pre')?.after(element('pre', { className: 'changed' }, command));
+  // The caption is about the still figure, and may be false for the reader's run.
+  figure.querySelector('.caption p')?.prepend(element('strong', { className: 'changed' }, t`With the original settings:`, ' '));
 
   /** A choice has the place of each slider. */
   const start = sliders.map((slider) => slider.start);
@@ -59,7 +61,6 @@ export function control(place, sliders, view) {
   let shown = start;
   /** The slider that has the reader's attention, or is the most likely to get it. */
   let inUse = 0;
-  let isTouched = false;
   let isNear = false;
   /** The simulators that are working for this figure. @type {Set<Simulator>} */
   const working = new Set();
@@ -93,10 +94,11 @@ export function control(place, sliders, view) {
   function likely() {
     // A finger gives no warning, as a pointer does. So all figures near the screen run ahead.
     if (!isNear || needed()) return undefined;
-    const neighbours = (/** @type {number} */ index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step));
-    const jumps = isTouched ? sliders[inUse].values.map((_, value) => wanted.with(inUse, value)) : [];
+    const order = [inUse, ...sliders.keys()];
+    const neighbours = order.flatMap((index) => [1, -1].map((step) => wanted.with(index, wanted[index] + step)));
+    const jumps = order.flatMap((index) => sliders[index].values.map((_, value) => wanted.with(index, value)));
     const exists = (/** @type {number[]} */ choice) => choice.every((value, index) => sliders[index].values[value] !== undefined);
-    return [...neighbours(inUse), ...jumps, ...[...sliders.keys()].flatMap(neighbours)].find((choice) => exists(choice) && !isKnown(choice));
+    return [...neighbours, ...jumps].find((choice) => exists(choice) && !isKnown(choice));
   }
 
   /** @param {Simulator} simulator @param {number[] | undefined} choice */
@@ -130,7 +132,6 @@ export function control(place, sliders, view) {
     for (const event of ['pointerenter', 'focus']) {
       input.addEventListener(event, () => {
         inUse = index;
-        isTouched = true;
         work();
       });
     }
@@ -142,6 +143,7 @@ export function control(place, sliders, view) {
     onChange();
     inputs[0].input.focus();
     reset.disabled = true;
+    spoken.textContent = '';
     figure.classList.remove('is-changed');
   });
   show();
