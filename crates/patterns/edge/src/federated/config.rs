@@ -176,6 +176,11 @@ impl Config {
         (updates as u64 * u64::from(self.trim.as_ppm()) / 1_000_000) as usize
     }
 
+    /// How many of so many updates may be false. A mean outvotes none, and is held to the standard of a median.
+    pub(super) fn tolerated(&self, updates: usize) -> usize {
+        if self.rule == Rule::TrimmedMean { self.trimmed(updates) } else { updates.saturating_sub(1) / 2 }
+    }
+
     /// The settings that contradict each other, or the number of clients.
     pub(super) fn conflicts(&self, clients: u32) -> Vec<SettingProblem> {
         let mut problems = Vec::new();

@@ -237,6 +237,9 @@ impl Pattern for Federated {
 
     fn premises(config: &Config, run: &mut Premises) {
         run.need(&["no-client-is-unmasked"], config.secure == config::Secure::Shares, "`secure` is not \"shares\"");
+        run.need(&["no-client-is-unmasked"], run.has_delivered("reveal"), "no share reached the server");
+        let has_ended = run.has_counted("models") || run.has_counted("discarded_rounds");
+        run.need(&["rounds-end-when-healthy"], has_ended, "no round ended");
         run.need(&["liars-are-outvoted"], config.liars > 0, "there are no liars");
         run.need(
             &["model-is-the-aggregate", "liars-are-outvoted", "model-does-not-diverge"],

@@ -36,7 +36,7 @@ fn a_file_trains_the_same_model_however_it_was_saved() {
     let run = |data: String| remarks(&format!("[workload]\nlabel = 'Kind'\nclient = 'garden'\ndata = '''{data}'''"));
     let plain = run(plants(',', '.'));
     assert!(
-        plain.starts_with("20 rows, 4 features, 2 classes; 2 clients with 8 to 8 training rows; empty cells"),
+        plain.starts_with("20 rows, 4 features, 2 classes; 2 clients with 8 training rows; empty cells"),
         "{plain}"
     );
     assert!(plain.contains("gets 4 of 4 right"), "{plain}");

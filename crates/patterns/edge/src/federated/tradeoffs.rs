@@ -1,23 +1,28 @@
 //! The settings that give up a guarantee, and their cures.
 
-use super::Config;
 use super::config::{Rule, Secure};
+use super::{Config, masks};
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let rate = config.learning_rate.get();
-    let liars_win = |updates: u32| match config.rule {
-        // The first tradeoff says so.
-        Rule::Mean => false,
-        Rule::Median => config.liars > updates.saturating_sub(1) / 2,
-        Rule::TrimmedMean => config.liars as usize > config.trimmed(updates as usize),
+    let updates = config.goal.or(config.per_round).unwrap_or(config.clients);
+    let are_too_many = |updates: u32| config.liars as usize > config.tolerated(updates as usize);
+    // A mean and a buffer have tradeoffs of their own.
+    let liars_win = |updates| config.rule != Rule::Mean && config.buffer.is_none() && are_too_many(updates);
+    let robust_rule = if are_too_many(updates) {
+        "rule = \"median\", and more honest updates than false ones in each round"
+    } else if config.secure != Secure::Off {
+        "rule = \"median\", which needs secure = \"off\""
+    } else {
+        "rule = \"median\", or \"trimmed-mean\" with a `trim` that covers the liars"
     };
     vec![
         Tradeoff::when(config.liars > 0 && config.rule == Rule::Mean, &["liars", "rule"])
             .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "every false update moves a mean")
-            .cure("rule = \"median\" or \"trimmed-mean\""),
+            .cure(robust_rule),
         Tradeoff::when(
-            liars_win(config.goal.or(config.per_round).unwrap_or(config.clients)),
+            liars_win(updates),
             match (config.goal, config.per_round) {
                 (Some(_), _) => &["liars", "goal"],
                 (_, Some(_)) => &["liars", "per_round"],
@@ -42,11 +47,17 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.secure == Secure::Masks, &["secure"])
             .gives_up(
                 &["model-is-the-aggregate", "model-does-not-diverge"],
-                "the masks of a client that drops out stay in the sum",
+                "the masks of a client that drops out or answers too late stay in the sum",
             )
             .cure("secure = \"shares\""),
-        Tradeoff::when(rate > 1.0 || rate * config.proximal.get() > 1.0, &["learning_rate"])
-            .gives_up(&["model-does-not-diverge"], "steps that are too long overshoot the minimum")
-            .cure("a smaller `learning_rate`"),
+        Tradeoff::when(config.secure != Secure::Off && masks::step(config) > 1.0, &["levels", "clip"])
+            .gives_up(&["model-does-not-diverge"], "the rounding of secure aggregation is coarser than the updates")
+            .cure("more `levels`, or a smaller `clip`"),
+        Tradeoff::when(
+            rate > 1.0 || rate * config.proximal.get() > 1.0,
+            if rate > 1.0 { &["learning_rate"] } else { &["proximal", "learning_rate"] },
+        )
+        .gives_up(&["model-does-not-diverge"], "steps that are too long overshoot the minimum")
+        .cure("a smaller `learning_rate`"),
     ]
 }

@@ -202,6 +202,8 @@ impl Pattern for Twin {
 
     fn premises(config: &Config, run: &mut Premises) {
         run.need(&["qos-2-delivers-at-most-once"], config.qos == 2, "`qos` is not 2");
+        run.need(&["qos-2-delivers-at-most-once"], run.has_counted("delivered"), "no reading reached the twin");
+        run.need_all_servers(&["devices-converge-when-healthy"]);
         run.need(
             &["acknowledged-readings-arrive"],
             config.qos > 0 && run.has_counted("acknowledged"),

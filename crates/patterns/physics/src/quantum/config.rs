@@ -115,6 +115,11 @@ impl Config {
         self.preparation + FLIGHT.times(2 * u64::from(self.distance)) / u64::from(self.links())
     }
 
+    /// How long a node may keep a qubit. It may learn of an older part of its pair from each link, and from a purification.
+    pub(super) fn longest_wait(&self) -> Span {
+        self.timeout + self.cutoff.times(u64::from(self.links()) + 1)
+    }
+
     /// The probability that a photon crosses so much fibre and is detected.
     pub(super) fn transmission(&self, kilometres: f64) -> f64 {
         probability(self.detector) * libm::pow(10.0, -self.attenuation.get() * kilometres / 10.0)

@@ -194,14 +194,25 @@ impl Pattern for Quantum {
         ]
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
-        run.need(&["keys-are-equal", "keys-are-secret"], run.has_counted("key_bits"), "no key was made");
+    fn premises(config: &Config, run: &mut Premises) {
+        run.need(&["keys-are-equal", "keys-are-secret"], run.has_counted("key_bits"), "no key was confirmed");
         run.need(
             &["ends-agree", "pairs-are-fresh", "fidelity-is-reached"],
             run.has_counted("pairs"),
-            "no pair was delivered",
+            "no pair was delivered at both ends",
         );
         run.need(&["memories-become-free"], run.has_counted("link_pairs"), "no qubit was stored");
+        run.need(
+            &["memories-become-free"],
+            run.length > config.longest_wait(),
+            "a node may keep a qubit for longer than the run",
+        );
+        run.need(&["pairs-are-fresh"], run.length >= config.cutoff, "`cutoff` is longer than the run");
+        run.need(
+            &["fidelity-is-reached"],
+            config.min_fidelity > faultlab_kit::percent(25),
+            "even pure noise has this `min_fidelity`",
+        );
         run.need_healthy_period(&["memories-become-free"]);
     }
 

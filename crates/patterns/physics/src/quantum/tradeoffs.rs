@@ -13,12 +13,19 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["fidelity-is-reached"],
                 "the noise of links, swaps and waiting adds up to a pair below `min_fidelity`",
             )
-            .cure("links of a higher `fidelity`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`"),
+            .cure(match config.purify {
+                true => "links of a higher `fidelity`, a shorter `cutoff`, or fewer `repeaters`",
+                false => "links of a higher `fidelity`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`",
+            }),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(
                 &["pairs-are-fresh", "fidelity-is-reached"],
                 "a node whose clock is behind takes old pairs for young ones",
             )
+            .cure("synchronised clocks")
+            .only_with(Hazard::WrongClocks),
+        Tradeoff::when(is_chain, &["cutoff"])
+            .gives_up(&["something-is-delivered"], "a node whose clock is ahead takes young pairs for expired ones")
             .cure("synchronised clocks")
             .only_with(Hazard::WrongClocks),
     ]

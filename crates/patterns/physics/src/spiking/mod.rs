@@ -30,7 +30,7 @@ use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
 };
 use layout::Layout;
 use message::Msg;
@@ -135,14 +135,6 @@ impl Pattern for Spiking {
             Box::new(properties::Spikes::new(config)),
             Box::new(Backlog::new(config.tick() + work + config.retry, properties::slowest)),
         ]
-    }
-
-    fn premises(_: &Config, run: &mut Premises) {
-        run.need(
-            &["spikes-apply-once", "spikes-equal-one-core"],
-            run.has_remarked("Network", "spikes"),
-            "no neuron fired",
-        );
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -49,6 +49,7 @@ pub struct Spikes {
     counts: Vec<u64>,
     /// Spikes that only the machine fires, or only the reference.
     wrong: u64,
+    has_applied: bool,
 }
 
 impl Spikes {
@@ -61,6 +62,7 @@ impl Spikes {
             last_spikes: vec![None; config.neurons as usize],
             counts: Vec::new(),
             wrong: 0,
+            has_applied: false,
         }
     }
 
@@ -125,6 +127,7 @@ impl Monitor<Msg> for Spikes {
             seen.steps = core.step();
             seen.furthest = seen.furthest.max(core.step());
             let name = &world.info(*id).name;
+            self.has_applied |= !core.input().is_empty();
             self.check_input(name, core, step, findings);
             let wrong = self.check_output(name, core, step, findings);
             if is_new {
@@ -141,6 +144,14 @@ impl Monitor<Msg> for Spikes {
         let spikes: u64 = self.counts.iter().sum();
         if spikes > 0 {
             findings.reached(&FIRES);
+        }
+        if !self.has_applied {
+            findings.untested(ON_TIME.name, "no core applied a spike");
+        }
+        if self.wrong == 0 && spikes == 0 {
+            findings.untested(EQUAL.name, "no neuron fired");
+        } else if self.wrong == 0 && self.cores.len() == 1 {
+            findings.untested(EQUAL.name, "the machine has only one core");
         }
         if steps == 0 {
             return;

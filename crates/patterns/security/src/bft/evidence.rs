@@ -35,7 +35,7 @@ impl fmt::Display for Conviction {
         write!(f, "{} signed {:?} and {:?}", name(self.validator()), self.first.value(), self.second.value())?;
         match self.offence {
             Offence::Equivocation => Ok(()),
-            Offence::Amnesia => f.write_str(", with no polka for that block in between"),
+            Offence::Amnesia => f.write_str(", with no quorum of prevotes for that block in between"),
         }
     }
 }
@@ -76,10 +76,15 @@ impl Evidence {
             return None;
         }
         let has_polka = |round| self.log.has_quorum(&self.set, (second.height, round, Step::Prevote), second.block);
-        let earlier = self.log.of_height(second.height).take_while(|first| first.round < second.round);
-        let mut locks = earlier.filter(is_own).filter(|first| first.step == Step::Precommit && first.block.is_some());
+        let mut locks = self.locks_before(second);
         let broken = locks.find(|lock| lock.block != second.block && !(lock.round..second.round).any(has_polka))?;
         Some(convict(Offence::Amnesia, broken))
+    }
+
+    /// The precommits for a block that the signer of a vote has made in earlier rounds of its height.
+    pub(super) fn locks_before(&self, vote: &Signed<Statement>) -> impl Iterator<Item = &Signed<Statement>> {
+        let earlier = self.log.of_height(vote.height).take_while(|it| it.round < vote.round);
+        earlier.filter(|it| it.signer() == vote.signer() && it.step == Step::Precommit && it.block.is_some())
     }
 
     /// All that the statements of a height prove.

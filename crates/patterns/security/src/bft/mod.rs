@@ -305,7 +305,7 @@ impl Pattern for Bft {
 
     fn premises(_: &Config, run: &mut Premises) {
         run.need(&["forks-are-accountable"], run.has_remarked("Blame", "forks"), "there was no fork");
-        run.need(&["agreement", "the-chain-grows"], run.has_remarked("Chain", "blocks"), "no block was committed");
+        run.need(&["the-chain-grows"], run.has_remarked("Chain", "blocks"), "no block was committed");
         run.need_healthy_period(&["the-chain-grows"]);
     }
 

@@ -6,6 +6,7 @@ use super::message::{Certificate, Change, Height, Msg, Statement, Step};
 use super::validator_set::Conduct;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_kit::identity::{Identity, Signed};
@@ -52,6 +53,11 @@ pub(super) struct Safety {
     convicted: OrderedSet<Identity>,
     last_commit: Time,
     longest_stall: Span,
+    /// Whether two honest validators have committed at one height.
+    has_compared: bool,
+    has_honest_signature: bool,
+    /// Whether a correct validator has prevoted in a later round than that of its lock.
+    has_locked_prevote: bool,
 }
 
 impl Safety {
@@ -64,13 +70,21 @@ impl Safety {
             convicted: OrderedSet::new(),
             last_commit: Time::ZERO,
             longest_stall: Span::ZERO,
+            has_compared: false,
+            has_honest_signature: false,
+            has_locked_prevote: false,
         }
     }
 
     fn examine(&mut self, signed: &Signed<Statement>, findings: &mut Findings) {
+        let conduct = self.config.conduct(signed.signer());
+        self.has_honest_signature |= matches!(conduct, Conduct::Correct | Conduct::Standby);
+        if !self.has_locked_prevote && conduct == Conduct::Correct && signed.step == Step::Prevote {
+            self.has_locked_prevote = self.evidence.locks_before(signed).next().is_some();
+        }
         let Some(conviction) = self.evidence.against(signed) else { return };
         self.convicted.insert(conviction.validator());
-        match (conviction.offence, self.config.conduct(conviction.validator())) {
+        match (conviction.offence, conduct) {
             (Offence::Equivocation, Conduct::Correct | Conduct::Standby) => {
                 findings.violated(&SIGNS_ONCE, conviction.to_string());
             }
@@ -85,10 +99,12 @@ impl Safety {
         let proposer = self.evidence.set.proposer(height, round);
         let slot = (height, round, Step::Propose);
         if !self.evidence.log.votes(slot, Some(block)).any(|proposal| proposal.signer() == proposer) {
-            let text = format!("{} commits {block:?}, which {} did not propose", node_name(node), name(proposer));
+            let text = format!("{} commits block {block:?}, which {} did not propose", node_name(node), name(proposer));
             findings.violated(&VALIDITY, text);
         }
-        match self.chain.get(height as usize - 1) {
+        let first = self.chain.get(height as usize - 1);
+        self.has_compared |= first.is_some_and(|(first, other)| *other != node || first.block != block);
+        match first {
             None => {
                 findings.reached(&COMMITTED);
                 self.chain.push((certificate.clone(), node));
@@ -97,8 +113,10 @@ impl Safety {
             }
             Some((first, other)) if first.block != block => {
                 let (other, node) = (node_name(*other), node_name(node));
-                let text =
-                    format!("at height {height}, {other} commits {:?} and {node} commits {block:?}", first.block);
+                let text = format!(
+                    "at height {height}, {other} commits block {:?} and {node} commits block {block:?}",
+                    first.block
+                );
                 findings.violated(&AGREEMENT, text);
                 self.blame(height, findings);
             }
@@ -151,13 +169,25 @@ impl Monitor<Msg> for Safety {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.chain.is_empty() {
+            findings.untested(AGREEMENT.name, "no block was committed");
+        } else if !self.has_compared {
+            findings.untested(AGREEMENT.name, "only one honest validator committed blocks");
+        }
+        if !self.has_honest_signature {
+            findings.untested(SIGNS_ONCE.name, "no honest validator signed anything");
+        }
+        if !self.has_locked_prevote {
+            findings.untested(KEEPS_LOCKS.name, "no correct validator prevoted while it was locked on a block");
+        }
         let blocks = self.fork.map_or(self.chain.len(), |height| height as usize - 1);
         let failed: u64 = self.chain[..blocks].iter().map(|(certificate, _)| u64::from(certificate.round)).sum();
         let last_wait = if self.fork.is_some() { Span::ZERO } else { world.now().since(self.last_commit) };
         let stall_ms = self.longest_stall.max(last_wait).as_nanos() / 1_000_000;
         let stall = Span::from_millis(stall_ms);
         let text = format!(
-            "height {blocks}; failed rounds up to that height {failed}; the longest time without a block was {stall}"
+            "height {blocks}, after {}; the longest time without a block was {stall}",
+            count(failed, "failed round")
         );
         let counts = [("blocks", blocks as u64), ("failed_rounds", failed), ("stall_ms", stall_ms)];
         findings.remark(Remark::new("Chain", text).with_counts(counts));

@@ -26,7 +26,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(&["no-double-signing"], "neither node knows what the other has signed")
             .cure("standby = \"remote-signer\""),
         Tradeoff::when(has_a_third(&[Conduct::Silent]), &["silent", "validators"])
-            .gives_up(&["a-block-is-committed"], "without a third of the voting power there is no quorum")
+            .gives_up(
+                &["a-block-is-committed"],
+                "a third of the voting power or more is silent, so the rest is no quorum",
+            )
             .cure("more validators, or fewer silent ones"),
     ]
 }

@@ -41,6 +41,10 @@ impl Ledger {
         self.spenders.get(&coin).map_or(&[], Vec::as_slice)
     }
 
+    pub(super) fn has_transactions(&self) -> bool {
+        !self.spenders.is_empty()
+    }
+
     pub(super) fn ids(&self) -> impl Iterator<Item = BlockId> {
         self.blocks.keys().copied()
     }

@@ -1,6 +1,7 @@
 //! Blocks and transactions, how nodes exchange them, and what a node stores.
 
 use faultlab_core::actor::{Durable, Protocol};
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::fmt;
 use std::sync::Arc;
@@ -39,6 +40,12 @@ impl Transaction {
         Self { inputs: [coin, coin + 1], payee: Payee::Merchant }
     }
 
+    /// For sentences.
+    pub(super) fn words(&self) -> String {
+        let payee = if self.payee == Payee::Merchant { "merchant" } else { "attacker" };
+        format!("the payment of coins {} and {} to the {payee}", self.inputs[0], self.inputs[1])
+    }
+
     /// The same coins, for another payee. A chain can have only one of the two transactions.
     pub(super) fn to(self, payee: Payee) -> Self {
         Self { payee, ..self }
@@ -63,11 +70,10 @@ pub struct BlockId {
 
 impl fmt::Debug for BlockId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}#{:04x}", self.height, self.hash >> 16)
+        fmt::Display::fmt(self, f)
     }
 }
 
-/// For sentences. Messages in a trace have the short form.
 impl fmt::Display for BlockId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "block {} (hash {:04x})", self.height, self.hash >> 16)
@@ -119,7 +125,8 @@ impl Block {
 
 impl fmt::Debug for Block {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} on {:?} with {} transactions", self.id, self.parent, self.transactions.len())
+        let transactions = count(self.transactions.len() as u64, "transaction");
+        write!(f, "{} on {} with {transactions}", self.id, self.parent)
     }
 }
 

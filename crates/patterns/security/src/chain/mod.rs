@@ -179,7 +179,7 @@ impl Pattern for Chain {
     const NAME: &'static str = "chain";
     const SUMMARY: &'static str = "proof of work: confirmations, double spending, stale blocks and selfish mining";
     const ESSAY: &'static str = include_str!("README.md");
-    const NOTATION: &'static str = "12#5f02 is a block at height 12 whose hash begins with 5f02. A block at the first difficulty has the work 1000000.";
+    const NOTATION: &'static str = "The number of a block is its height, and its hash tells rivals apart. A block at the first difficulty has the work 1000000.";
     const ROLES: &'static [&'static str] = &["miner", "merchant", "attacker", "withholding"];
     const AIMS: &'static [&'static str] = &["merchant"];
     const CLOCKS_STEP: bool = true;
@@ -225,17 +225,7 @@ impl Pattern for Chain {
 
     fn premises(_: &Config, run: &mut Premises) {
         run.need(&["accepted-payments-stay"], run.has_counted("accepted"), "no payment was accepted");
-        run.need(
-            &[
-                "most-work-wins",
-                "no-coin-is-spent-twice",
-                "payments-are-included",
-                "the-wallet-matches-the-chain",
-                "nodes-converge",
-            ],
-            run.has_remarked("Chain", "published"),
-            "no block was mined",
-        );
+        run.need(&["accepted-payments-stay"], run.has_counted("attacks"), "no attacker tried to take a payment back");
         run.need_healthy_period(&["nodes-converge"]);
     }
 

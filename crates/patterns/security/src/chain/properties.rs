@@ -8,6 +8,7 @@ use super::tree::Tree;
 use super::{ACCEPTED, Config};
 use faultlab_check::{Findings, Interest, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
@@ -65,12 +66,23 @@ pub(super) struct Chains {
     ledger: Ledger,
     known: Vec<Known>,
     deepest_reorg: usize,
+    /// Whether an honest miner has mined while it knew a payment.
+    had_payment_to_mine: bool,
+    /// Whether the merchant's chain or its wallet has had a payment.
+    had_payment_to_list: bool,
 }
 
 impl Chains {
     pub(super) fn new(config: &Config) -> Self {
         let known = vec![Known::default(); config.miners as usize + 1];
-        Self { merchant: config.merchant(), ledger: Ledger::default(), known, deepest_reorg: 0 }
+        Self {
+            merchant: config.merchant(),
+            ledger: Ledger::default(),
+            known,
+            deepest_reorg: 0,
+            had_payment_to_mine: false,
+            had_payment_to_list: false,
+        }
     }
 
     /// Reads the node's new records. Tells whether it has just mined a block.
@@ -117,17 +129,23 @@ impl Chains {
     fn check_merchant(&self, merchant: &Merchant, findings: &mut Findings) {
         let tree = &merchant.node.tree;
         if let Some((payment, block)) = merchant.confirmed.iter().find(|(_, block)| !tree.is_active(**block)) {
-            findings.violated(&WALLET, format!("the wallet has {payment:?} in {block}, which its chain has abandoned"));
+            findings.violated(
+                &WALLET,
+                format!("the wallet has {} in {block}, which its chain has abandoned", payment.words()),
+            );
         }
         let is_missing =
             |it: &&Transaction| it.payee == Payee::Merchant && merchant.confirmed.get(*it) != Some(&tree.tip().id);
         if let Some(payment) = tree.tip().transactions.iter().find(is_missing) {
-            findings.violated(&WALLET, format!("the wallet lacks {payment:?} from {}", tree.tip().id));
+            findings.violated(&WALLET, format!("the wallet lacks {} from {}", payment.words(), tree.tip().id));
         }
         for payment in self.known[self.merchant.index()].transactions.iter() {
-            if let Some((block, rival)) = self.settled(payment, tree).filter(|(_, other)| other != payment) {
-                return findings
-                    .violated(&FINAL, format!("the merchant has shipped for {payment:?}, and {block} has {rival:?}"));
+            if let Some((block, _)) = self.settled(payment, tree).filter(|(_, other)| other != payment) {
+                let text = format!(
+                    "the merchant has shipped for {}, and {block} gives these coins to the attacker",
+                    payment.words()
+                );
+                return findings.violated(&FINAL, text);
             }
         }
     }
@@ -153,15 +171,18 @@ impl Monitor<Msg> for Chains {
             let has_mined = self.read(*id, records);
             let (name, known) = (&world.info(*id).name, &self.known[id.index()]);
             self.check_tip(name, node.tree.tip(), known, findings);
+            self.had_payment_to_mine |= has_mined && !known.transactions.is_empty();
             if has_mined && let Some(lost) = known.transactions.iter().find(|it| self.settled(it, &node.tree).is_none())
             {
                 findings.violated(
                     &INCLUDED,
-                    format!("{name} knows {lost:?}, and mines {} on a chain without it", known.tip),
+                    format!("{name} knows {}, and mines {} on a chain without it", lost.words(), known.tip),
                 );
             }
             if let Some(merchant) = world.actor::<Merchant>(*id) {
                 self.check_merchant(merchant, findings);
+                let is_paid = node.tree.tip().transactions.iter().any(|it| it.payee == Payee::Merchant);
+                self.had_payment_to_list |= is_paid || !merchant.confirmed.is_empty();
                 self.deepest_reorg = self.deepest_reorg.max(node.tree.branch(old_tip).len());
                 if world.stats().note(ACCEPTED.name) > 0 {
                     findings.reached(&PAID);
@@ -171,6 +192,20 @@ impl Monitor<Msg> for Chains {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.ledger.ids().next().is_none() {
+            for property in [MOST_WORK, SPENT_ONCE, INCLUDED, WALLET, CONVERGES] {
+                findings.untested(property.name, "no honest node mined or received a block");
+            }
+        }
+        if !self.ledger.has_transactions() {
+            findings.untested(SPENT_ONCE.name, "no published block had a transaction");
+        }
+        if !self.had_payment_to_mine {
+            findings.untested(INCLUDED.name, "no honest miner found a block while it knew a payment");
+        }
+        if !self.had_payment_to_list {
+            findings.untested(WALLET.name, "no payment reached the merchant's chain");
+        }
         let running = world.ids().filter_map(|id| honest_node(world, id));
         let Some(tree) = running.map(|node| &node.tree).max_by_key(|tree| tree.tip().chain_work) else { return };
         let blocks = u64::from(tree.tip().id.height);
@@ -179,7 +214,9 @@ impl Monitor<Msg> for Chains {
         let percent = |part: u64, whole: u64| 100.0 * part as f64 / whole.max(1) as f64;
         let share = percent(stale, blocks + stale);
         let text = format!(
-            "height {blocks}; stale blocks {stale} ({share:.1}%); the merchant's deepest reorganisation {reorg}"
+            "height {blocks}; {} ({share:.1}%); the merchant's deepest reorganisation undid {}",
+            count(stale, "stale block"),
+            count(reorg, "block")
         );
         let counts = [("blocks", blocks), ("stale", stale), ("published", blocks + stale), ("deepest_reorg", reorg)];
         findings.remark(Remark::new("Chain", text).with_counts(counts));
@@ -200,19 +237,29 @@ pub(super) struct Convergence {
     look_at: Time,
     /// A moment of the fault-free period, and the most work that a node had then.
     goal: Option<(Time, Work)>,
+    /// Whether all nodes have had a block in a fault-free period, or the bound for one has passed.
+    has_judged: bool,
 }
 
 impl Convergence {
     pub(super) fn new(config: &Config) -> Self {
         let diameter = Topology::new(config).distances().max().unwrap_or(1);
-        Self { interval: config.interval, honest: config.miners + 1, diameter, look_at: Time::ZERO, goal: None }
+        Self {
+            interval: config.interval,
+            honest: config.miners + 1,
+            diameter,
+            look_at: Time::ZERO,
+            goal: None,
+            has_judged: false,
+        }
     }
 
-    fn look(&self, world: &World<Msg>, findings: &mut Findings) -> Option<(Time, Work)> {
+    fn look(&mut self, world: &World<Msg>, findings: &mut Findings) -> Option<(Time, Work)> {
         let since = world.fault_free_since().filter(|since| *since <= world.now())?;
         let work = |id| Some((honest_node(world, NodeId(id))?.tree.tip().chain_work, NodeId(id)));
         let works: Vec<_> = (0..self.honest).map(work).collect::<Option<_>>()?;
         let ((least, last), (most, _)) = (*works.iter().min()?, *works.iter().max()?);
+        self.has_judged |= least > 0;
         let Some((from, goal)) = self.goal.filter(|(from, goal)| *from >= since && least < *goal) else {
             return Some((world.now(), most));
         };
@@ -220,6 +267,7 @@ impl Convergence {
         let hop = world.on_slowest_clock(self.interval.times(2)) + world.slowest().times(10);
         let waited = world.now().since(from);
         if waited > hop.times(self.diameter.into()) {
+            self.has_judged = true;
             let name = &world.info(last).name;
             findings.violated(
                 &CONVERGES,
@@ -243,6 +291,12 @@ impl Monitor<Msg> for Convergence {
         if world.now() >= self.look_at {
             self.look_at = world.now() + self.interval;
             self.goal = self.look(world, findings);
+        }
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if !self.has_judged {
+            findings.untested(CONVERGES.name, "no healthy period with all honest nodes up was long enough");
         }
     }
 }

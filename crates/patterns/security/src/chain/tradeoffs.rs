@@ -1,11 +1,20 @@
 //! The settings that give up a guarantee, and their cures.
 
 use super::{Attack, Config};
+use faultlab_kit::percent;
 use faultlab_scenario::Tradeoff;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
+    let spends_twice = config.attack == Some(Attack::DoubleSpend);
+    let has_half = config.attacker_power >= percent(50);
     vec![
-        Tradeoff::when(config.attack == Some(Attack::DoubleSpend), &["attack", "confirmations"])
+        Tradeoff::when(spends_twice && has_half, &["attack", "attacker_power"])
+            .gives_up(
+                &["accepted-payments-stay"],
+                "with half of the hash power or more, a secret chain keeps up with any number of confirmations",
+            )
+            .cure("more honest hash power than the attacker has, and then enough confirmations"),
+        Tradeoff::when(spends_twice && !has_half, &["attack", "confirmations"])
             .gives_up(
                 &["accepted-payments-stay"],
                 "a secret chain overtakes any number of confirmations with some probability",

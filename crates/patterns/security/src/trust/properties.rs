@@ -31,15 +31,27 @@ pub(super) struct Mesh {
     config: Config,
     /// The proxy whose permission is withdrawn, and since when.
     withdrawn: Option<(NodeId, Time)>,
-    /// Whether that proxy has been refused.
-    has_refused: bool,
-    /// Whether a call has failed without a fault, and was excused because the settings leave too little time.
-    has_excused: bool,
+    /// Whether the policy has denied a call of that proxy.
+    has_denied: bool,
+    /// Why a call that has failed without a fault was excused: the settings leave too little time.
+    excuse: Option<&'static str>,
+    /// Whether a permitted call has failed, and whether one has ended that had to succeed.
+    has_failed: bool,
+    has_demanded: bool,
+    has_opened: bool,
 }
 
 impl Mesh {
     pub(super) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), withdrawn: None, has_refused: false, has_excused: false }
+        Self {
+            config: config.clone(),
+            withdrawn: None,
+            has_denied: false,
+            excuse: None,
+            has_failed: false,
+            has_demanded: false,
+            has_opened: false,
+        }
     }
 
     fn check_withdrawal(&self, world: &World<Msg>, callee: NodeId, caller: NodeId, findings: &mut Findings) {
@@ -70,14 +82,20 @@ impl Mesh {
         findings: &mut Findings,
     ) {
         let what = match answer {
-            Answer::Served => return findings.reached(&CALLED),
-            Answer::Refused(_) if self.withdrawn.is_some_and(|(proxy, _)| proxy == caller) => {
-                self.has_refused = true;
+            Answer::Served => {
+                self.has_demanded = self.has_demanded || self.must_serve(world, invoked);
+                return findings.reached(&CALLED);
+            }
+            Answer::Refused(refusal) if self.withdrawn.is_some_and(|(proxy, _)| proxy == caller) => {
+                self.has_denied |= refusal == Refusal::Denied;
                 return;
             }
             // A reset, a handshake and the call are six messages, and each may wait for a sync and in an inbox.
             Answer::TimedOut if world.on_fastest_clock(self.config.timeout) <= world.slowest().times(18) => {
-                self.has_excused |= healthy_since(world).is_some_and(|since| since <= invoked);
+                self.has_failed = true;
+                if healthy_since(world).is_some_and(|since| since <= invoked) {
+                    self.excuse = Some("the timeouts are too short for the delays");
+                }
                 return;
             }
             Answer::TimedOut => "no answer came",
@@ -87,8 +105,12 @@ impl Mesh {
             Answer::Refused(Refusal::NotYetValid) => "a certificate is not valid yet",
             Answer::Refused(Refusal::Denied) => "the policy denies it",
         };
-        self.has_excused |= healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some();
+        self.has_failed = true;
+        if healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some() {
+            self.excuse = Some("certificates or roots expire too soon for the delays");
+        }
         if self.must_serve(world, invoked) {
+            self.has_demanded = true;
             findings
                 .violated(&SERVED, format!("a call of {} fails without any fault: {what}", world.info(caller).name));
         }
@@ -141,6 +163,7 @@ impl Monitor<Msg> for Mesh {
         self.withdrawn = self.withdrawn.or(world.synced(CONTROL).withdrawn.map(|proxy| (proxy, world.now())));
         if let Some((node, exchange)) = world.last_exchange() {
             if let Some((peer, certificate)) = opened(exchange) {
+                self.has_opened = true;
                 check_handshake(world, node, peer, certificate, findings);
             }
             if let Some((caller, _)) = exchange.sent().find(|(_, sent)| matches!(sent, Msg::Response(_))) {
@@ -154,14 +177,23 @@ impl Monitor<Msg> for Mesh {
         }
     }
 
-    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if !self.has_opened {
+            findings.untested(AUTHENTIC.name, "no connection was opened");
+        }
         if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
-        } else if !self.has_refused {
-            findings.untested(WITHDRAWN.name, "the run ended before the withdrawal had to take effect");
+        } else if !self.has_denied {
+            findings.untested(WITHDRAWN.name, "the run did not get to a call that the new policy had to deny");
         }
-        if self.has_excused {
-            findings.untested(SERVED.name, "the timeouts are too short for the delays");
+        if let Some(excuse) = self.excuse {
+            findings.untested(SERVED.name, excuse);
+        }
+        // A short run in which all calls succeed has shown something, although none of them had to.
+        if !self.has_demanded && self.has_failed {
+            findings.untested(SERVED.name, "calls failed, and none came after enough healthy time to recover");
+        } else if !self.has_demanded && world.stats().invoked > 0 && world.stats().ok == 0 {
+            findings.untested(SERVED.name, "no permitted call ended");
         }
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         rotation(Rotation::Never, "when the root expires, all certificates expire with it")
             .only_with(Hazard::RunLongerThan(config.root_lifetime)),
-        rotation(Rotation::Replace, "certificates of the old root are refused until their holders renew them"),
+        rotation(Rotation::Replace, "proxies refuse each other until all have the new root and a certificate from it"),
         rotation(Rotation::Overlap, "the new root signs before every proxy trusts it"),
         Tradeoff::when(!config.recheck, &["recheck"])
             .gives_up(&["withdrawn-permissions-end"], "the policy applies only to new connections")

@@ -92,14 +92,15 @@ impl Task for Softmax {
 
     fn about(&self) -> Remark {
         let sizes = || self.shards.iter().map(Vec::len);
+        let fewest = sizes().min().unwrap_or(0);
+        let most = sizes().max().unwrap_or(0);
+        let rows = if fewest == most { most.to_string() } else { format!("{fewest} to {most}") };
         let text = format!(
-            "{} rows, {}, {} classes; {} clients with {} to {} training rows",
+            "{} rows, {}, {} classes; {} clients with {rows} training rows",
             self.data.labels.len(),
             faultlab_core::engine::printable::count(self.data.width as u64 - 1, "feature"),
             self.data.classes.len(),
             self.shards.len(),
-            sizes().min().unwrap_or(0),
-            sizes().max().unwrap_or(0),
         );
         match &self.data.repairs {
             Some(repairs) => Remark::of_file("Data", text + repairs),

@@ -36,7 +36,8 @@ pub(in crate::federated) struct Aggregation {
     /// What clients have computed, as long as it is not too old.
     computed: OrderedMap<(Job, NodeId), faultlab_kit::Vector>,
     counted: OrderedSet<(Job, NodeId)>,
-    /// Whether a model was made with more liars than the rule can outvote.
+    /// Whether a model was made with liars, and with more of them than the rule can outvote.
+    had_liars: bool,
     had_too_many_liars: bool,
 }
 
@@ -48,6 +49,7 @@ impl Aggregation {
             checkpoints,
             computed: OrderedMap::new(),
             counted: OrderedSet::new(),
+            had_liars: false,
             had_too_many_liars: false,
         }
     }
@@ -126,8 +128,8 @@ impl Aggregation {
                 .violated(&AGGREGATE, format!("round {round} makes a model of only {} updates", votes.len()));
         }
         let liars = votes.iter().filter(|vote| !vote.is_honest).count();
-        let tolerated =
-            if config.rule == Rule::TrimmedMean { config.trimmed(votes.len()) } else { (votes.len() - 1) / 2 };
+        let tolerated = config.tolerated(votes.len());
+        self.had_liars |= liars > 0;
         self.had_too_many_liars |= liars > tolerated;
         let rounding = self.rounding(&votes);
         for (weight, (old, new)) in before.model.iter().zip(after.model.iter()).enumerate() {
@@ -175,6 +177,8 @@ impl Monitor<Msg> for Aggregation {
     fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
         if self.had_too_many_liars {
             findings.untested(OUTVOTED.name, "liars sent more updates than can be outvoted");
+        } else if !self.had_liars && self.federation.config.liars > 0 {
+            findings.untested(OUTVOTED.name, "no update of a liar went into a model");
         }
     }
 }

@@ -121,4 +121,16 @@ impl Monitor<Msg> for Progress {
         }
         self.check_bounds(world, findings);
     }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let config = &self.federation.config;
+        if self.federation.is_finished(world.node(SERVER).disk()) || world.ids().all(|id| world.is_up(id)) {
+            return;
+        }
+        if !world.is_up(SERVER) || config.buffer.is_some() {
+            findings.untested(ROUNDS_END.name, "it does not apply while a node is down, and one stayed down");
+        } else if config.deadline > world.now().since(Time::ZERO) {
+            findings.untested(ROUNDS_END.name, "a client stayed down, and the `deadline` is longer than the run");
+        }
+    }
 }

@@ -40,6 +40,9 @@ pub(in crate::twin) struct Convergence {
     devices: Vec<((Option<OpId>, u64), Time)>,
     /// How many readings were delivered, and the last time at which that changed or none waited.
     flow: (u64, Time),
+    was_quiescent: bool,
+    /// Whether a device has agreed with its shadow, or was overdue, while the bound applied.
+    has_judged: bool,
 }
 
 impl Convergence {
@@ -48,15 +51,31 @@ impl Convergence {
         let reconnect = config.keep_alive + config.tick().times(2) + config.reconnect.max;
         let timeouts = reconnect + config.retransmit.times(8) + config.poll.times(5) + config.processing.max.times(4);
         let devices = vec![((None, 0), Time::ZERO); config.devices as usize];
-        Self { keep_alive: config.keep_alive, timeouts, look_at: Time::ZERO, devices, flow: (0, Time::ZERO) }
+        Self {
+            keep_alive: config.keep_alive,
+            timeouts,
+            look_at: Time::ZERO,
+            devices,
+            flow: (0, Time::ZERO),
+            was_quiescent: false,
+            has_judged: false,
+        }
     }
 
     /// For how long the system has been healthy since `since`, if that is longer than the bound.
     fn overdue(&self, since: Time, world: &World<Msg>) -> Option<Span> {
         let waited = world.now().since(world.fault_free_since()?.max(since));
         let bound = world.on_slowest_clock(self.timeouts) + world.slowest().times(STEPS);
-        let connections_last = world.slowest().times(6) < world.on_fastest_clock(self.keep_alive);
-        (waited > bound && connections_last && world.ids().all(|id| world.is_up(id))).then_some(waited)
+        (waited > bound && self.is_healthy(world)).then_some(waited)
+    }
+
+    fn is_healthy(&self, world: &World<Msg>) -> bool {
+        let is_fault_free = world.fault_free_since().is_some();
+        is_fault_free && self.connections_last(world.slowest(), world) && world.ids().all(|id| world.is_up(id))
+    }
+
+    fn connections_last(&self, delay: Span, world: &World<Msg>) -> bool {
+        delay.times(6) < world.on_fastest_clock(self.keep_alive)
     }
 
     fn look_at_device(&mut self, device: DeviceId, world: &World<Msg>, findings: &mut Findings) {
@@ -68,7 +87,9 @@ impl Convergence {
         if agrees || operations != (last_op, state.by_hand) {
             self.devices[device as usize - 1] = ((last_op, state.by_hand), world.now());
         }
+        self.was_quiescent = self.was_quiescent || is_quiescent(device, world) == Some(true);
         if agrees {
+            self.has_judged = self.has_judged || self.is_healthy(world);
             return;
         }
         let difference = || {
@@ -79,6 +100,7 @@ impl Convergence {
             findings.violated(&AGREE, format!("{}, but no node is doing anything about it", difference()));
         }
         if let Some(waited) = self.overdue(self.devices[device as usize - 1].1, world) {
+            self.has_judged = true;
             findings.violated(&CONVERGE, format!("after {waited} without a fault, {}", difference()));
         }
     }
@@ -121,6 +143,19 @@ impl Monitor<Msg> for Convergence {
         } else if let Some(waited) = self.overdue(self.flow.1, world) {
             findings
                 .violated(&DRAIN, format!("{waiting} readings wait, and none has arrived in {waited} without a fault"));
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if !self.was_quiescent {
+            findings.untested(AGREE.name, "no device was seen connected and with nothing in flight");
+        }
+        if !self.has_judged {
+            let why = match self.connections_last(world.slowest_ever(), world) {
+                true => "no healthy period with all nodes up was long enough",
+                false => "`keep_alive` is too short for the delays",
+            };
+            findings.untested(CONVERGE.name, why);
         }
     }
 }

@@ -6,6 +6,7 @@ use crate::twin::mqtt::Change;
 use crate::twin::{DELIVERED, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY, READINGS};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::printable;
 use faultlab_core::sim::World;
 
 const ARRIVE: Property = Property::always(
@@ -90,8 +91,11 @@ impl Monitor<Msg> for Readings {
             _ => (self.delivered.len() as u64, missing + count(DROPPED_AT_GATEWAY)),
         };
         let twice = self.duplicates;
+        // No node stores a reading of QoS 0, so one that is still in the network looks like a lost one.
+        let or_in_flight = if self.qos == 0 && lost > 0 { " or in flight" } else { "" };
         let text = format!(
-            "of {readings} at the gateway, {arrived} reached the twin ({twice} repeats), {waiting} wait, {lost} are lost"
+            "of {readings} at the gateway, {arrived} reached the twin ({}), {waiting} waiting, {lost} lost{or_in_flight}",
+            printable::count(twice, "repeat")
         );
         let counts =
             [("all", readings), ("arrived", arrived), ("repeats", twice), ("waiting", waiting), ("lost", lost)];

@@ -1,9 +1,9 @@
 //! Neither the shadow nor the device goes back to an older setpoint.
 
-use crate::twin::message::{Msg, SHADOW, Write};
+use crate::twin::message::{Msg, SHADOW, Write, node_of};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::OpId;
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
@@ -28,6 +28,10 @@ pub(in crate::twin) struct Setpoints {
     /// When each device was last changed by hand.
     turned_at: OrderedMap<NodeId, Time>,
     overridden: u64,
+    /// The devices for which a desired value was stored, and whether one of them was then changed by hand.
+    desired_for: OrderedSet<NodeId>,
+    has_turned_later: bool,
+    has_replaced_report: bool,
 }
 
 impl Setpoints {
@@ -36,22 +40,28 @@ impl Setpoints {
             Write::Shadow(device, document, _) => {
                 let revision = document.reported.map(|state| state.revision);
                 let before = self.reported.insert(*device, revision).flatten();
+                self.has_replaced_report |= before.zip(revision).is_some_and(|(before, now)| before != now);
                 if let Some((before, now)) = before.zip(revision).filter(|(before, now)| now < before) {
                     let what = format!("the shadow of d{device} went from revision {before} back to {now}");
                     findings.violated(&MONOTONIC, what);
                 }
                 if let Some(desired) = document.desired {
                     self.desired_at.entry(desired.op).or_insert(world.now());
+                    self.desired_for.insert(node_of(*device));
                 }
             }
-            Write::State(_, None) => _ = self.turned_at.insert(node, world.now()),
+            Write::State(_, None) => {
+                self.turned_at.insert(node, world.now());
+                self.has_turned_later |= self.desired_for.contains(&node);
+            }
             Write::State(state, Some(op)) => {
                 let times = self.desired_at.get(op).zip(self.turned_at.get(&node));
                 if let Some((desired, turned)) = times.filter(|(desired, turned)| desired < turned) {
                     self.overridden += 1;
                     let (name, setpoint) = (&world.info(node).name, state.setpoint);
-                    let what =
-                        format!("{name} was set by hand at {turned}, and now takes {setpoint}, desired at {desired}");
+                    let what = format!(
+                        "{name} was set by hand at {turned}, and now takes the setpoint {setpoint}, which was desired at {desired}"
+                    );
                     findings.violated(&HAND, what);
                 }
             }
@@ -76,8 +86,11 @@ impl Monitor<Msg> for Setpoints {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if self.turned_at.is_empty() {
             findings.untested(HAND.name, "nothing was changed by hand");
-        } else if self.desired_at.is_empty() {
-            findings.untested(HAND.name, "no desired value was stored");
+        } else if !self.has_turned_later {
+            findings.untested(HAND.name, "no change by hand came after a desired value for the same device");
+        }
+        if !self.has_replaced_report {
+            findings.untested(MONOTONIC.name, "no reported state was replaced");
         }
         let shadows = &world.node(SHADOW).disk().shadows;
         let pending = shadows.values().filter(|(document, _)| document.delta().is_some()).count() as u64;

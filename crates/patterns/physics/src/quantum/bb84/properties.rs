@@ -5,6 +5,7 @@ use crate::quantum::KEY_BITS;
 use crate::quantum::message::Msg;
 use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::printable::count;
 use faultlab_core::sim::World;
 
 const EQUAL: Property = Property::always(
@@ -81,7 +82,8 @@ impl Monitor<Msg> for Keys {
         let sampled = self.0.values().map(|block| block.sampled).sum();
         let percent = 100.0 * error_rate(errors, sampled);
         let rate = world.stats().note(KEY_BITS.name) as f64 * 1e9 / world.now().as_nanos() as f64;
-        let text = format!("{rate:.0} bits a second; {percent:.2}% errors in the samples of {} blocks", self.0.len());
+        let blocks = count(self.0.len() as u64, "block");
+        let text = format!("{rate:.0} bits a second; {percent:.2}% errors in the samples of {blocks}");
         findings.remark(Remark::new("Keys", text).with_counts([("errors", errors), ("sampled", sampled)]));
     }
 }

@@ -49,9 +49,7 @@ impl Qubits {
         let config = &self.0;
         let Some(physics) = world.actor::<Physics>(config.environment()) else { return };
         let Some(fault_free) = world.fault_free_since() else { return };
-        // A node may learn of an older part of its pair from each link, and from a purification.
-        let waits = config.timeout + config.cutoff.times(u64::from(config.links()) + 1);
-        let bound = world.on_slowest_clock(waits) + world.slowest().times(STEPS);
+        let bound = world.on_slowest_clock(config.longest_wait()) + world.slowest().times(STEPS);
         let now = world.local_clock(config.environment());
         for port in 0..2 * config.links() as usize {
             let Some(pair) = physics.pair_in(port, 0) else { continue };
