@@ -47,6 +47,8 @@ pub struct Asking {
     /// When the ping that has not been answered was sent.
     pinged: Option<LocalTime>,
     redirected: bool,
+    /// The latest revision that the registry has announced under the number of another watch.
+    announced: Revision,
 }
 
 impl Asking {
@@ -61,6 +63,7 @@ impl Asking {
             asked: LocalTime::default(),
             pinged: None,
             redirected: false,
+            announced: 0,
         }
     }
 
@@ -79,6 +82,7 @@ impl Asking {
         self.waits = waits;
         self.asked = now;
         self.pinged = None;
+        self.announced = 0;
         self.query
     }
 }
@@ -174,6 +178,8 @@ impl Client {
                 self.ask_list(ctx);
             }
             Msg::Elsewhere { query, leader } if current(query) => self.on_elsewhere(leader, ctx),
+            Msg::Events { upto, .. } if from == self.asking.to() => self.on_other_watch(upto, ctx),
+            Msg::Compacted { .. } if from == self.asking.to() => self.on_other_watch(Revision::MAX, ctx),
             // An answer to an earlier question, or a stray.
             _ => {}
         }
@@ -230,6 +236,18 @@ impl Client {
         }
     }
 
+    /// The registry serves another watch of this client. A late request may have put that one in the place of the present
+    /// one, and a ping finds out. The registry cannot refuse lower numbers, because a client that restarts begins at 1.
+    fn on_other_watch(&mut self, upto: Revision, ctx: &mut Context<Msg>) {
+        if self.cache.mark().is_none_or(|own| own.revision >= upto) {
+            return;
+        }
+        match self.asking.pinged {
+            Some(_) => self.asking.announced = self.asking.announced.max(upto),
+            None => self.ping(ctx),
+        }
+    }
+
     /// The registry has come so far, and has told this watcher everything up to `after`.
     fn on_pong(&mut self, after: Revision, upto: Revision, ctx: &mut Context<Msg>) {
         let Some(pinged) = self.asking.pinged.take() else { return };
@@ -241,6 +259,10 @@ impl Client {
         self.cache.follow(Mark { revision: upto.max(own.revision), ..own }, &[], self.keeps_last_good());
         // The answer may have been under way for long, so only the time of the ping is certain.
         self.cache.confirm(pinged);
+        // This answer is older than what came for another watch, so it does not show that the present one still stands.
+        if std::mem::take(&mut self.asking.announced) > upto {
+            return self.ping(ctx);
+        }
         ctx.arm(Timer::Ping, self.config.ping_every);
     }
 
