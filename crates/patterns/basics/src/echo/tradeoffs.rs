@@ -11,7 +11,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     };
     vec![
         Tradeoff::when(config.delivery == Delivery::AtMostOnce, &["delivery"])
-            .gives_up(&["every-request-is-answered"], "a lost request is never repeated")
+            .gives_up(&["every-request-is-answered"], "a client never repeats a request that gets no reply")
             .cure("delivery = \"exactly-once\""),
         Tradeoff::when(config.delivery != Delivery::ExactlyOnce, &["delivery"])
             .gives_up(&["no-request-is-executed-twice"], "the server executes every copy of a request")

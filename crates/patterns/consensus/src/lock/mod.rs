@@ -240,6 +240,7 @@ impl Pattern for Lock {
             run.stats.note(GRANTS.name) > 1,
             "the lock was not granted twice",
         );
+        run.need(&["no-addition-is-lost"], run.has_delivered("request"), "no request reached the storage");
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

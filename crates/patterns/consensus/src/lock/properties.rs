@@ -165,6 +165,14 @@ impl Monitor<Msg> for Answers {
             }
         }
     }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.repeated {
+            findings.untested(TOLD.name, "a token was granted twice, so writes cannot be told apart");
+        } else if world.stats().ok + world.stats().failed == 0 {
+            findings.untested(TOLD.name, "no client reported an addition as made or as not made");
+        }
+    }
 }
 
 /// The operation that a client is carrying out.
@@ -220,6 +228,15 @@ impl Monitor<Msg> for Exclusion {
         let added = |event: &HistoryEvent<Msg>| matches!(event, HistoryEvent::Return { ret: Some(Answer::Added), .. });
         if world.history().iter().any(added) {
             findings.reached(&ADDED);
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.clients.len() == 1 {
+            findings.untested(ALONE.name, "there is only one client");
+        }
+        if world.actor::<LockService>(LOCK).is_some_and(|it| world.longest_fault_free() <= it.lease().times(2)) {
+            findings.untested("work-ends-when-healthy", "no healthy period was longer than two leases");
         }
     }
 }

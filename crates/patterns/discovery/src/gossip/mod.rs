@@ -185,13 +185,14 @@ impl Pattern for Gossip {
     fn premises(config: &Config, run: &mut Premises) {
         run.need(&["catalog-catches-up"], config.catalog_interval.is_some(), "there is no catalog");
         run.need(&["one-leader-at-a-time"], config.election.is_some(), "there are no elections");
+        run.need(&["one-leader-at-a-time"], run.has_counted("elections"), "no member became the leader");
         run.need(&["commands-stay-in-effect"], run.stats.ok > 0, "no command was acknowledged");
         run.need(
             &["failures-are-detected"],
             run.has_remarked("Deaths", "stopped"),
-            "no member was down long enough to be declared dead",
+            "no member was declared dead after it had stopped",
         );
-        run.need_all_servers(&["catalog-catches-up"]);
+        run.need_healthy_period(&["catalog-catches-up"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -6,7 +6,7 @@ use faultlab_scenario::Tradeoff;
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.election.is_some(), &["election"])
-            .gives_up(&["one-leader-at-a-time"], "a member that hears no rival in time declares itself the leader")
+            .gives_up(&["one-leader-at-a-time"], "a member declares itself the leader without asking a majority")
             .cure("elect by majority, as the pattern `raft` does"),
     ]
 }

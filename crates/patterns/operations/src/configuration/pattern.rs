@@ -212,9 +212,9 @@ impl Pattern for Configuration {
         ]);
         let of_instances = ["revisions-never-go-back", "revisions-are-whole", "settings-are-kept", "files-are-good"];
         run.need(&of_instances, run.has_counted("applied"), "no instance got any settings");
-        run.need(&["files-are-good"], config.trial < run.length, "the run is shorter than `trial`");
-        let has_changed = run.stats.note("applied") > config.instances.into();
-        run.need(&["changes-arrive", "rollbacks-hold"], has_changed, "no change reached an instance");
+        let has_ended = run.has_counted("stages") || run.has_counted("withdrawn");
+        run.need(&["rollouts-go-on", "stages-end-in-health"], has_ended, "no stage passed or failed");
+        run.need(&["answers-are-true"], run.stats.ok + run.stats.failed > 0, "no operator got an answer");
         run.need_healthy_period(&["changes-arrive", "rollbacks-hold", "rollouts-go-on"]);
     }
 

@@ -251,6 +251,7 @@ impl Pattern for ControlPlane {
     const NAME: &'static str = "operator";
     const SUMMARY: &'static str = "an operator that reconciles clusters with their desired state, as in Kubernetes";
     const ESSAY: &'static str = include_str!("README.md");
+    const WRITES_NODE_IDS: bool = true;
     const ROLES: &'static [&'static str] = &["store", "api", "leader", "standby", "host"];
     const STAY_DOWN: &'static [&'static str] = &["leader", "api", "standby"];
     const SELF_CHECKS: &'static [&'static str] = &[
@@ -380,17 +381,18 @@ impl Pattern for ControlPlane {
         ]);
         run.need(&["one-leader-at-a-time"], config.operators > 1, "there is only one operator");
         run.need(
-            &["no-used-volume-is-deleted", "one-member-at-a-time", "nothing-is-left-behind"],
-            run.has_delivered("delete"),
-            "nothing was deleted",
+            &["the-operator-comes-to-rest", "changes-have-a-reason", "one-process-per-member"],
+            run.has_counted("operator_writes"),
+            "no operator changed a cluster",
         );
+        run.need(&["answers-are-true"], run.stats.ok + run.stats.failed > 0, "no user got an answer");
         run.need_success(&[
             "copies-catch-up",
             "clusters-become-as-wished",
             "no-wish-is-lost",
             "one-process-per-member",
         ]);
-        run.need_all_servers(&["clusters-become-as-wished", "copies-catch-up", "an-operator-leads"]);
+        run.need_healthy_period(&["clusters-become-as-wished"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

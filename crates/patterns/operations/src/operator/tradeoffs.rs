@@ -18,18 +18,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.trigger == Trigger::Edge, &["trigger"])
             .gives_up(
                 &["clusters-become-as-wished", "nothing-is-left-behind"],
-                "the operator never makes up for an event that it has missed",
+                "the operator never makes up for a missed event or a failed write",
             )
             .cure("trigger = \"level\""),
         Tradeoff::when(config.trigger == Trigger::Edge, &["trigger"])
             .gives_up(
-                &[
-                    "one-member-at-a-time",
-                    "no-used-volume-is-deleted",
-                    "changes-have-a-reason",
-                    "the-operator-comes-to-rest",
-                ],
-                "the operator acts on each event at once, whatever else is under way",
+                &["one-member-at-a-time", "no-used-volume-is-deleted", "the-operator-comes-to-rest"],
+                "the operator acts on each event at once, whatever else is in flight",
             )
             .cure("trigger = \"level\""),
         Tradeoff::when(!config.preconditions, &["preconditions"])

@@ -43,6 +43,9 @@ pub struct Leadership {
     /// The latest moment at which there was a leader.
     led: Time,
     look_at: Time,
+    /// Whether the conditions of each property were ever met.
+    has_tested_stays: bool,
+    has_tested_returns: bool,
 }
 
 impl Leadership {
@@ -63,6 +66,8 @@ impl Leadership {
             leader: None,
             led: Time::ZERO,
             look_at: Time::ZERO,
+            has_tested_stays: false,
+            has_tested_returns: false,
         }
     }
 
@@ -70,30 +75,28 @@ impl Leadership {
         let (now, delay) = (world.now(), world.slowest());
         let longest = world.on_slowest_clock(self.longest);
         let fault_free_since = world.fault_free_since().unwrap_or(now);
+        // A leader whose lease is very short can come and go between two looks.
+        let would_be_seen = self.patience > self.shortest / 4;
+        let must_elect = would_be_seen && delay.times(16) < self.spread;
+        let in_time = world.on_slowest_clock(self.heartbeat) + delay.times(6) < world.on_fastest_clock(self.patience);
         let Some((node, _, disk)) = leader(world) else {
             let up = world.ids().take(self.voters).filter(|node| world.is_up(*node)).count();
             let alone = now.since(fault_free_since.max(self.led));
-            // A leader whose lease is very short can come and go between two looks.
-            let would_be_seen = self.patience > self.shortest / 4;
-            if would_be_seen
-                && 2 * up > self.voters
-                && delay.times(16) < self.spread
-                && alone > longest.times(ELECTIONS)
-            {
+            if must_elect && 2 * up > self.voters && alone > longest.times(ELECTIONS) {
                 findings.violated(&RETURNS, format!("there has been no leader for {alone}, and {up} servers are up"));
             }
             return;
         };
         let led = std::mem::replace(&mut self.led, now);
         let before = self.leader.filter(|(_, term, _)| *term == disk.term);
-        if before.is_some() {
+        if let Some((.., since)) = before {
+            self.has_tested_stays |= in_time && now.since(fault_free_since.max(since)) > longest.times(3);
             return;
         }
+        self.has_tested_returns |= must_elect;
         if let Some((old, term, since)) = self.leader.replace((node, disk.term, now)) {
             // The elections after its fall do not count.
             let healthy_for = led.since(fault_free_since.max(since));
-            let in_time =
-                world.on_slowest_clock(self.heartbeat) + delay.times(6) < world.on_fastest_clock(self.patience);
             if in_time && healthy_for > longest.times(3) {
                 let name = |node: NodeId| &world.info(node).name;
                 let text = format!(
@@ -131,5 +134,23 @@ impl Monitor<Msg> for Leadership {
             return;
         }
         self.look(world, findings);
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        // Without any leader, the premises of the pattern give the reason.
+        if world.stats().note("elections") == 0 {
+            return;
+        }
+        if !self.has_tested_stays {
+            findings.untested(
+                STAYS.name,
+                "no leader was watched for three election timeouts without faults or long delays",
+            );
+        }
+        if leader(world).is_none() {
+            findings.untested(RETURNS.name, "the run ended without a leader");
+        } else if !self.has_tested_returns {
+            findings.untested(RETURNS.name, "no election was watched with timeouts that suit the delays");
+        }
     }
 }

@@ -51,6 +51,7 @@ impl Pattern for Raft {
     const ESSAY: &'static str = include_str!("../README.md");
     const NOTATION: &'static str =
         "3@2 is entry 3, of term 2; [2:put k1=1] are entries, each behind its term; 2:- and `empty` hold no command";
+    const WRITES_NODE_IDS: bool = true;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader", "learner", "standby"];
     const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[
         ("leaders-stay-in-the-calm", "leaders-stay-when-healthy"),
@@ -151,7 +152,7 @@ impl Pattern for Raft {
         own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules, reads]).collect()
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need(
             &[
                 "election-safety",
@@ -167,6 +168,7 @@ impl Pattern for Raft {
             run.has_counted("elections"),
             "no leader was elected",
         );
+        run.need(&["election-safety", "log-matching"], config.nodes > 1, "there is only one server");
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         run.need_success(&["answers-match-the-log", "served-when-healthy"]);
     }

@@ -15,6 +15,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.tick.is_some_and(|tick| tick > spread), &["tick", "election_timeout"])
             .gives_up(ELECTED, "the servers time out at the same tick, and can split their votes for ever")
             .cure("a `tick` that is much shorter than the range of `election_timeout`"),
+        Tradeoff::when(config.tick.is_none() && spread.is_zero(), &["election_timeout"])
+            .gives_up(ELECTED, "all servers wait equally long, and can split their votes for ever")
+            .cure("a range for `election_timeout`, such as \"150ms..300ms\""),
         Tradeoff::when(config.reads == Reads::Local, &["reads"])
             .gives_up(FRESH, "a server answers from its own state, which may be behind")
             .cure("reads = \"read-index\""),

@@ -41,6 +41,9 @@ impl Accuracy {
         if true_deaths > 0 {
             text += &format!(" (after {} on average)", Span::from_millis(millis));
         }
+        if false_deaths + true_deaths > 0 {
+            text += "; the counter `deaths` counts each once for every member that declared it";
+        }
         Remark::new("Deaths", text).with_counts([
             ("running", false_deaths),
             ("stopped", true_deaths),

@@ -52,11 +52,20 @@ pub(super) struct Convergence {
     looked: Time,
     /// When a command last changed a disk or waited for its answer.
     commanded: Time,
+    /// Whether the bound of each property has ever passed.
+    has_judged_views: bool,
+    has_judged_catalog: bool,
 }
 
 impl Convergence {
     pub(super) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), looked: Time::ZERO, commanded: Time::ZERO }
+        Self {
+            config: config.clone(),
+            looked: Time::ZERO,
+            commanded: Time::ZERO,
+            has_judged_views: false,
+            has_judged_catalog: false,
+        }
     }
 
     /// Whether answers and heartbeats arrive in time if a message takes this long. If not, suspicions never end.
@@ -69,6 +78,10 @@ impl Convergence {
             Detector::Phi => gap < config.acceptable_pause,
             Detector::PhiExponential => gap < config.probe_interval * config.phi_threshold.into(),
         }
+    }
+
+    fn has_seed(&self, members: &[(NodeId, &Member)]) -> bool {
+        members.first().is_some_and(|(node, _)| node.0 < self.config.seeds)
     }
 
     /// An upper bound for the factor by which a large cluster stretches its periods.
@@ -108,16 +121,18 @@ impl Monitor<Msg> for Convergence {
         let fault_free = now.since(since.max(self.commanded));
         let has_lasted = |bound: Span| fault_free > bound + world.slowest() * 4;
         let members = members(world, self.config.ids());
-        let has_seed = members.first().is_some_and(|(node, _)| node.0 < self.config.seeds);
-        if has_seed
-            && has_lasted(self.bound())
-            && self.is_fast_enough(world.slowest())
+        let is_due = self.has_seed(&members) && has_lasted(self.bound()) && self.is_fast_enough(world.slowest());
+        self.has_judged_views |= is_due;
+        if is_due
             && let Some((node, wrong)) = members.iter().find_map(|(node, it)| Some((*node, mistake(it, &members)?)))
         {
             findings.violated(&CONVERGED, format!("after {fault_free} without a fault {} {wrong}", Name(node)));
         }
-        if self.config.catalog_interval.is_some_and(|interval| has_lasted(interval * 2 * (self.stretch() + 1)))
-            && let Some(catalog) = running(world, CATALOG).map(Member::catalog)
+        let is_due =
+            self.config.catalog_interval.is_some_and(|interval| has_lasted(interval * 2 * (self.stretch() + 1)));
+        let catalog = running(world, CATALOG).map(Member::catalog).filter(|_| is_due);
+        self.has_judged_catalog |= catalog.is_some();
+        if let Some(catalog) = catalog
             && let Some((node, member)) = members.iter().find(|(node, it)| catalog.get(node) != Some(&it.own().tag))
         {
             let (node, tag) = (Name(*node), member.own().tag);
@@ -125,6 +140,26 @@ impl Monitor<Msg> for Convergence {
                 &REPORTED,
                 format!("after {fault_free} without a fault the catalog lacks the tag {tag} of {node}"),
             );
+        }
+    }
+
+    /// The bounds are minutes long. A shorter run shows something only if it ends in the state that they demand.
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let members = members(world, self.config.ids());
+        if !self.has_judged_views {
+            if !self.has_seed(&members) {
+                findings.untested(CONVERGED.name, "no seed was running at the end");
+            } else if !self.is_fast_enough(world.slowest()) {
+                findings.untested(CONVERGED.name, "the delays are too long for the failure detector");
+            } else if members.iter().any(|(_, member)| mistake(member, &members).is_some()) {
+                findings.untested(CONVERGED.name, "the run ended while the views still differed");
+            }
+        }
+        if self.config.catalog_interval.is_some() && !self.has_judged_catalog {
+            let catalog = running(world, CATALOG).map(Member::catalog);
+            if catalog.is_none_or(|tags| members.iter().any(|(node, it)| tags.get(node) != Some(&it.own().tag))) {
+                findings.untested(REPORTED.name, "the run ended while the catalog was down or behind");
+            }
         }
     }
 }

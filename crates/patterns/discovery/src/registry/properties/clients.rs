@@ -79,16 +79,18 @@ pub struct Calls {
     layout: Layout,
     /// The start of each client, and how many instances it knew then.
     knew: OrderedMap<NodeId, (u32, usize)>,
+    has_known_any: bool,
 }
 
 impl Calls {
     pub(super) fn new(layout: Layout) -> Self {
-        Self { layout, knew: OrderedMap::new() }
+        Self { layout, knew: OrderedMap::new(), has_known_any: false }
     }
 
     pub(super) fn look_at(&mut self, world: &World<Msg>, node: NodeId, client: &Client, findings: &mut Findings) {
         let now = (world.incarnation(node), client.cache().len());
         let before = self.knew.insert(node, now).unwrap_or_default();
+        self.has_known_any |= now.1 > 0;
         if now.1 > 0 || before.1 == 0 || before.0 != now.0 {
             return;
         }
@@ -101,6 +103,12 @@ impl Calls {
             let text =
                 format!("{name} has no instance of {:?} in its list, although {living} is running", client.service());
             findings.broken(NEVER_OUT, text);
+        }
+    }
+
+    pub(super) fn end(&self, findings: &mut Findings) {
+        if !self.has_known_any {
+            findings.untested(NEVER_OUT, "no client knew an instance");
         }
     }
 

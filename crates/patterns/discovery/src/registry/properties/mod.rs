@@ -160,4 +160,9 @@ impl Monitor<Msg> for Watchman {
         self.visible.step(world, &self.fault_free, findings);
         self.news.step(world, findings);
     }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        self.clients.end(findings);
+        self.visible.end(findings);
+    }
 }

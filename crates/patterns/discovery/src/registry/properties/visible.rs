@@ -48,6 +48,8 @@ pub struct Arrivals {
     clients: Option<Span>,
     wrong: OrderedMap<Wrong, Time>,
     next: Time,
+    /// Whether the lists were ever found right, or watched for as long as they may take.
+    has_judged: bool,
 }
 
 impl Arrivals {
@@ -75,6 +77,7 @@ impl Arrivals {
                 .map(|way| (way + config.response_cache + copies).times(ROUNDS) + slack),
             wrong: OrderedMap::new(),
             next: Time::ZERO,
+            has_judged: false,
         }
     }
 
@@ -90,6 +93,8 @@ impl Arrivals {
             return;
         }
         let wrong = self.look(world);
+        let longest = world.on_slowest_clock(self.clients.unwrap_or(most));
+        self.has_judged |= wrong.is_empty() || fault_free.known() > fault_free.since() + longest;
         self.wrong.retain(|what, _| wrong.contains(what));
         for what in wrong {
             let since = *self.wrong.entry(what).or_insert(now);
@@ -114,6 +119,14 @@ impl Arrivals {
                     findings.broken(VISIBLE, text);
                 }
             }
+        }
+    }
+
+    pub(super) fn end(&self, findings: &mut Findings) {
+        if self.registries.is_none() {
+            findings.untested(VISIBLE, "`lease` is too short to repeat a renewal in time");
+        } else if !self.has_judged {
+            findings.untested(VISIBLE, "no healthy period was long enough, with delays that suit `request_timeout`");
         }
     }
 

@@ -167,22 +167,38 @@ impl Pattern for Registry {
             config.automation.is_some_and(|it| it.version_check),
             "`version_check` is off",
         );
-        run.need(&["unmarked-lists-are-fresh"], run.has_delivered("call"), "no call was made");
-        run.need(&["the-departed-stay-away"], run.has_delivered("deregister"), "no instance deregistered");
         run.need(
-            &["no-lease-outlives-its-bound", "a-renewed-lease-is-kept"],
+            &["records-never-go-back", "records-keep-their-answers"],
+            run.has_counted("records_applied"),
+            "no plan was applied",
+        );
+        run.need(&["unmarked-lists-are-fresh"], config.automation.is_none(), "it does not apply with `automation`");
+        run.need(&["unmarked-lists-are-fresh"], run.has_delivered("call"), "no call reached an instance");
+        run.need(&["the-departed-stay-away"], run.has_delivered("deregister"), "no deregistration reached a registry");
+        run.need(
+            &["no-lease-outlives-its-bound", "a-renewed-lease-is-kept", "the-new-become-visible"],
             run.has_counted("registrations"),
             "no instance registered",
         );
         run.need_success(&["nobody-else-answers", "served-when-healthy"]);
-        run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
-        let may_expire = config.self_preservation.is_none() || run.has_counted("expiries");
+        run.need(&["nobody-else-answers"], config.services > 1, "there is only one service");
         run.need(
-            &["no-lease-outlives-its-bound"],
-            may_expire,
-            "self-preservation may suspend it, and no lease expired",
+            &[
+                "election-safety",
+                "leader-append-only",
+                "log-matching",
+                "state-machine-safety",
+                "committed-entries-survive",
+            ],
+            run.has_counted("elections"),
+            "no leader was elected",
         );
-        run.need_healthy_period(&["the-new-become-visible"]);
+        run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
+        let lack = match config.self_preservation {
+            Some(_) => "self-preservation may suspend it, and no lease expired",
+            None => "no lease expired",
+        };
+        run.need(&["no-lease-outlives-its-bound"], run.has_counted("expiries"), lack);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

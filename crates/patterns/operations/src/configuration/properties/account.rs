@@ -63,8 +63,8 @@ impl Account {
         self.released.get(&version)
     }
 
-    pub(super) fn has_withdrawn(&self) -> bool {
-        self.released.values().any(|entry| entry.withdrawn.is_some())
+    pub(super) fn has_published(&self) -> bool {
+        self.released.values().any(|entry| entry.origin == Origin::Published)
     }
 
     /// The last stand that began at this time or earlier.

@@ -15,7 +15,7 @@ use faultlab_core::sim::World;
 pub(super) struct Seen {
     incarnation: u32,
     /// The revision that it ran; `None` if it had no settings.
-    running: Option<Version>,
+    pub(super) running: Option<Version>,
     /// Whether it worked with the newest revision that it had.
     pub(super) well: bool,
     /// The last time at which it did, and with which revision.
@@ -26,9 +26,11 @@ pub(super) struct Seen {
     /// When it took its settings over, also by its own clock.
     applied: (Time, LocalTime),
     /// The revision in its file.
-    file: Option<Version>,
+    pub(super) file: Option<Version>,
     /// When its question times out, while it has a file and no settings.
     timeout: Option<Time>,
+    /// Whether it ever went from one revision to another without a restart.
+    pub(super) has_followed: bool,
 }
 
 impl Seen {
@@ -63,6 +65,8 @@ impl Watchman {
         seen.file = world.node(node).disk().file.as_ref().map(|file| file.version);
         if seen.running != before.running {
             seen.applied = (now, world.steady_clock(node));
+            self.applied.extend(seen.running);
+            seen.has_followed |= before.running.is_some() && before.incarnation == seen.incarnation;
         }
         if (seen.well, seen.newest) != (before.well, before.newest) {
             seen.changed = now;
@@ -167,7 +171,7 @@ impl Watchman {
         if world.now() < begun + least {
             let after = world.now().since(begun);
             let text = format!(
-                "{} runs {version} {after} after its release, and belongs to stage {} of stages of {}",
+                "{} runs {version} {after} after its release, and belongs to stage {}, and each stage lasts {}",
                 name(world, node),
                 stages + 1,
                 self.config.stage_time

@@ -16,9 +16,11 @@ mod traffic;
 
 use crate::configuration::config::Config;
 use crate::configuration::message::{FIRST, Msg};
+use crate::configuration::release::Version;
 use account::Account;
 use answers::Answers;
 use faultlab_check::{Findings, Monitor, Property};
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 use instances::Seen;
@@ -100,6 +102,8 @@ pub struct Watchman {
     answers: Answers,
     /// By the number of the instance.
     seen: Vec<Seen>,
+    /// The revisions that any instance has run.
+    applied: OrderedSet<Version>,
     /// By the number of the server.
     copies: Vec<Copied>,
     traffic: Traffic,
@@ -115,6 +119,7 @@ impl Watchman {
         let config = Arc::new(config.clone());
         Self {
             account: Account::default(),
+            applied: OrderedSet::new(),
             answers: Answers::new(&config, operators),
             seen: vec![Seen::default(); config.instances as usize],
             copies: vec![Copied::default(); config.servers as usize],
@@ -167,9 +172,29 @@ impl Monitor<Msg> for Watchman {
         }
     }
 
-    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
-        if !self.account.has_withdrawn() {
-            findings.untested(ROLLED_BACK.name, "no revision was withdrawn");
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let Self { account, config, .. } = &*self;
+        let is_withdrawn = |version: Version| account.find(version).is_some_and(|it| it.withdrawn.is_some());
+        let running = || config.all_instances().zip(&self.seen).filter(|(node, _)| world.is_up(*node));
+        let meant = |node| account.stand(world.now()).map(|stand| stand.meant(node, config));
+
+        if !self.seen.iter().any(|seen| seen.has_followed) {
+            for property in [ARRIVE, FORWARD, WHOLE] {
+                findings.untested(property.name, "no running instance took a change over");
+            }
+        } else if running().any(|(node, seen)| !seen.has_followed && seen.running < meant(node)) {
+            findings.untested(ARRIVE.name, "the run ended while an instance still waited for a change");
+        }
+        if !self.applied.iter().copied().any(is_withdrawn) {
+            findings.untested(ROLLED_BACK.name, "no revision that an instance had run was withdrawn");
+        } else if running().any(|(_, seen)| seen.running.is_some_and(is_withdrawn)) {
+            findings.untested(ROLLED_BACK.name, "the run ended while an instance still ran a withdrawn revision");
+        }
+        if config.file && self.seen.iter().all(|seen| seen.file.is_none()) {
+            findings.untested(FILES.name, "no instance has saved a file");
+        }
+        if !config.stages.is_empty() && !account.has_published() {
+            findings.untested(IN_TURN.name, "no new values were released");
         }
     }
 }

@@ -32,6 +32,12 @@ pub(super) fn slowly(span: Span) -> Span {
     span + span / 4
 }
 
+/// How long an unfinished cluster may go without a change, besides the delays of messages.
+fn longest_step(config: &Config) -> Span {
+    // The copies of the operator and of a host may each wait for two bookmarks.
+    slowly(config.start.max.max(config.stop.max) + config.work.times(2) + config.bookmarks.times(4))
+}
+
 /// Follows the copies and the operators, and judges liveness.
 pub(in super::super) struct Liveness {
     pub(super) config: Config,
@@ -51,6 +57,10 @@ pub(in super::super) struct Liveness {
     look_at: Time,
     /// Whether the store has lost changes that other nodes may have seen. Only convergence is judged then.
     void: bool,
+    /// What the run has exercised.
+    has_finished_cluster: bool,
+    has_judged_copies: bool,
+    has_judged_leader: bool,
 }
 
 impl Liveness {
@@ -71,6 +81,9 @@ impl Liveness {
             drifted: zero,
             look_at: zero,
             void: false,
+            has_finished_cluster: false,
+            has_judged_copies: false,
+            has_judged_leader: false,
         }
     }
 
@@ -82,6 +95,7 @@ impl Liveness {
             self.changed = now;
             let is_finished = self.convergence.follow(cluster, event, &self.store, now, findings);
             self.work.note(cluster, is_finished, &self.store);
+            self.has_finished_cluster |= is_finished;
         } else if event.object.lease().is_some_and(|lease| lease.renewals == 0) {
             self.elected = now;
         }
@@ -126,6 +140,7 @@ impl Liveness {
         let repeated = kinds.get("watch").is_some_and(|counts| counts.duplicated > 0);
         let broken = if repeated { attempt.times(1 + down[0]) } else { Span::ZERO };
         self.copies.look(settled, delays + broken, config, world, findings);
+        self.has_judged_copies = true;
         let leads = |node: &NodeId| {
             world.is_up(*node) && world.actor::<Operator>(*node).is_some_and(|it| it.leads(world.steady_clock(*node)))
         };
@@ -137,6 +152,7 @@ impl Liveness {
             self.elected = now;
         }
         let is_due = now > elected && !may_lapse;
+        self.has_judged_leader |= (is_led || is_due) && !may_lapse && down[1] < config.operators.into();
         if down[1] < config.operators.into() && is_due && (!is_led || self.elected > elected) {
             findings
                 .violated(&LED, format!("nothing has gone wrong since {healed}, and no operator has kept the lease"));
@@ -149,10 +165,8 @@ impl Liveness {
             );
         }
         let working = (is_led && down[2] == 0 && config.trigger == Trigger::Level).then_some(settled.max(self.elected));
-        // The copies of the operator and of a host may each wait for two bookmarks.
-        let step = config.start.max.max(config.stop.max) + config.work.times(2) + config.bookmarks.times(4);
         let since = working.unwrap_or(now).max(self.changed).max(self.work.rests_until);
-        if now > since + slowly(step) + delays.times(4) + broken
+        if now > since + longest_step(config) + delays.times(4) + broken
             && let Some((_, text)) = unfinished(&self.store)
         {
             findings.violated(&CONVERGES, format!("nothing has gone wrong or changed since {since}, and {text}"));
@@ -196,6 +210,26 @@ impl Monitor<Msg> for Liveness {
             if self.look(world, findings).is_none() {
                 self.traffic.forget();
             }
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.void {
+            for property in [copies::FRESH, LED, rules::JUSTIFIED] {
+                findings.untested(property.name, "the store lost changes, which suspends it");
+            }
+        }
+        if !self.has_judged_copies {
+            findings
+                .untested(copies::FRESH.name, "no healthy period was long enough, with delays that suit the timeouts");
+        }
+        if !self.has_judged_leader {
+            findings
+                .untested(LED.name, "no operator led in a healthy period with short delays and no duplicated writes");
+        }
+        let is_stalled = world.now().since(self.changed) > longest_step(&self.config);
+        if unfinished(&self.store).is_some() && (is_stalled || !self.has_finished_cluster) {
+            findings.untested(CONVERGES.name, "the run ended while a cluster was not in its desired state");
         }
     }
 }

@@ -25,16 +25,17 @@ const PROCESS: Property = Property::always(
 pub struct Nodes {
     operators: Vec<NodeId>,
     hosts: Vec<NodeId>,
+    has_led: bool,
 }
 
 impl Nodes {
     /// Watches the operators and hosts of this control plane.
     pub fn new(config: &Config) -> Self {
         let [_, operators, hosts] = config.nodes();
-        Self { operators, hosts }
+        Self { operators, hosts, has_led: false }
     }
 
-    fn leader(&self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
+    fn leader(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
         let leads = |node: &&NodeId| {
             world.is_up(**node)
                 && world.actor::<Operator>(**node).is_some_and(|one| one.leads(world.steady_clock(**node)))
@@ -42,6 +43,7 @@ impl Nodes {
         if !leads(&&node) {
             return;
         }
+        self.has_led = true;
         if let Some(other) = self.operators.iter().filter(|other| **other != node).find(leads) {
             let text = format!(
                 "{} and {} both consider themselves the leader",
@@ -85,6 +87,12 @@ impl Monitor<Msg> for Nodes {
             } else if self.hosts.first() <= Some(node) && Some(node) <= self.hosts.last() {
                 self.processes(world, *node, findings);
             }
+        }
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if !self.has_led {
+            findings.untested(LEADER.name, "no operator got the lease");
         }
     }
 }

@@ -41,6 +41,10 @@ pub struct Records {
     taken: OrderedMap<u32, u32>,
     /// How many writes of operators came in a row.
     writes: usize,
+    /// What the run has exercised.
+    has_deleted_volume: bool,
+    has_taken_member: bool,
+    has_removed_cluster: bool,
 }
 
 impl Records {
@@ -51,6 +55,7 @@ impl Records {
             Key::Cluster(cluster) => self.cluster(cluster, before.as_ref(), event, findings),
             Key::Member(cluster, slot, _) => self.member(cluster, slot, before.as_ref(), event, findings),
             Key::Volume(cluster, slot) if event.gone => {
+                self.has_deleted_volume = true;
                 self.taken
                     .remove(&cluster)
                     .filter(|taken| *taken != slot)
@@ -75,6 +80,7 @@ impl Records {
     }
 
     fn cluster(&mut self, cluster: u32, before: Option<&Object>, event: &Event, findings: &mut Findings) {
+        self.has_removed_cluster |= event.gone;
         if event.gone || event.object.deleting {
             self.taken.remove(&cluster);
         }
@@ -112,6 +118,7 @@ impl Records {
             self.catalog.get(Key::Cluster(cluster)).is_some_and(|owner| owner.uid == object.owner && !owner.deleting);
         let taken = object.deleting && before.is_some_and(|before| !before.deleting) && event.by.op == 0;
         if taken && owned {
+            self.has_taken_member = true;
             let last = self.taken.insert(cluster, slot);
             if let Some(last) = last.filter(|last| *last != slot) {
                 let text = format!(
@@ -155,6 +162,18 @@ impl Monitor<Msg> for Records {
                 self.judge(event, findings);
                 self.catalog.apply(event, 0);
             }
+        }
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        if !self.has_deleted_volume {
+            findings.untested(USED.name, "no volume was deleted");
+        }
+        if !self.has_taken_member {
+            findings.untested(ONE.name, "the operator took no member away from a cluster that stays");
+        }
+        if !self.has_removed_cluster {
+            findings.untested(LEFT.name, "no cluster was removed");
         }
     }
 }
