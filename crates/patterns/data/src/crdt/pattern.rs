@@ -58,6 +58,8 @@ fn audit(load: &Load) -> Audit<Msg> {
         Answer::Store(answer) => answer.values().to_vec(),
         _ => Vec::new(),
     })
+    // A write that every replica has applied can still lose to an older value in a merge.
+    .calling_losses("are newer than their key's final value")
 }
 
 impl Pattern for Crdt {

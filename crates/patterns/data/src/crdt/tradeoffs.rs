@@ -14,7 +14,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("durable = true; more `copies` make it rarer")
             .after_a_crash(),
         Tradeoff::when(config.data == Data::Map, &["relies_on"])
-            .gives_up(&["no-write-is-lost"], "a deletion removes only the values that its replica has seen")
+            .gives_up(
+                &["no-write-is-lost"],
+                "an older value that a replica has not seen yet survives a deletion there, \
+                 or a put with an earlier timestamp",
+            )
             .cure("no setting prevents it; `no-update-is-lost` is what replicas promise"),
         Tradeoff::when(true, &["relies_on"])
             .gives_up(&["no-read-is-stale", "linearizable"], "a replica answers reads without asking the others")

@@ -123,13 +123,12 @@ impl Pattern for Failover {
         properties::monitors(config, load)
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&["failed-primaries-are-replaced", "work-ends-when-healthy"]);
-        run.need(
-            &["new-primaries-are-complete", "failed-primaries-are-replaced"],
-            run.has_counted("failovers"),
-            "there was no failover",
-        );
+        run.need(&["new-primaries-are-complete"], run.has_counted("failovers"), "there was no failover");
+        run.need(&["writes-are-replicated"], config.wait > 0, "with `wait = 0`, no write waits for a replica");
+        // A timeout counts as an answer here.
+        run.need_success(&["served-when-healthy"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -12,14 +12,17 @@ const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.persistence.is_lossy(), &["persistence"])
-            .gives_up(LOST, "a primary that restarts loses what it has not saved, and its replicas follow it")
+            .gives_up(LOST, "a server that restarts loses what it has not saved, and may stay or become the primary")
             .cure("persistence = \"always\"")
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(LOST, "the primary acknowledges a write that no replica has yet")
             .cure("wait = 1 or more, with fencing = true"),
         Tradeoff::when(config.wait > 0 && !config.fencing, &["fencing"])
-            .gives_up(LOST, "a replaced primary goes on to acknowledge writes")
+            .gives_up(
+                LOST,
+                "a failover neither stops the old primary nor waits for a replica that has all acknowledged writes",
+            )
             .cure("fencing = true"),
         Tradeoff::when(2 * config.votes_needed() <= config.monitors, &["quorum"])
             .gives_up(LOST, "both sides of a partition can promote a primary")

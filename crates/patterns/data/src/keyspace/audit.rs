@@ -2,7 +2,7 @@
 
 use super::ledger::{Anomaly, Ledger};
 use super::{Answer, Key, Load, Op, Value};
-use faultlab_check::{Calls, Findings, Interest, Linearizable, Monitor, Property, Remark, Words};
+use faultlab_check::{Calls, Findings, Interest, LINEARIZABLE, Linearizable, Monitor, Property, Remark, Words};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -59,6 +59,8 @@ pub struct Audit<P: Protocol> {
     recorder: Linearizable<P, KeyValue>,
     places: OrderedMap<OpId, usize>,
     ledger: Ledger,
+    /// What the summary says of lost writes.
+    loss: &'static str,
 }
 
 impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
@@ -76,6 +78,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
             places: OrderedMap::new(),
             ledger: Ledger::default(),
             conditional: None,
+            loss: "lost",
         }
     }
 
@@ -91,6 +94,11 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
     pub fn consistent_while(mut self, claim: Property, condition: fn(&World<P>) -> bool) -> Self {
         self.conditional = Some((claim, condition));
         self
+    }
+
+    /// Another word than "lost", for a store whose summary uses that one in another sense.
+    pub(crate) fn calling_losses(self, loss: &'static str) -> Self {
+        Self { loss, ..self }
     }
 
     fn judges(&self, guarantee: Guarantee) -> bool {
@@ -177,8 +185,16 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         }
         if reads == 0 {
             findings.untested("no-read-is-stale", "no read was answered");
+            findings.untested(LINEARIZABLE, "no read was answered");
         }
-        let text = format!("{lost} of {writes} acknowledged writes lost, {stale} of {reads} reads stale");
+        // Reads can disagree about a write that was never acknowledged.
+        if !self.ledger.has_writes() {
+            findings.untested(LINEARIZABLE, "no client asked for a write");
+        }
+        if writes + reads == 0 {
+            findings.untested(WRITTEN.name, "no read or write succeeded");
+        }
+        let text = format!("{lost} of {writes} acknowledged writes {}, {stale} of {reads} reads stale", self.loss);
         let counts = [("acknowledged", writes), ("lost", lost), ("reads", reads), ("stale", stale)];
         findings.remark(Remark::new("Data", text).with_counts(counts));
     }

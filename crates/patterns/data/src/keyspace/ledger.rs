@@ -123,6 +123,10 @@ pub(super) struct Ledger {
 }
 
 impl Ledger {
+    pub(super) fn has_writes(&self) -> bool {
+        !self.writers.is_empty()
+    }
+
     pub(super) fn begin(&mut self, place: usize, op: Op) {
         self.next = place + 1;
         self.open.insert(place, op);

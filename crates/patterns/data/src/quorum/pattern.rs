@@ -132,6 +132,7 @@ impl Pattern for Quorum {
         let repairs =
             has_hints || !config.anti_entropy.is_zero() || config.read_repair == super::ReadRepair::Background;
         run.need(&["replicas-catch-up"], repairs, "hints, anti-entropy and background repair are off");
+        run.need(&["replicas-catch-up"], config.n > 1, "each key has only one replica");
         run.need_all_servers(&["replicas-catch-up"]);
     }
 

@@ -6,6 +6,9 @@ use faultlab_scenario::{Hazard, Tradeoff};
 /// What a lost write breaks.
 const LOST: &[&str] = &["no-write-is-lost", "no-read-is-stale", "linearizable", "no-write-is-overwritten-unseen"];
 
+/// What a wrong timestamp breaks. `newest-sibling` overwrites unseen writes with any clocks, and has its own tradeoff for that.
+const MISORDERED: &[&str] = &["no-write-is-lost", "no-read-is-stale", "linearizable"];
+
 /// What a stale read breaks.
 const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 
@@ -37,10 +40,14 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(&["linearizable"], "a read repairs the old replicas, and the next read asks the new ones")
             .cure("no joins, or the pattern `raft`"),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Coordinator, &["conflicts", "timestamps"])
-            .gives_up(LOST, "a later write loses if its coordinator has an earlier clock")
+            .gives_up(
+                MISORDERED,
+                "an earlier write can get the later timestamp: \
+                 from a clock that is ahead, or because its request is repeated",
+            )
             .cure("conflicts = \"siblings\""),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Client, &["conflicts"])
-            .gives_up(LOST, "a later write loses if its client has an earlier clock")
+            .gives_up(MISORDERED, "a later write loses if its client has an earlier clock")
             .cure("conflicts = \"siblings\"")
             .only_with(Hazard::WrongClocks),
         Tradeoff::when(config.conflicts == Conflicts::NewestSibling, &["conflicts"])
@@ -50,7 +57,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(STALE, "a read can miss all replicas that have the last write")
             .cure("`r` + `w` above `n`"),
         Tradeoff::when(config.sloppy, &["sloppy"])
-            .gives_up(STALE, "a write can count on fallback nodes that a read does not ask")
+            .gives_up(STALE, "fallback nodes count towards quorums, and hand their writes to the replicas only later")
             .cure("sloppy = false"),
         Tradeoff::when(config.read_repair != ReadRepair::Blocking || 2 * config.r <= config.n, &["read_repair", "r"])
             .gives_up(&["linearizable"], "a read can return a write that the next read misses")

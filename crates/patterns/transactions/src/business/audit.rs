@@ -86,9 +86,13 @@ impl Audit {
         change(&mut self.sum);
     }
 
-    /// Says at the end of a run if no order has changed the books.
+    /// Says at the end of a run which sums had nothing to judge.
     pub(crate) fn end(&self, findings: &mut Findings) {
-        if self.unopened > 0 || self.sum.pieces == self.opening.pieces {
+        if self.unopened > 0 {
+            for property in [MONEY, ORDERS] {
+                findings.untested(property, "a participant never opened its books, so they could not be added up");
+            }
+        } else if self.sum.pieces == self.opening.pieces {
             findings.untested(ORDERS, "nothing was sold");
         }
     }

@@ -44,3 +44,7 @@ pub(crate) use scans::Scans;
 pub use setting::Business;
 pub(crate) use traffic::Deals;
 pub use traffic::{DealMix, Traffic};
+
+/// The abbreviations of patterns whose clients number their deals.
+pub(crate) const NOTATION: &str = "`d4.1.7` is a deal: the seventh request of a client since its first start. The client is node 4, \
+    counted from 0 with the servers first. `a2+30` adds 30 to account 2. `p1` is a product, and `h1` an hour of the courier.";

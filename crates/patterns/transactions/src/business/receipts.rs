@@ -262,6 +262,9 @@ impl Receipts {
             let text = format!("the client was told that {:?} is done, but it never took effect", receipt.deal);
             findings.violated(self.promised, text);
         }
+        if !self.deals.iter().any(|(_, receipt)| receipt.done) {
+            findings.untested(TWICE.name, "no deal took effect");
+        }
     }
 
     /// What an item shows at first.

@@ -11,6 +11,7 @@ use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::printable;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
@@ -29,6 +30,8 @@ impl Pattern for Outbox {
     const NAME: &'static str = "outbox";
     const SUMMARY: &'static str = "a database change and its event, published at least once and consumed exactly once";
     const ESSAY: &'static str = include_str!("README.md");
+    const NOTATION: &'static str = "`d4.1.7` is a transfer: the seventh request of a client since its first start. The client is node 4, \
+        counted from 0 with the servers first. `d4.1.7/0` is its first event. `a2+30` adds 30 to account 2.";
     const ROLES: &'static [&'static str] = &["bank", "broker"];
     const CLIENTS_FAIL: bool = true;
     const SELF_CHECKS: &'static [&'static str] =
@@ -84,7 +87,7 @@ impl Pattern for Outbox {
             let disk = world.node(*node).disk();
             let waits = [(disk.bank.outbox.len(), "publish"), (disk.queue.open.len(), "deliver")];
             let (count, what) = waits.into_iter().find(|(count, _)| *count > 0)?;
-            Some((*node, format!("has {count} events to {what}")))
+            Some((*node, format!("has {} to {what}", printable::count(count as u64, "event"))))
         };
         core.iter().filter_map(waits).collect()
     }
@@ -100,6 +103,8 @@ impl Pattern for Outbox {
 
     fn premises(_: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
+        let has_answer = run.stats.ok + run.stats.failed > 0;
+        run.need(&["clients-are-told-what-is-committed"], has_answer, "no application got an answer");
         run.need(
             &["each-event-takes-effect-once", "what-is-acknowledged-is-done"],
             run.has_delivered("deliver"),

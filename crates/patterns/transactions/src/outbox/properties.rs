@@ -230,7 +230,7 @@ impl Monitor<Msg> for Promises {
         self.receipts.end(findings);
         self.audit.end(findings);
         let owed = self.deals.iter().filter(|(_, seen)| seen.owed != 0);
-        let owed = owed.filter_map(|(deal, seen)| Some((deal, seen.owed, seen.committed?)));
+        let owed: Vec<_> = owed.filter_map(|(deal, seen)| Some((deal, seen.owed, seen.committed?))).collect();
         // A fault may have held an event up until it ended.
         let changed = world.last_fault_change().unwrap_or(Time::ZERO);
         let under_way =
@@ -239,7 +239,17 @@ impl Monitor<Msg> for Promises {
             true => !world.synced(bank).bank.outbox.contains_key(&(deal, events.trailing_zeros() as u16)),
             false => since.max(changed) + under_way < world.now(),
         };
-        let mut lost = owed.filter(is_lost).peekable();
+        if self.deals.iter().all(|(_, seen)| seen.accepted == 0) {
+            findings.untested(PHANTOM.name, "the broker stored no event");
+        }
+        let is_overdue = |(_, _, (_, since)): (DealId, u128, (NodeId, Time))| since + under_way < world.now();
+        if self.deals.iter().all(|(_, seen)| seen.committed.is_none()) {
+            findings.untested(LOST.name, "no transfer was committed");
+        } else if !self.keeps && changed + under_way >= world.now() && owed.iter().copied().any(is_overdue) {
+            findings
+                .untested(LOST.name, "the broker lacked an event, which a fault just before the end may have delayed");
+        }
+        let mut lost = owed.into_iter().filter(is_lost).peekable();
         if let Some((deal, events, (bank, since))) = lost.peek().copied() {
             let (id, name) = (Id((deal, events.trailing_zeros() as u16)), &self.names[bank.index()]);
             let count: u32 = lost.map(|(_, events, _)| events.count_ones()).sum();

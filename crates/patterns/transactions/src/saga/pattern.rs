@@ -30,6 +30,7 @@ impl Pattern for Saga {
     const NAME: &'static str = "saga";
     const SUMMARY: &'static str = "a sequence of local transactions, each with a compensating action";
     const ESSAY: &'static str = include_str!("README.md");
+    const NOTATION: &'static str = crate::business::NOTATION;
     const ROLES: &'static [&'static str] = &["participant", "orchestrator"];
     const CLIENTS_FAIL: bool = true;
     const SELF_CHECKS: &'static [&'static str] = &[
@@ -115,6 +116,11 @@ impl Pattern for Saga {
     fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
         run.need(&["no-way-back-past-the-pivot"], config.pivot, "there is no `pivot`");
+        let has_trouble =
+            ["steps_failed", "steps_unknown", "calls_failed", "calls_again"].iter().any(|it| run.has_counted(it));
+        run.need(&["no-way-back-past-the-pivot"], has_trouble, "no step failed or was repeated");
+        let is_orchestrated = config.coordination == Coordination::Orchestrated;
+        run.need(&["no-step-without-a-record"], is_orchestrated, "a choreography has no orchestrator");
         run.need(
             &["steps-go-in-order", "compensations-go-in-reverse"],
             config.sequential(),

@@ -303,6 +303,18 @@ impl Monitor<Msg> for Promises {
         }
         self.receipts.end(findings);
         self.audit.end(findings);
+        if self.sagas.iter().all(|(_, seen)| seen.taken == 0) {
+            for property in
+                [ONCE.name, OUTLIVES.name, WHOLE.name, ORDER.name, "money-is-conserved", "nothing-is-overdrawn"]
+            {
+                findings.untested(property, "no step was taken");
+            }
+        }
+        if self.sagas.iter().all(|(_, seen)| seen.ended.is_none()) {
+            for property in [OUTLIVES, WHOLE, TOLD] {
+                findings.untested(property.name, "no saga ended");
+            }
+        }
         if self.sequential && self.sagas.iter().all(|(_, seen)| seen.compensated.count_ones() < 2) {
             findings.untested(REVERSE.name, "no saga compensated two steps");
         }

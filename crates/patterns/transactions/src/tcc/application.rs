@@ -158,6 +158,6 @@ impl Actor<Msg> for Application {
 
     fn show(&self, _: &Disk) -> Vec<Line> {
         let open: Vec<_> = self.open.iter().map(|(deal, open)| (deal, open.stage)).collect();
-        vec![Line::new("under way", format!("{open:?}"))]
+        vec![Line::new("in flight", format!("{open:?}"))]
     }
 }

@@ -11,6 +11,7 @@ use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::printable;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
@@ -29,6 +30,7 @@ impl Pattern for Tcc {
     const NAME: &'static str = "tcc";
     const SUMMARY: &'static str = "try, confirm, cancel: reserve everywhere, then confirm everywhere or give it back";
     const ESSAY: &'static str = include_str!("README.md");
+    const NOTATION: &'static str = crate::business::NOTATION;
     const ROLES: &'static [&'static str] = &["participant", "manager"];
     const CLIENTS_FAIL: bool = true;
     const SELF_CHECKS: &'static [&'static str] = &[
@@ -88,8 +90,9 @@ impl Pattern for Tcc {
         let waits = |node: &NodeId| {
             let disk = world.node(*node).disk();
             let (open, held) = (disk.log.open.len(), disk.books.ledger.holds().count());
-            let text = (open > 0).then(|| format!("has {open} open transactions"));
-            text.or_else(|| (held > 0).then(|| format!("holds {held} reservations"))).map(|text| (*node, text))
+            let text = (open > 0).then(|| format!("has {}", printable::count(open as u64, "open transaction")));
+            text.or_else(|| (held > 0).then(|| format!("holds {}", printable::count(held as u64, "reservation"))))
+                .map(|text| (*node, text))
         };
         core.iter().filter_map(waits).collect()
     }
@@ -103,14 +106,32 @@ impl Pattern for Tcc {
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
         run.need(
             &["an-empty-cancel-changes-nothing"],
             run.has_counted("empty_cancels") || run.has_counted("tries_refused"),
             "no cancel came without a reservation",
         );
-        run.need(&["a-confirm-follows-its-try"], run.has_delivered("confirm"), "nothing was confirmed");
+        run.need(&["a-confirm-follows-its-try"], run.has_delivered("confirm"), "no confirm reached a participant");
+        run.need(
+            &[
+                "confirmed-everywhere-or-nowhere",
+                "no-reservation-outlives-its-transaction",
+                "each-call-takes-effect-once",
+                "money-is-conserved",
+                "nothing-is-overdrawn",
+            ],
+            run.has_delivered("try"),
+            "no try reached a participant",
+        );
+        run.need(
+            &["a-decision-stands", "clients-are-told-the-decision", "confirmed-everywhere-or-nowhere"],
+            run.has_counted("confirmations") || run.has_counted("cancellations"),
+            "the manager decided nothing",
+        );
+        let asks = config.expiry.is_some() && config.on_expiry == config::OnExpiry::Ask;
+        run.need(&["reservations-expire-on-time"], asks, "participants do not ask about expired reservations");
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

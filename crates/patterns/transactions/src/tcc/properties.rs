@@ -149,10 +149,9 @@ impl Promises {
             findings.violated(&RELEASED, format!("{name} has reserved for {deal:?}, which has ended"));
         }
         if seen.confirmed != 0 && seen.cancelled != 0 {
-            findings.violated(
-                &ATOMIC,
-                format!("{name} has {word} {deal:?}, but it or another participant has done the opposite"),
-            );
+            let [confirmed, cancelled] =
+                [seen.confirmed, seen.cancelled].map(|set| &self.names[set.trailing_zeros() as usize]);
+            findings.violated(&ATOMIC, format!("{deal:?} is confirmed at {confirmed} and cancelled at {cancelled}"));
         }
     }
 

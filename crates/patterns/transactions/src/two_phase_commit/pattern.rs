@@ -30,6 +30,8 @@ impl Pattern for TwoPhaseCommit {
     const NAME: &'static str = "two_phase_commit";
     const SUMMARY: &'static str = "Several participants commit together or not at all: prepare, vote, decide.";
     const ESSAY: &'static str = include_str!("README.md");
+    const NOTATION: &'static str = "`t7` is a transaction, `t7.2` one after the second start of its coordinator, and `t7@2` one of \
+        coordinator2. `a2+30` adds 30 to account 2. `p1` is a product, and `h1` an hour of the courier.";
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "in-doubt"];
     const CLIENTS_FAIL: bool = true;
     const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
@@ -121,7 +123,11 @@ impl Pattern for TwoPhaseCommit {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         let lookahead: Box<dyn Monitor<Msg>> = Box::new(super::lookahead::monitor(config));
         let is_look = |answer: &_| matches!(answer, super::message::Answer::Committed { seen: Some(_), .. });
-        let looks = NeedsAnswer::<Msg>::boxed("looks-add-up", "no transaction read accounts", is_look);
+        let looks = NeedsAnswer::<Msg>::boxed(
+            "looks-add-up",
+            "no client got the result of a transaction that reads accounts",
+            is_look,
+        );
         std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead, looks]).collect()
     }
 
@@ -129,11 +135,28 @@ impl Pattern for TwoPhaseCommit {
         run.need_operations_except(&[]);
         run.need(&["a-yes-vote-binds"], config.phases == super::config::Phases::Two, "there are three phases");
         run.need(
-            &["atomicity", "commit-needs-every-vote", "a-yes-vote-binds", "locks-exclude"],
+            &["atomicity", "a-decision-never-changes", "commit-needs-every-vote", "a-yes-vote-binds", "locks-exclude"],
             run.has_delivered("vote"),
-            "no participant voted",
+            "no vote reached a coordinator",
+        );
+        run.need(
+            &["nobody-stays-blocked"],
+            run.has_delivered("work") || run.has_delivered("local"),
+            "no transaction reached a participant",
         );
         run.need_success(&["acknowledged-commits-survive"]);
+        run.need(
+            &[
+                "acknowledged-commits-survive",
+                "a-yes-vote-binds",
+                "locks-exclude",
+                "money-is-conserved",
+                "nothing-is-overdrawn",
+                "each-deal-takes-effect-once",
+            ],
+            run.has_counted("forced_writes"),
+            "no transaction wrote anything",
+        );
         run.need(&["clients-are-told-the-outcome"], run.stats.failed > 0, "no abort was reported");
     }
 

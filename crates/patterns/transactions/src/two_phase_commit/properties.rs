@@ -427,6 +427,10 @@ impl Monitor<Msg> for Promises {
         let too_long = world.on_slowest_clock(self.patience) + world.slowest_ever().times(STEPS);
         // A fault that has ended only just now excuses the locks that it has held up.
         let has_settled = world.last_fault_change().is_none_or(|changed| world.now().since(changed) > too_long);
+        let can_be_late = has_settled && world.now().since(Time::ZERO) > too_long;
+        if (0..self.parties).all(|party| !world.is_up(NodeId(party))) {
+            findings.untested(BLOCKED.name, "all participants were down at the end");
+        }
         for node in (0..self.parties).map(NodeId).filter(|node| world.is_up(*node)) {
             let Some(participant) = world.actor::<Participant>(node) else { continue };
             let name = &world.info(node).name;
@@ -440,6 +444,12 @@ impl Monitor<Msg> for Promises {
                     }
                     Some(age) if age > too_long && has_settled => {
                         findings.violated(&BLOCKED, format!("{name} has locked {item} for {txn} for {age}"));
+                    }
+                    Some(age) if !can_be_late && age > world.slowest_ever().times(STEPS) => {
+                        findings.untested(
+                            BLOCKED.name,
+                            "a participant still held locks, and the run ended before it had to release them",
+                        );
                     }
                     _ => {}
                 }

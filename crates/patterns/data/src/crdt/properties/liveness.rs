@@ -3,7 +3,7 @@
 use super::model::{Vector, lacking};
 use super::replica;
 use crate::crdt::message::Msg;
-use crate::crdt::{Config, OVERFLOWS};
+use crate::crdt::{Config, OVERFLOWS, UPDATES};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -44,6 +44,8 @@ pub(crate) fn behind(world: &World<Msg>, nodes: &[NodeId]) -> Vec<(NodeId, Strin
 pub(crate) struct Spread {
     config: Config,
     look: Option<Look>,
+    /// Whether an update has been due at another replica.
+    has_judged: bool,
 }
 
 struct Look {
@@ -57,7 +59,7 @@ struct Look {
 
 impl Spread {
     pub(crate) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), look: None }
+        Self { config: config.clone(), look: None, has_judged: false }
     }
 }
 
@@ -82,6 +84,7 @@ impl Monitor<Msg> for Spread {
             {
                 return;
             }
+            self.has_judged |= look.nodes.len() > 1 && !look.updates.is_empty();
             if let Some((node, lacks)) = lagging(world, &look.nodes, &look.updates).first() {
                 findings.violated(
                     &SPREADS,
@@ -94,5 +97,15 @@ impl Monitor<Msg> for Spread {
         }
         let nodes: Vec<NodeId> = self.config.replicas().filter(|node| world.is_up(*node)).collect();
         self.look = Some(Look { at: now, updates: updates(world, &nodes), nodes, overflows: overflows(), caught_up });
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        // Without updates, the pattern's premises give the reason.
+        if !self.has_judged && world.stats().note(UPDATES.name) > 0 {
+            findings.untested(
+                SPREADS.name,
+                "after an update, no two replicas stayed healthy for two rounds of `anti_entropy`",
+            );
+        }
     }
 }

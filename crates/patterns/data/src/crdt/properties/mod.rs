@@ -123,6 +123,8 @@ pub(super) struct Observer {
     queries: OrderedSet<Op>,
     /// After a violation the models no longer describe the replicas.
     derailed: bool,
+    /// The property of that violation.
+    violated: Option<&'static str>,
 }
 
 impl Observer {
@@ -136,6 +138,7 @@ impl Observer {
             requests: OrderedMap::new(),
             queries: OrderedSet::new(),
             derailed: false,
+            violated: None,
         }
     }
 
@@ -143,6 +146,7 @@ impl Observer {
         if let Err((claim, text)) = result {
             findings.violated(claim, text);
             self.derailed = true;
+            self.violated = Some(claim.name);
         }
     }
 }
@@ -171,5 +175,10 @@ impl Monitor<Msg> for Observer {
             self.compare(world, node, &all, findings);
         }
         self.count_losses(world, findings);
+        for property in [UNIQUE, CAUSAL, SPECIFIED, TRUE, KEPT] {
+            if self.violated.is_some_and(|violated| violated != property.name) {
+                findings.untested(property.name, "another violation ended its check");
+            }
+        }
     }
 }

@@ -188,6 +188,20 @@ impl Pattern for Log {
             "no write or commit was reported to its application",
         );
         run.need(&["aborts-have-a-reason"], run.has_counted("aborts"), "no transaction was aborted");
+        let has_ended = run.has_counted("commits") || run.has_counted("aborts");
+        run.need(&["transactions-are-atomic", "zombies-are-fenced"], has_ended, "no transaction ended");
+        let has_zombies = ["producers_fenced", "aborts", "retries"].iter().any(|counter| run.has_counted(counter));
+        run.need(
+            &["zombies-are-fenced"],
+            has_zombies,
+            "no producer was fenced, aborted a transaction or repeated a batch",
+        );
+        run.need(&["one-consumer-per-partition"], run.has_counted("rebalances"), "the group never formed");
+        run.need(
+            &["replicas-agree", "in-sync-replicas-are-complete", "records-are-written-once", "keys-keep-their-order"],
+            run.has_delivered("produce"),
+            "no record reached a broker",
+        );
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -39,7 +39,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a replica that lacks committed records may lead")
             .cure("unclean_election = false"),
         Tradeoff::when(!config.syncs(), &["flush_every"])
-            .gives_up(LOST, "a record is lost if all brokers that have it crash before they flush")
+            .gives_up(LOST, "a broker that crashes loses the records that it has not flushed, and may lead afterwards")
             .cure("flush_every = \"0s\"; more replicas in sync, and `eligible_leaders`, make it rarer")
             .after_a_crash(),
     ]

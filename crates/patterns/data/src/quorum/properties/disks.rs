@@ -49,7 +49,8 @@ impl Observer {
             }
             Record::Expired(home, key) => {
                 let hint = self.copies.remove(&(*key, server, *home)).unwrap_or_default();
-                match !self.syncs() || hint.versions.iter().all(|version| self.may_have_expired(world, version)) {
+                match !self.syncs() || hint.versions.iter().all(|version| self.may_have_expired(world, server, version))
+                {
                     true => Ok(()),
                     false => Err((&DELIVERED, format!("drops the hint {key}={hint} before it has expired"))),
                 }

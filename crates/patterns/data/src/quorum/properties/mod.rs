@@ -34,7 +34,7 @@ use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
-use repairs::Debt;
+use repairs::{Debt, HintKeeper};
 
 const PLACED: Property = Property::always(
     "keys-are-at-their-replicas",
@@ -143,7 +143,10 @@ pub(super) struct Observer {
     forgettable: OrderedSet<Key>,
     /// The latest time that the clock of each server has shown. It may be set back before a purge is durable.
     latest: Vec<LocalTime>,
+    hint_keepers: Vec<HintKeeper>,
     debts: Vec<Debt>,
+    /// Whether a repair mechanism has paid a debt, or was late with one.
+    has_judged_debt: bool,
     look_at: Time,
 }
 
@@ -160,7 +163,9 @@ impl Observer {
             stood_in: OrderedMap::new(),
             forgettable: OrderedSet::new(),
             latest: vec![LocalTime::default(); config.all_nodes() as usize],
+            hint_keepers: vec![HintKeeper::default(); config.all_nodes() as usize],
             debts: Vec::new(),
+            has_judged_debt: false,
             look_at: Time::ZERO,
         }
     }
@@ -219,6 +224,9 @@ impl Monitor<Msg> for Observer {
                 Some(latest) => *latest = world.local_clock(*node).max(*latest),
                 None => _ = self.note_write(world, *node),
             }
+            if let Some(keeper) = self.hint_keepers.get_mut(node.index()) {
+                keeper.observe(world, *node);
+            }
             if !world.is_up(*node) && !world.info(*node).client && world.synced(*node).starts == 0 {
                 self.note_wipe(world, *node);
             }
@@ -229,6 +237,10 @@ impl Monitor<Msg> for Observer {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if self.config.has_vector_clocks() {
             self.count_unseen(world, findings);
+        }
+        self.note_untested_repairs(world, findings);
+        if !service::is_quick(world, &self.config) {
+            findings.untested("work-ends-when-healthy", "at the end, messages or disks were too slow for the timeouts");
         }
     }
 }

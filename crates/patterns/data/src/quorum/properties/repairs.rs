@@ -8,7 +8,7 @@ use crate::quorum::object::Version;
 use crate::quorum::server::Server;
 use crate::quorum::{Config, ReadRepair};
 use faultlab_check::Findings;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 const LOOK_EVERY: Span = Span::from_millis(100);
@@ -28,6 +28,24 @@ pub(super) struct Debt {
     key: Key,
     version: Version,
     since: Time,
+}
+
+/// A hint expires by the clock of the server that keeps it.
+#[derive(Clone, Default)]
+pub(super) struct HintKeeper {
+    has_hints: bool,
+    /// The latest time that its clock has shown in a step that began or ended with hints.
+    latest: Option<LocalTime>,
+}
+
+impl HintKeeper {
+    pub(super) fn observe(&mut self, world: &World<Msg>, server: NodeId) {
+        let had_hints = self.has_hints;
+        self.has_hints = !world.node(server).disk().hints.is_empty();
+        if had_hints || self.has_hints {
+            self.latest = self.latest.max(Some(world.local_clock(server)));
+        }
+    }
 }
 
 pub(super) fn crashes(world: &World<Msg>, config: &Config) -> u32 {
@@ -73,11 +91,24 @@ impl Observer {
         }
     }
 
-    /// Whether the clock of some server allows it to drop a hint with this version.
-    pub(super) fn may_have_expired(&self, world: &World<Msg>, version: &Version) -> bool {
+    /// Whether the clock of this server has allowed it to drop a hint with this version.
+    pub(super) fn may_have_expired(&self, world: &World<Msg>, server: NodeId, version: &Version) -> bool {
         let Some(ttl) = self.config.hint_ttl() else { return false };
-        let clock = |server: NodeId| world.local_clock(server).max(self.latest[server.index()]);
-        self.config.servers().any(|server| version.timestamp + ttl <= clock(server))
+        let keeper = &self.hint_keepers[server.index()];
+        let now = keeper.has_hints.then(|| world.local_clock(server));
+        Some(version.timestamp + ttl) <= keeper.latest.max(now)
+    }
+
+    pub(super) fn note_untested_repairs(&self, world: &World<Msg>, findings: &mut Findings) {
+        // Younger debts are normal while clients write.
+        let is_old = |debt: &&Debt| world.now().since(debt.since) > world.now().since(Time::ZERO) / 2;
+        let is_unpaid = |debt: &Debt| self.replicas(debt.key).any(|it| !self.has(it, debt.key, &debt.version));
+        if self.debts.iter().filter(is_old).any(is_unpaid) {
+            findings
+                .untested(REPAIRED.name, "a replica still lacked a write at the end, and its repair was not due yet");
+        } else if !self.has_judged_debt {
+            findings.untested(REPAIRED.name, "in healthy periods, no repair mechanism was responsible for a write");
+        }
     }
 
     /// Also while faults last, a recent write is on its way to each replica: in an open round, or as a hint.
@@ -112,19 +143,23 @@ impl Observer {
         self.look_at = now + LOOK_EVERY;
         let mut debts = std::mem::take(&mut self.debts);
         debts.retain(|debt| {
-            !matches!(debt.mechanism, Mechanism::Hints { .. }) || !self.may_have_expired(world, &debt.version)
+            let has_expired = |server| self.may_have_expired(world, server, &debt.version);
+            !matches!(debt.mechanism, Mechanism::Hints { .. }) || !config.servers().any(has_expired)
         });
         self.debts = debts;
         self.check_hints(world, findings);
         let Some(healed) = world.fault_free_since().filter(|_| all_up(world, config)) else { return };
         let mut debts = std::mem::take(&mut self.debts);
+        let mut has_judged = false;
         debts.retain(|&Debt { mechanism, key, version, since }| {
             let lacking = self.replicas(key).find(|replica| !self.has(*replica, key, &version));
+            has_judged |= lacking.is_none();
             let Some(replica) = lacking.filter(|_| mechanism.applies(world, config)) else { return false };
             let ((name, timers, steps), waited) = (mechanism.terms(config), now.since(since.max(healed)));
             // Clocks may run at half the speed.
             let is_due = waited > (timers + config.sync_every).times(2) + world.slowest().times(steps);
             if is_due {
+                has_judged = true;
                 let replica = &world.info(replica).name;
                 findings.violated(
                     &REPAIRED,
@@ -133,6 +168,7 @@ impl Observer {
             }
             !is_due
         });
+        self.has_judged_debt |= has_judged;
         self.debts = debts;
     }
 }

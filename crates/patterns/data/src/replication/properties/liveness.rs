@@ -1,6 +1,6 @@
 //! What must happen, and what must not, once nothing has gone wrong for a while. Servers may stay down meanwhile.
 
-use super::{Promises, Quorums, STEPS, all_up, prevailing};
+use super::{Promises, Quorums, STEPS, all_up, is_quick, prevailing};
 use crate::keyspace::Key;
 use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position};
@@ -51,6 +51,10 @@ pub(super) struct Liveness<Q> {
     last_failover: Time,
     /// Whether a running primary has ever had to refuse writes.
     was_isolated: bool,
+    /// Whether a primary that was down has been replaced, or was due for that.
+    has_judged_failover: bool,
+    /// Whether an operation has ended that had to succeed.
+    has_judged_operation: bool,
     look_at: Time,
     /// When the first success, and the first failure, of each client in a recovered store began and ended.
     firsts: OrderedMap<(NodeId, bool), (Time, Time)>,
@@ -69,6 +73,8 @@ impl<Q> Liveness<Q> {
             ends,
             last_failover: Time::ZERO,
             was_isolated: false,
+            has_judged_failover: false,
+            has_judged_operation: false,
             look_at: Time::ZERO,
             firsts: OrderedMap::new(),
             open: OrderedMap::new(),
@@ -98,7 +104,9 @@ impl<Q> Liveness<Q> {
             findings.violated(&PROMPT, format!("{name} waited {took} for {id}, and {needed} was enough time"));
         }
         let is_patient = give_up > retry.times(PAUSES) + needed;
-        if !succeeded && is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key)) {
+        let must_succeed = || is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key));
+        self.has_judged_operation = self.has_judged_operation || must_succeed();
+        if !succeeded && must_succeed() {
             findings.violated(
                 &SUCCEED,
                 format!("{name} reports {id} as {answer}, although nothing had gone wrong for {healthy_for}"),
@@ -119,6 +127,7 @@ impl<Q> Liveness<Q> {
         }
         if log.position().term != before.term {
             self.last_failover = world.now();
+            self.has_judged_failover |= !world.is_up(primary);
             if healthy_for > self.promises.recovery && all_up(world) {
                 findings.violated(
                     &STABLE,
@@ -128,6 +137,7 @@ impl<Q> Liveness<Q> {
         }
         let healthy_for = healthy_for.min(world.now().since(self.last_failover));
         if healthy_for > self.promises.failover && !world.is_up(primary) && self.quorums.can_replace(world, primary) {
+            self.has_judged_failover = true;
             findings.violated(
                 &REPLACED,
                 format!("{name} has been down for more than {healthy_for}, and is still the primary"),
@@ -177,7 +187,18 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
         }
     }
 
-    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+    fn end(&mut self, world: &World<P>, findings: &mut Findings) {
+        if !self.has_judged_operation {
+            if !is_quick(world, self.promises.timeout) {
+                for property in [SUCCEED.name, PROMPT.name, STABLE.name, "work-ends-when-healthy"] {
+                    findings.untested(property, "messages or disks were too slow for the timeouts");
+                }
+            }
+            findings.untested(SUCCEED.name, "no operation met a recovered store with enough time for its retries");
+        }
+        if !self.has_judged_failover {
+            findings.untested(REPLACED.name, "no active primary was replaced while it was down");
+        }
         if !self.was_isolated {
             findings.untested(REFUSES.name, "under these settings and faults, no primary had to refuse");
         }

@@ -1,5 +1,6 @@
 //! Follows the maps and the votes on the disks of the servers.
 
+use super::{CONSISTENT, has_all_data};
 use crate::replication::log::Term;
 use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
 use crate::shards::Config;
@@ -117,6 +118,19 @@ impl Monitor<Msg> for Maps {
     fn claims(&self) -> Vec<Property> {
         let elections = [ONE_VOTE, ELECTED].into_iter().filter(|_| self.config.gossips());
         [ADVANCE, ONE_OWNER].into_iter().chain(elections).chain((!self.config.gossips()).then_some(COMMITTED)).collect()
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        if self.layouts.keys().all(|version| *version == 0) {
+            findings.untested(ONE_OWNER.name, "no migration of slots began");
+        }
+        // Lost writes are counted only now.
+        if !has_all_data(world) {
+            findings.untested(
+                CONSISTENT.name,
+                "it applies only until a failover or a restart that may lose data, and there was one",
+            );
+        }
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {

@@ -21,7 +21,7 @@ use faultlab_core::sim::World;
 
 const CONSISTENT: Property = Property::always(
     "only-failovers-lose-data",
-    "Until a replica is promoted or a server restarts without all its data, no read is stale and no acknowledged write is lost",
+    "Until a replica is promoted or a server restarts with a `persistence` other than \"always\", no read is stale and no acknowledged write is lost",
     "Resharding, restarts and maps that are out of date must not change what clients read.",
 );
 

@@ -1,10 +1,11 @@
 //! The work that servers have not finished.
 
 use super::{config, metadata, watermark};
+use crate::log::Isolation;
 use crate::log::broker::Broker;
 use crate::log::coordinator::Coordinator;
 use crate::log::producer::Producer;
-use crate::log::protocol::disk::Phase;
+use crate::log::protocol::disk::{Phase, Transaction};
 use crate::log::protocol::{Msg, Offset, Partition, Timer};
 use faultlab_check::Task;
 use faultlab_core::engine::NodeId;
@@ -12,6 +13,16 @@ use faultlab_core::sim::World;
 
 /// The name of a task says how far it has got, so a task that makes progress is a new one.
 pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
+    unfinished_except(world, &[])
+}
+
+/// The unfinished tasks that do not wait for the timeout of a transaction.
+pub(super) fn unblocked(world: &World<Msg>) -> Vec<Task> {
+    unfinished_except(world, &abandoned(world))
+}
+
+/// Leaves out these open transactions, and the consumers that they hold back.
+fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Task> {
     let (config, mut tasks) = (config(world), Vec::new());
     for partition in 0..config.partitions {
         let Some(watermark) = replication(world, partition, &mut tasks) else {
@@ -19,7 +30,9 @@ pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
             continue;
         };
         let committed = (config.consumers > 0).then(|| world.synced(config.coordinator()).committed(partition));
-        if let Some(offset) = committed.filter(|offset| *offset < watermark) {
+        let is_held_back = config.isolation == Isolation::ReadCommitted
+            && open.iter().any(|(_, state)| state.partitions.contains(partition));
+        if let Some(offset) = committed.filter(|offset| *offset < watermark && !is_held_back) {
             tasks.push(Task::new(
                 config.coordinator(),
                 format!("waits for the group to pass offset {offset} of t-{partition}"),
@@ -28,7 +41,8 @@ pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
     }
     if config.has_coordinator() {
         let disk = world.synced(config.coordinator());
-        for (id, state) in disk.transactions.iter().filter(|(_, state)| state.phase != Phase::Empty) {
+        let is_due = |id: u32, state: Transaction| state.phase != Phase::Empty && !open.contains(&(id, state));
+        for (id, state) in disk.transactions.iter().filter(|(id, state)| is_due(**id, **state)) {
             tasks
                 .push(Task::new(config.coordinator(), format!("has not ended transaction {} of id {id}", state.epoch)));
         }
@@ -39,15 +53,19 @@ pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
     tasks
 }
 
-/// Whether a producer has given up a transaction that is still open. It stays so until its timeout, and holds consumers back meanwhile.
-pub(super) fn awaits_transaction_timeout(world: &World<Msg>) -> bool {
+/// The open transactions that their producers have given up, by id. They stay open until their timeouts.
+fn abandoned(world: &World<Msg>) -> Vec<(u32, Transaction)> {
     let config = config(world);
-    config.transactions
-        && world.synced(config.coordinator()).transactions.iter().any(|(id, state)| {
-            let session = world.actor::<Producer>(state.owner).and_then(|producer| producer.session);
-            let has_timer = world.timers(config.coordinator()).any(|(timer, _)| timer == Timer::Transaction(*id));
-            state.phase == Phase::Open && session != Some(state.session) && has_timer
-        })
+    if !config.transactions {
+        return Vec::new();
+    }
+    let is_abandoned = |(id, state): &(u32, Transaction)| {
+        let session = world.actor::<Producer>(state.owner).and_then(|producer| producer.session);
+        let has_timer = world.timers(config.coordinator()).any(|(timer, _)| timer == Timer::Transaction(*id));
+        state.phase == Phase::Open && session != Some(state.session) && has_timer
+    };
+    let all = world.synced(config.coordinator()).transactions.iter();
+    all.map(|(id, state)| (*id, *state)).filter(is_abandoned).collect()
 }
 
 /// Lists what the replicas of a partition have not finished. Returns the high watermark if the partition has a leader.

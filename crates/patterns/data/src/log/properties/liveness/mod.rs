@@ -28,8 +28,8 @@ fn due(world: &World<Msg>) -> Vec<Task> {
         return Vec::new();
     }
     let mut tasks = backlog::unanswered(world);
-    if is_healthy_for(world, recovery(config(world))) && !backlog::awaits_transaction_timeout(world) {
-        tasks.extend(unfinished(world));
+    if is_healthy_for(world, recovery(config(world))) {
+        tasks.extend(backlog::unblocked(world));
     }
     tasks
 }

@@ -39,6 +39,9 @@ pub(super) struct Service {
     /// For each node, when an operation last succeeded there.
     served: Vec<Time>,
     last: Look,
+    /// Whether the backlog has had to list all its tasks, and whether producers have had to be served.
+    has_recovered: bool,
+    has_judged: bool,
 }
 
 /// What a look at a long fault-free period has found.
@@ -67,6 +70,8 @@ impl Service {
             unable: Time::ZERO,
             served: vec![Time::ZERO; config.producer(load.clients).index()],
             last: Look::default(),
+            has_recovered: false,
+            has_judged: false,
         }
     }
 
@@ -129,6 +134,7 @@ impl Monitor<Msg> for Service {
             return;
         }
         self.looked = world.now();
+        self.has_recovered |= is_fast(world) && is_healthy_for(world, recovery(config(world)));
         let mut before = std::mem::take(&mut self.last);
         if !can_serve(world) {
             self.unable = world.now();
@@ -144,6 +150,24 @@ impl Monitor<Msg> for Service {
             self.check_producers(world, &before, findings);
             self.check_consumers(world, &before, findings);
             self.check_counters(world, &before, findings);
+            self.has_judged = true;
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let lack = if !is_fast(world) {
+            "the timeouts were too short for the heartbeats, messages or disks"
+        } else if self.has_recovered {
+            "no healthy period in which all producers could be served was long enough"
+        } else {
+            "no healthy period outlasted the timeouts that detect a failure"
+        };
+        if !self.has_recovered {
+            findings.untested("work-ends-when-healthy", lack);
+        }
+        if !self.has_judged {
+            findings.untested(SERVED.name, lack);
+            findings.untested(STABLE.name, lack);
         }
     }
 }
