@@ -201,7 +201,7 @@ test('cancelling a call leaves the next one alone, and the server ends when its 
   assert.deepEqual(await once(server, 'close'), [0, null]);
   const [, second, third] = output.trim().split('\n').map((line) => JSON.parse(line));
   assert.deepEqual([second.id, third.id], [2, 3]);
-  assert.match(second.result.content[0].text, /of 6 seeds broke/);
+  assert.match(second.result.content[0].text, /of 6 seeds violated/);
   assert.match(third.result.content[0].text, /standard input was closed/);
 });
 

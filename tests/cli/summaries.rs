@@ -119,7 +119,7 @@ fn a_table_of_variants_tells_the_failure_from_its_cures() {
         let loses = |name: &str| !row(&out, name).last().unwrap().starts_with("0 of ");
         assert_eq!(["as written", "quorum", "sync each write"].map(loses), [true, false, false], "{out}");
         for told in
-            ["crash n1 at 4s", "✗ no-write-is-lost broke as expected", "config.w = 2", "✓ no-write-is-lost holds"]
+            ["crash n1 at 4s", "✗ no-write-is-lost violated as expected", "config.w = 2", "✓ no-write-is-lost holds"]
         {
             assert!(out.contains(told), "no {told} in {out}");
         }

@@ -134,7 +134,7 @@ fn listing(scenarios: &[ScenarioRow]) -> String {
     for row in scenarios {
         let breaks = match row.violates.is_empty() {
             true => String::new(),
-            false => format!(" (breaks {})", numbers::first_of(&row.violates)),
+            false => format!(" (violates {})", numbers::first_of(&row.violates)),
         };
         let title = wrapped(&format!("{}{breaks}", row.title), "      ");
         let _ = writeln!(out, "  {}\n      {}", row.file, styled(DIM, &title));

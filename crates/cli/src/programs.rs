@@ -121,7 +121,7 @@ pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario, from: u64) -
     let healthy = Scenario::of(scenario).expect("only scenarios of programs have the setting").healthy();
     let report = healthy.run(&RunOptions::default());
     if let Some((property, seen)) = report.violations().find(|(_, seen)| seen != "it never happened") {
-        let message = format!("{}: the run without faults already breaks {property}: {seen}", path.display());
+        let message = format!("{}: the run without faults already violates {property}: {seen}", path.display());
         return Err(Failure::input(message, "mend that first; crash points are those of a healthy run"));
     }
     let (points, ways) = healthy.crash_points();

@@ -174,13 +174,13 @@ fn remarks(arguments: &Arguments, scenario: &dyn AnyScenario, shrunk: &Shrunk) -
     };
     let seed = shrunk.document.0.get("seed").and_then(toml::Value::as_integer);
     let drawn = match seed.filter(|seed| u64::try_from(*seed) != Ok(scenario.seed())) {
-        Some(seed) => format!("{drawn} (seed {seed} needs less to break it)"),
+        Some(seed) => format!("{drawn} (seed {seed} needs less to violate it)"),
         None => drawn,
     };
     vec![
         format!("The smallest scenario found from {}, {drawn},", arguments.file.display()),
         format!(
-            "that still breaks `{}`: {} and {}.",
+            "that still violates `{}`: {} and {}.",
             shrunk.property,
             count_faults(&shrunk.sizes.1),
             count_asked(&shrunk.sizes.1)

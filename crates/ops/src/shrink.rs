@@ -47,11 +47,11 @@ fn nothing_breaks(verdict: Verdict) -> Error {
     match verdict {
         Verdict::Pass => Error::Shrink(ShrinkError::NothingBreaks),
         Verdict::Fail => Error::input(
-            "this run fails without breaking a property, and only a broken property can be shrunk",
+            "this run fails without violating a property, and only a violation can be shrunk",
             "run the scenario to see what it expects in vain, such as a bound of [expect]",
         ),
         Verdict::Unknown => Error::input(
-            "this run is undecided, and only a broken property can be shrunk",
+            "this run is undecided, and only a violation can be shrunk",
             "run the scenario to see why it is undecided",
         ),
     }

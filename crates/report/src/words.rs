@@ -97,7 +97,7 @@ pub fn words(what: &RecordKind, name: impl Fn(NodeId) -> String) -> String {
         RecordKind::DiskFailed { by } => format!("stops: {}", by.word()),
         RecordKind::ClockStep { by } => format!("clock is set by {by}"),
         RecordKind::Panic { text } => format!("panics: {text}"),
-        RecordKind::Violation { property, text } => format!("{property} breaks: {text}"),
+        RecordKind::Violation { property, text } => format!("{property} is violated: {text}"),
     }
 }
 

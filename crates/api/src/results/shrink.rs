@@ -26,5 +26,5 @@ pub fn json(loaded: &Loaded, shrunk: &Shrunk) -> Value {
 
 /// The smallest scenario, with a comment that says what it is.
 pub fn text(shrunk: &Shrunk) -> String {
-    shrunk.document.text(&[format!("The smallest scenario found that still breaks `{}`.", shrunk.property)])
+    shrunk.document.text(&[format!("The smallest scenario found that still violates `{}`.", shrunk.property)])
 }

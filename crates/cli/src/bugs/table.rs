@@ -10,7 +10,7 @@ use faultlab_search::explore::scoreboard::Row;
 use std::fmt::Write as _;
 
 const HEAD: [&str; 8] =
-    ["Planted", "found", "share of seeds", "first", "expected", "events a find", "breaks first", "time"];
+    ["Planted", "found", "share of seeds", "first", "expected", "events a find", "violated first", "time"];
 /// What there is to say of failures that were shrunk.
 const SHRUNK: [&str; 5] = ["shrunk to", "by hand", "runs", "events", "in"];
 /// So many faults and operations a person takes in at a glance.

@@ -102,7 +102,7 @@ fn exit(run: &Run) -> Exit {
         Verdict::Pass if run.count(OpOutcome::Unverified) == 0 => return Exit::Passed,
         Verdict::Pass => (Exit::Unknown, "did not answer all final reads, so it may have lost more writes"),
         Verdict::Unknown => (Exit::Unknown, "was not judged to the end"),
-        Verdict::Fail => (Exit::Violated, "broke one of its own properties"),
+        Verdict::Fail => (Exit::Violated, "violated one of its own properties"),
     };
     output::note(&format!("`{}` {what}; run its scenario for the details", run.store.name));
     exit

@@ -90,7 +90,7 @@ impl Checked<'_> {
     }
 
     fn violation(&self, found: &Counterexample) -> String {
-        let mut out = paragraph("Broken", &format!("{}: {}", found.property, found.seen));
+        let mut out = paragraph("Violated", &format!("{}: {}", found.property, found.seen));
         // The counterexample has the settings of the file without its faults.
         let run = faultlab_scenario::load(catalogue::all(), "the counterexample", &found.document.text(&[]));
         for weak in run.iter().flat_map(|run| run.blamed_settings(found.property)) {
@@ -139,7 +139,7 @@ impl Checked<'_> {
         if let Some(found) = &self.report.counterexample {
             let steps = count(found.repeats_after.unwrap_or(found.steps.len()) as u64, "step");
             let shorter = if found.is_shortest { "" } else { "; a shorter run may exist" };
-            return format!("{} breaks after {steps}{shorter}", found.property);
+            return format!("{} is violated after {steps}{shorter}", found.property);
         }
         if !self.report.not_checked.is_empty() {
             let names = self.report.not_checked.join(", ");
@@ -152,7 +152,7 @@ impl Checked<'_> {
             (Verdict::Pass, _) => {
                 let bounds = if is_raised { "the finished searches" } else { "the bounds" };
                 let operations = if self.report.operations.is_empty() { "" } else { ", with these operations" };
-                format!("no property breaks in any state within {bounds}{operations}")
+                format!("no property is violated in any state within {bounds}{operations}")
             }
             (_, Some(limit)) if is_raised => {
                 format!("{limit} stopped the search too early; allow more, use fewer nodes, or write [check]")

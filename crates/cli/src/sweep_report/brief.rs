@@ -108,11 +108,11 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
     let others = broken[shows..].iter().map(|(name, property)| format!("{name} {}", thousands(property.broken)));
     let others: Vec<String> = others.collect();
     if !others.is_empty() {
-        let also = if shows > 0 { "also broken, by seeds: " } else { "" };
+        let also = if shows > 0 { "also violated, by seeds: " } else { "" };
         let _ = writeln!(out, "{} {}", styled(BAD, "✗"), wrapped(&format!("{also}{}", others.join(", ")), "  "));
     }
     if broken.is_empty() {
-        let _ = writeln!(out, "{} no property broke", styled(GOOD, "✓"));
+        let _ = writeln!(out, "{} no property was violated", styled(GOOD, "✓"));
     }
 }
 
@@ -181,7 +181,7 @@ fn reason(shown: &Shown<'_>) -> String {
     let stopped = if shown.complete { "" } else { "; interrupted: the same command continues" };
     match shown.verdict() {
         Verdict::Pass => format!(": {}", count(seeds, "seed")),
-        Verdict::Fail => format!(": {} of {} broke a property{stopped}", thousands(failed), count(seeds, "seed")),
+        Verdict::Fail => format!(": {} of {} violated a property{stopped}", thousands(failed), count(seeds, "seed")),
         Verdict::Unknown if unknown > 0 => {
             format!(": {} of {} could not be judged{stopped}", thousands(unknown), count(seeds, "seed"))
         }

@@ -81,7 +81,7 @@ fn failure(out: &mut String, name: &str, property: &Property, seeds: u64) {
     let first = match property.broken_first {
         all if all == property.broken => String::new(),
         0 => ", after something else".into(),
-        some => format!(", the first to break under {}", thousands(some)),
+        some => format!(", the first to be violated under {}", thousands(some)),
     };
     let _ = writeln!(
         out,

@@ -233,7 +233,7 @@ fn rates(shown: &Shown<'_>) -> Rates {
         .iter()
         .map(|(class, verdicts)| rate(&format!("class {class}"), verdicts.failed, verdicts.seeds, " fail".into()));
     Rates {
-        title: format!("How often what breaks: {}", shown.subject.title),
+        title: format!("How often each property is violated: {}", shown.subject.title),
         origin: origin(shown),
         rows: properties.chain(classes).collect(),
     }

@@ -247,7 +247,7 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
         }
         PropertyStatus::Happened(time) => format!("first at {}", moment(*time)),
         PropertyStatus::Broken(Violation { time, text, .. }) => {
-            let how = if to_break { "broken as expected" } else { "broken" };
+            let how = if to_break { "violated as expected" } else { "violated" };
             format!("{how} at {}: {text}", moment(*time))
         }
         PropertyStatus::NeverHappened if to_break => "it never happens, as expected".into(),

@@ -151,7 +151,7 @@ impl<'a> Table<'a> {
             // The table of one file tells its story, so it gives an example of each violation, once.
             let is_new = !reports[..row].iter().any(|earlier| earlier.violates.iter().any(|name| name == first));
             let example = if self.file.is_some() && is_new { format!(": {seen}") } else { String::new() };
-            notes.push(marked(DOUBTFUL, "✗", &format!("{} broke as expected{example}", names.join(", "))));
+            notes.push(marked(DOUBTFUL, "✗", &format!("{} violated as expected{example}", names.join(", "))));
         }
         // Each weak setting of one file is explained once, too, and so is how any CSV file was read.
         let is_shown = |remark: &&Remark| remark.is_of_file || self.file.is_some() && remark.about == "Setting";

@@ -23,6 +23,9 @@ use std::fmt::{self, Formatter};
 /// How many faults are told.
 const FAULTS: usize = 10;
 
+/// How many lines a fact may take. A finding or a cure often ends with its decisive words.
+const FACT_LINES: usize = 10;
+
 /// A property that broke, with all that there is to say about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Failure {
@@ -149,7 +152,7 @@ impl fmt::Display for Card<'_> {
         let facts = [("Property", *claim), ("Seen", seen), ("Event", &event), ("Notation", *notation)];
         let more = self.more.iter().map(|(label, text)| (*label, text.as_str()));
         for (label, text) in facts.into_iter().chain(more).filter(|(_, text)| !text.is_empty()) {
-            let lines = wrap(text, &" ".repeat(12), 4);
+            let lines = wrap(text, &" ".repeat(12), FACT_LINES);
             write!(out, "  {:10}{}", format!("{label}:"), lines.trim_start())?;
         }
         if !faults.is_empty() {

@@ -118,7 +118,7 @@ fn findings(swept: &Swept) -> String {
     let tally = &swept.tally;
     let Verdicts { seeds, failed, unknown, .. } = tally.verdicts();
     let verdict = text::verdict(swept.verdict());
-    let mut out = format!("{verdict}: {} of {} broke a property\n", thousands(failed), count(seeds, "seed"));
+    let mut out = format!("{verdict}: {} of {} violated a property\n", thousands(failed), count(seeds, "seed"));
     let mut properties: Vec<_> = tally.properties().iter().collect();
     properties.order_by_key(|(_, property)| Reverse(property.broken_first));
     for (name, property) in properties {

@@ -43,7 +43,7 @@ impl Counterexample {
     ) -> Result<Self, CheckError> {
         let (property, nodes) = (witness.property, settings.nodes());
         file.about = format!("Found by a check of \"{}\".", file.title);
-        file.title = format!("A run that breaks {property}");
+        file.title = format!("A run that violates {property}");
         // The schedule says when operations begin. Only their order counts.
         file.operation.order_by_key(|operation| operation.at);
         file.operation.iter_mut().for_each(|operation| operation.at = Span::ZERO);

@@ -101,10 +101,10 @@ pub struct Shrunk {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ShrinkError {
     /// Nothing breaks under this seed.
-    #[error("nothing breaks in this run, so there is nothing to shrink")]
+    #[error("nothing is violated in this run, so there is nothing to shrink")]
     NothingBreaks,
     /// Something else breaks.
-    #[error("`{wanted}` does not break in this run; what breaks is {}", .broken.join(", "))]
+    #[error("`{wanted}` is not violated in this run, which violates {}", .broken.join(", "))]
     OtherBreaks {
         /// The property asked for.
         wanted: String,
