@@ -50,12 +50,13 @@ pub struct Lookahead<P: Protocol> {
     rules: Rules<P>,
     /// The number of the next event, or operation, that is tried.
     next: u64,
+    has_played: bool,
 }
 
 impl<P: Protocol> Lookahead<P> {
     /// A monitor of these properties. The rules get a continuation and the node to try.
     pub fn new(claims: Vec<Property>, rules: impl Fn(Fork<P>, NodeId) -> Ruling + Send + 'static) -> Self {
-        Self { claims, rules: Rules::Node(Box::new(rules)), next: FIRST }
+        Self { claims, rules: Rules::Node(Box::new(rules)), next: FIRST, has_played: false }
     }
 
     /// A monitor that plays a few operations ahead of the run. The rules get a continuation, a client and the operation that it has just
@@ -65,7 +66,7 @@ impl<P: Protocol> Lookahead<P> {
         is_ready: fn(&World<P>) -> bool,
         rules: impl Fn(Fork<P>, NodeId, OpId) -> Ruling + Send + 'static,
     ) -> Self {
-        Self { claims, rules: Rules::Operation(is_ready, Box::new(rules)), next: SAMPLE }
+        Self { claims, rules: Rules::Operation(is_ready, Box::new(rules)), next: SAMPLE, has_played: false }
     }
 }
 
@@ -107,11 +108,12 @@ impl<P: Protocol> Monitor<P> for Lookahead<P> {
                 // The time differs from seed to seed, so nodes that seldom act are tried as often as the others.
                 let node = NodeId((events.wrapping_add(world.now().as_nanos()) % world.len() as u64) as u32);
                 // A node that is in the middle of its work has not set its timers yet. The next event chooses another.
-                if world.is_busy(node) && !world.is_paused(node) {
+                if world.has_deferred_effects(node) || world.is_busy(node) && !world.is_paused(node) {
                     return;
                 }
                 self.next = events + events / 2;
                 if world.is_up(node) {
+                    self.has_played = true;
                     play(world, "this run", &|| rules(Fork::new(world), node), findings);
                 }
             }
@@ -119,10 +121,17 @@ impl<P: Protocol> Monitor<P> for Lookahead<P> {
                 if id.0 >= self.next && is_ready(world) =>
             {
                 self.next = id.0 * SAMPLE;
+                self.has_played = true;
                 let what = format!("{id} of {}", world.info(client).name);
                 play(world, &what, &|| rules(Fork::new(world), client, id), findings);
             }
             _ => {}
+        }
+    }
+
+    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+        for claim in self.claims.iter().filter(|_| !self.has_played) {
+            findings.untested(claim.name, "the run had no moment at which it could be tried");
         }
     }
 }

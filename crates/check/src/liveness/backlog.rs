@@ -57,6 +57,8 @@ pub struct Backlog<P: Protocol> {
     look_at: Time,
     /// What was not finished at the last look, and whether it must have got further at the next.
     known: Vec<(Task, bool)>,
+    /// Whether two lists were compared between which nothing had gone wrong.
+    has_judged: bool,
 }
 
 impl<P: Protocol> Backlog<P> {
@@ -64,7 +66,8 @@ impl<P: Protocol> Backlog<P> {
     pub fn new(within: Span, tasks: impl Fn(&World<P>) -> Vec<Task> + Send + 'static) -> Self {
         // Clocks may run at half the speed.
         let within = within.times(2) + Span::from_millis(10);
-        Self { tasks: Box::new(tasks), within, looked: Time::ZERO, look_at: Time::ZERO + within, known: Vec::new() }
+        let look_at = Time::ZERO + within;
+        Self { tasks: Box::new(tasks), within, looked: Time::ZERO, look_at, known: Vec::new(), has_judged: false }
     }
 }
 
@@ -93,6 +96,7 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
         }
         let up = || world.ids().all(|id| world.info(id).client || world.is_up(id));
         let fault_free = world.fault_free_since().is_some_and(|since| since <= self.looked) && up();
+        self.has_judged |= fault_free && self.looked > Time::ZERO;
         let tasks = (self.tasks)(world);
         let known = |task: &Task| self.known.iter().find(|(old, _)| old == task);
         if let Some(Task { node, name, .. }) =
@@ -110,5 +114,11 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
         let next = tasks.iter().map(must).collect::<Vec<_>>();
         self.known = tasks.into_iter().zip(next).collect();
         (self.looked, self.look_at) = (now, now + pause);
+    }
+
+    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+        if !self.has_judged {
+            findings.untested(FINISHED.name, "no healthy period was long enough for its bound");
+        }
     }
 }

@@ -3,6 +3,7 @@
 //! This is the one promise about time that needs no fault-free period. It is measured on the client's own clock.
 
 use crate::{Findings, Interest, Memory, Monitor, Property};
+use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
@@ -20,12 +21,14 @@ pub struct Deadline {
     /// When the oldest operation of each client was first seen, on the clock of its client.
     open: OrderedMap<OpId, LocalTime>,
     look_at: Time,
+    /// Whether an operation has lasted until its deadline.
+    has_expired: bool,
 }
 
 impl Deadline {
     /// Clients give up this long after they were asked.
     pub fn new(give_up: Span) -> Self {
-        Self { give_up, open: OrderedMap::new(), look_at: Time::ZERO }
+        Self { give_up, open: OrderedMap::new(), look_at: Time::ZERO, has_expired: false }
     }
 
     fn look<P: Protocol>(&mut self, world: &World<P>, findings: &mut Findings) {
@@ -38,6 +41,7 @@ impl Deadline {
             }
             let now = world.steady_clock(client);
             let since = known.get(&op).copied().unwrap_or(now);
+            self.has_expired |= now.since(since) >= self.give_up;
             if now.since(since) > bound {
                 let (name, waited, give_up) = (&world.info(client).name, now.since(since), self.give_up);
                 let text = format!("{name} has waited {waited} for {op}, but must give up after {give_up}");
@@ -69,12 +73,24 @@ impl<P: Protocol> Monitor<P> for Deadline {
     }
 
     fn interest(&self) -> Interest {
-        Interest::from_time(self.look_at)
+        let looks = Interest::from_time(self.look_at);
+        if self.has_expired { looks } else { looks.or_operations() }
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {
+        for event in world.history() {
+            if let HistoryEvent::Return { ret: Some(_), invoked, time, .. } = event {
+                self.has_expired |= time.since(*invoked) >= world.on_fastest_clock(self.give_up);
+            }
+        }
         if world.now() >= self.look_at {
             self.look(world, findings);
+        }
+    }
+
+    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+        if !self.has_expired {
+            findings.untested(IN_TIME.name, "no client waited until its deadline");
         }
     }
 }

@@ -34,6 +34,9 @@ pub struct GoodPath {
     /// The clocks of the nodes when the run began.
     clocks: Vec<LocalTime>,
     look_at: Time,
+    /// Whether a timeout that was long enough has had the time to expire, and whether all were too short at the last look.
+    has_judged: bool,
+    is_hasty: bool,
 }
 
 impl GoodPath {
@@ -88,16 +91,21 @@ impl GoodPath {
         // The world knows how long an input has waited only when the node takes it.
         if world.ids().all(|id| world.is_up(id) && world.waiting(id) == 0) {
             let percent = fastest.times(100).as_nanos().div_ceil(elapsed.as_nanos().max(1)).max(100);
-            self.judge(world.stats(), world.slowest().times(ROUND_TRIP * percent) / 100, findings);
+            self.judge(world.stats(), world.slowest().times(ROUND_TRIP * percent) / 100, fastest, findings);
         }
     }
 
     /// No round trip has taken longer than `round_trip` on any clock.
-    fn judge(&mut self, stats: &Stats, round_trip: Span, findings: &mut Findings) {
-        let mut needless = self.detours.iter().filter(|detour| round_trip.times(detour.round_trips) < detour.timeout);
-        let Some(Detour { text, timeout, .. }) = needless.find(|detour| (detour.taken)(stats)) else { return };
+    fn judge(&mut self, stats: &Stats, round_trip: Span, elapsed: Span, findings: &mut Findings) {
+        let needless = || self.detours.iter().filter(|detour| round_trip.times(detour.round_trips) < detour.timeout);
+        self.is_hasty = needless().next().is_none();
+        let Some(Detour { text, timeout, .. }) = needless().find(|detour| (detour.taken)(stats)) else {
+            self.has_judged |= needless().any(|detour| detour.timeout < elapsed);
+            return;
+        };
         self.look_at = Time::MAX;
         if stats.kinds().values().all(|counts| counts.duplicated + counts.altered + counts.dropped == 0) {
+            self.has_judged = true;
             findings.violated(&DIRECT, format!("{text}, but there was no fault, and {timeout} was enough time"));
         }
     }
@@ -120,6 +128,17 @@ impl<P: Protocol> Monitor<P> for GoodPath {
         if world.now() >= self.look_at {
             self.look(world, findings);
         }
+    }
+
+    fn end(&mut self, _: &World<P>, findings: &mut Findings) {
+        if self.has_judged {
+            return;
+        }
+        let lack = match self.is_hasty {
+            true => "the timeouts are too short for the delays",
+            false => "the run did not begin with enough time without faults",
+        };
+        findings.untested(DIRECT.name, lack);
     }
 }
 

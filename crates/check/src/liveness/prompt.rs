@@ -27,6 +27,7 @@ pub(super) struct Prompt {
     open: OrderedMap<OpId, Asked>,
     /// Clients that were answered, and under which order.
     served: OrderedMap<NodeId, Option<u64>>,
+    pub(super) has_judged: bool,
 }
 
 /// An operation that has not ended.
@@ -55,7 +56,7 @@ impl fmt::Display for Late {
 impl Prompt {
     pub(super) fn new(settled: Span, steps: u64) -> Self {
         let (open, served) = (OrderedMap::new(), OrderedMap::new());
-        Self { settled, steps, order: (None, Time::ZERO), open, served }
+        Self { settled, steps, order: (None, Time::ZERO), open, served, has_judged: false }
     }
 
     /// A client asks for something; nothing has gone wrong since `healthy_since`.
@@ -100,8 +101,9 @@ impl Prompt {
             self.served.insert(client, order);
         }
         let (took, bound) = (now.since(at), slowest.times(self.steps));
-        let late = judged && took > bound && healthy_since.is_some_and(|healthy_since| healthy_since < at);
-        late.then_some((client, Late { took, bound, order }))
+        let judged = judged && healthy_since.is_some_and(|healthy_since| healthy_since < at);
+        self.has_judged |= judged;
+        (judged && took > bound).then_some((client, Late { took, bound, order }))
     }
 }
 

@@ -36,6 +36,9 @@ pub struct Service<P: Protocol> {
     own_time: Span,
     queue: Queue,
     prompt: Option<Prompt>,
+    /// Whether an operation was answered while nothing went wrong, and whether one was not, because its client gave up too soon.
+    has_served: bool,
+    has_excused: bool,
 }
 
 /// The operations that wait.
@@ -83,6 +86,8 @@ impl<P: Protocol> Service<P> {
             own_time: Span::ZERO,
             queue: Queue::default(),
             prompt: None,
+            has_served: false,
+            has_excused: false,
         }
     }
 
@@ -131,7 +136,7 @@ impl<P: Protocol> Service<P> {
                         prompt.begin(*id, *client, order, healthy_since.map(|since| since + longer), now);
                     }
                 }
-                HistoryEvent::Return { id, ret, outcome, .. } => {
+                HistoryEvent::Return { id, ret, outcome, invoked, .. } => {
                     let answered = match (self.answers, ret) {
                         (Some(answers), Some(ret)) => answers(ret),
                         (_, None) => true,
@@ -139,6 +144,10 @@ impl<P: Protocol> Service<P> {
                     };
                     let needed = world.on_slowest_clock(self.own_time) + world.slowest().times(self.steps);
                     let hasty = self.give_up.is_some_and(|give_up| world.on_fastest_clock(give_up) < needed);
+                    if ret.is_some() && healthy_since.is_some_and(|since| since <= *invoked) {
+                        self.has_served |= answered;
+                        self.has_excused |= hasty && !answered;
+                    }
                     self.queue.end(*id, answered || hasty, healthy_since.unwrap_or(now), now);
                     let late = self
                         .prompt
@@ -223,8 +232,16 @@ impl<P: Protocol> Monitor<P> for Service<P> {
     }
 
     fn end(&mut self, world: &World<P>, findings: &mut Findings) {
-        if (self.order)(world).is_none() {
-            findings.untested(SERVED.name, "at the end, a fault, a missing server or long delays had suspended it");
+        let lacks = [
+            ((self.order)(world).is_none(), "at the end, a fault, a missing server or long delays had suspended it"),
+            (self.has_excused, "the timeouts are too short for the delays"),
+            (!self.has_served, "no operation was answered in a healthy period"),
+        ];
+        if let Some((_, lack)) = lacks.into_iter().find(|(applies, _)| *applies && !self.queue.done) {
+            findings.untested(SERVED.name, lack);
+        }
+        if self.prompt.as_ref().is_some_and(|prompt| !prompt.has_judged) {
+            findings.untested(PROMPT.name, "no client was answered twice after things had settled");
         }
     }
 }

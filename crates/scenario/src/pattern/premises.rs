@@ -2,7 +2,7 @@
 
 use faultlab_check::Untested;
 use faultlab_core::engine::Span;
-use faultlab_core::sim::Stats;
+use faultlab_core::sim::{KindCounts, Stats};
 
 /// A finished run, of which a pattern [asks](super::Pattern::premises) whether it has put each property to the test.
 ///
@@ -34,7 +34,7 @@ impl Premises<'_> {
         let mut properties = self.properties.clone();
         properties.retain(|name| !others.contains(name));
         self.need(&properties, self.stats.invoked > 0, "no client asked for anything");
-        let has_arrived = self.stats.kinds().keys().any(|kind| self.has_delivered(kind));
+        let has_arrived = self.stats.kinds().values().any(has_got_through);
         self.need(&properties, has_arrived, "no message reached a running node");
     }
 
@@ -61,14 +61,16 @@ impl Premises<'_> {
 
     /// Whether a message of this kind has got through, or was still on its way at the end.
     pub fn has_delivered(&self, kind: &str) -> bool {
-        self.stats
-            .kinds()
-            .get(kind)
-            .is_some_and(|it| it.sent + it.duplicated > it.lost + it.cut + it.dropped + it.picked)
+        self.stats.kinds().get(kind).is_some_and(has_got_through)
     }
 
     /// Whether a count of the [`Remark`](faultlab_check::Remark) that is `about` this is above zero.
     pub fn has_remarked(&self, about: &str, count: &str) -> bool {
         self.stats.remarks().iter().any(|remark| remark.about == about && remark.counts.get(count) > Some(&0))
     }
+}
+
+fn has_got_through(counts: &KindCounts) -> bool {
+    let KindCounts { sent, duplicated, lost, cut, capped, dropped, picked, corrupted, overflowed, .. } = counts;
+    sent + duplicated > lost + cut + capped + dropped + picked + corrupted + overflowed
 }

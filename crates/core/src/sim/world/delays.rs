@@ -11,6 +11,12 @@ impl<P: Protocol> World<P> {
         host.wake.is_some() || !host.deferred.is_empty() || !host.inbox.is_empty()
     }
 
+    /// Whether it has handled an input, and its timers, messages and writes still wait for the end of that work.
+    #[doc(hidden)]
+    pub fn has_deferred_effects(&self, id: NodeId) -> bool {
+        !self.hosts[id.index()].deferred.is_empty()
+    }
+
     /// The longest that a message, a sync, or an input at a busy node has taken in the whole run, except while a fault lasted.
     /// Unlike [`slowest`](Self::slowest), it does not begin anew with each lost message.
     pub fn slowest_ever(&self) -> Span {

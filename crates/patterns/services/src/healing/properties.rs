@@ -39,6 +39,9 @@ struct Seen {
 #[derive(Default)]
 pub struct Healing {
     seen: OrderedMap<NodeId, Seen>,
+    /// Whether an action was taken under a limit, and with a pause.
+    has_limit: bool,
+    has_pause: bool,
 }
 
 impl Monitor<Msg> for Healing {
@@ -62,6 +65,8 @@ impl Monitor<Msg> for Healing {
                 let NodeEvent::Acted { action, instances } = event else { continue };
                 seen.count += 1;
                 let pause = plan.table.pause;
+                self.has_limit |= plan.table.limit.is_some();
+                self.has_pause |= !pause.is_zero();
                 let undone =
                     |(at, before, _): &&(LocalTime, Action, u32)| now.since(*at) < pause && action.undoes(*before);
                 if let Some((at, before, _)) = seen.actions.iter().find(undone) {
@@ -94,6 +99,18 @@ impl Monitor<Msg> for Healing {
                     findings
                         .violated(&RECORDED, format!("{name} records no cause for the order to {}", action.words()));
                 }
+            }
+        }
+    }
+
+    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        for (is_met, property, lack) in [
+            (self.seen.values().any(|seen| !seen.actions.is_empty()), RECORDED, "no runbook acted"),
+            (self.has_limit, WITHIN, "no runbook acted under a `limit`"),
+            (self.has_pause, OPPOSITE, "no runbook acted with a `pause`"),
+        ] {
+            if !is_met {
+                findings.untested(property.name, lack);
             }
         }
     }

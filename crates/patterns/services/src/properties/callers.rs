@@ -69,6 +69,7 @@ impl Caller {
             let open = traffic.open[instance as usize];
             let route = &routes[route as usize];
             traffic.follow_rates(route, step.now);
+            step.subjects.open_breaker |= traffic.tripped.is_some();
             let counted = route.balancer.open(instance as usize);
             if counted != open {
                 let name = step.name(route.plan.to[instance as usize]);
@@ -110,6 +111,7 @@ impl Traffic {
             NodeEvent::Called { .. } => self.earn(route, step.now, true),
             // A retry is paid for when the caller decides on it: after their backoffs, several may be sent at once.
             NodeEvent::Repeats { .. } if route.plan.budget.is_some() => {
+                step.subjects.budget = true;
                 self.earn(route, step.now, false);
                 if self.covered < RETRY {
                     step.violated(&BUDGET, "retries, although its requests cover no further retry");
@@ -119,6 +121,7 @@ impl Traffic {
             NodeEvent::Asked { instance, left, until, .. } => {
                 self.open[instance as usize] += 1;
                 let needed = until.since(step.now);
+                step.subjects.deadline |= route.plan.deadline;
                 if route.plan.deadline && left > needed {
                     step.violated(&DEADLINE, format!("waits {left} for an answer that is needed within {needed}"));
                 }

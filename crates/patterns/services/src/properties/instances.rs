@@ -94,6 +94,7 @@ impl Requests {
         if !is_limited || step.exchange.sent().any(|(to, sent)| to == from && refuses(sent)) {
             return;
         }
+        step.subjects.limit = true;
         let own = table.limit_per_caller.map(|limit| (limit.0, self.per_caller.entry(from).or_default()));
         let all = table.limit.map(|limit| (limit.0, &mut self.all));
         for (limit, meter) in own.into_iter().chain(all) {

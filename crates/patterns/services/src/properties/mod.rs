@@ -24,6 +24,7 @@ mod piles;
 mod recovery;
 mod releases;
 mod scaling;
+mod subjects;
 mod traces;
 
 use crate::client::Client;
@@ -34,6 +35,7 @@ use faultlab_check::{Findings, Property};
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
+use subjects::Subjects;
 
 pub(crate) use nodes::Nodes;
 pub use on_call::OnCall;
@@ -44,6 +46,7 @@ pub use traces::Traces;
 struct Step<'a> {
     world: &'a World<Msg>,
     findings: &'a mut Findings,
+    subjects: &'a mut Subjects,
     node: NodeId,
     exchange: &'a Exchange<Msg>,
     /// By the node's steady clock.

@@ -8,6 +8,7 @@ use super::piles::Piles;
 use super::recovery::{ANSWERED, RECOVERS, Recovery};
 use super::releases::{self, Release, Users};
 use super::scaling::{self, Autoscaler};
+use super::subjects::Subjects;
 use crate::activator::Activator;
 use crate::client::Client;
 use crate::config::{Curve, Service};
@@ -44,6 +45,7 @@ pub(crate) struct Nodes {
     piles: Piles,
     tally: Tally,
     answered: bool,
+    subjects: Subjects,
     /// How the file of the curve was read.
     curve: Option<Arc<str>>,
 }
@@ -125,7 +127,10 @@ impl Monitor<Msg> for Nodes {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         // A write that fails crashes its node in the same step, and its memory is gone then.
         if let Some((node, exchange)) = world.last_exchange().filter(|(node, _)| world.is_up(*node)) {
-            self.check(&mut Step { world, findings, node, exchange, now: world.steady_clock(node) });
+            let mut subjects = self.subjects;
+            let now = world.steady_clock(node);
+            self.check(&mut Step { world, findings, subjects: &mut subjects, node, exchange, now });
+            self.subjects = subjects;
         }
         for event in world.history() {
             self.saw(event, world, findings);
@@ -136,6 +141,8 @@ impl Monitor<Msg> for Nodes {
         if let Some(curve) = &self.curve {
             findings.remark(Remark::of_file("Curve", &**curve));
         }
+        self.subjects.note_untested(world.stats(), findings);
+        self.healing.end(world, findings);
         let pile = self.piles.highest(world, self.recovery.disturbed());
         self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);
         if let Some(pile) = &pile {

@@ -58,8 +58,11 @@ impl Release {
     pub(super) fn check(&mut self, controller: &Controller, step: &mut Step) {
         for event in &controller.calls.deeds {
             match *event {
-                NodeEvent::Promoted { requests: 0 } => {
-                    step.violated(&TRAFFIC, "promotes a version whose canary has answered no request");
+                NodeEvent::Promoted { requests } => {
+                    step.subjects.promotion = true;
+                    if requests == 0 {
+                        step.violated(&TRAFFIC, "promotes a version whose canary has answered no request");
+                    }
                 }
                 NodeEvent::Checked { requests, failed } => self.check_rollback(requests, failed, controller, step),
                 _ => {}
@@ -77,6 +80,7 @@ impl Release {
         self.failed_checks += u32::from(u128::from(failed) * 1_000_000 > tolerated);
         let share = controller.share();
         let checks = self.failed_checks;
+        step.subjects.rollback |= checks >= release.failures;
         if checks >= release.failures && share > Share::NEVER {
             let what =
                 format!("still gives the new version {share} of the requests after failed check number {checks}");
@@ -89,6 +93,7 @@ impl Release {
         let count = |is: fn(&Known) -> bool| controller.known.iter().filter(|known| is(known)).count();
         match (self.before[place], controller.known[place]) {
             (Known::Ready(_), Known::Stopping) => {
+                step.subjects.stop = true;
                 let ready = count(|known| matches!(known, Known::Ready(_)));
                 let fewest = controller.rollout().fewest();
                 if ready < fewest {
@@ -101,6 +106,7 @@ impl Release {
             // A restart of the same version is meant to end what runs.
             (Known::Ready(old), Known::Starting(new)) if old == new => {}
             (before @ (Known::Absent | Known::Stopping | Known::Ready(_)), Known::Starting(version)) => {
+                step.subjects.start = true;
                 let running = count(|known| matches!(known, Known::Ready(_) | Known::Starting(_)));
                 let most = controller.rollout().most();
                 if running > most {
@@ -154,6 +160,7 @@ impl Users {
                 continue;
             }
             let (share, users) = self.0.entry((step.node, place)).or_default();
+            step.subjects.sticky_users |= split.share > *share && !users.is_empty();
             if split.share > *share
                 && let Some(user) = users.iter().find(|user| !route.has_user(**user))
             {

@@ -41,6 +41,7 @@ impl Autoscaler {
 
     pub(super) fn check(&mut self, controller: &Controller, step: &mut Step) {
         let Some(scaling) = controller.plan.scaling else { return };
+        step.subjects.autoscaler = true;
         let wanted = controller.wanted;
         for event in &controller.calls.deeds {
             if let NodeEvent::Looked { ready, busy } = *event {
@@ -64,6 +65,7 @@ impl Autoscaler {
         if ready == self.wanted && (least.max(self.decided)..=most).contains(&ready) {
             self.needed.push((step.now, needed(ready, busy, target, tolerance)));
         }
+        step.subjects.window |= !self.needed.is_empty();
         self.decided = wanted;
         let peak = self.needed.iter().map(|(_, needed)| *needed).max().unwrap_or(0).min(self.wanted);
         if wanted < peak.min(most) {
