@@ -35,6 +35,35 @@ fn an_answer_that_overtakes_its_write_needs_no_crash() {
 }
 
 #[test]
+fn a_lying_sync_needs_no_crash_either() {
+    let file = load("tcc", "1s", "fault = [{ at = '100ms', lying_sync = 'all' }]");
+    assert_eq!(blamed(&*file, "clients-are-told-the-decision"), ["lying_sync"]);
+}
+
+#[test]
+fn a_setting_is_named_by_the_service_that_has_it() {
+    let more = "config.services.a = { calls = ['b'], release = '100ms' }\nconfig.services.b.release = { at = '1s', errors = '90%' }";
+    let weak = load("services", "2s", more).weak_settings();
+    assert_eq!(weak[0].setting, "services.b.release.errors = \"90%\"");
+}
+
+#[test]
+fn traces_without_headers_are_a_weak_setting() {
+    let file = load("services", "1s", "config = { services.shop.errors = '10%', tracing.headers = 'none' }");
+    assert_eq!(blamed(&*file, "bad-requests-leave-traces"), ["tracing.headers = \"none\""]);
+}
+
+#[test]
+#[ignore = "long"]
+fn settings_that_do_harm_only_together_are_blamed_together() {
+    let more = "config = { profile = 'dynamo', sticky = true, join = [{ at = '100ms', bootstrap = false }, { at = '5s', bootstrap = false }] }\n\
+        workload = { relies_on = ['linearizable'], pace.think = '6ms..54ms' }\nclock = [{ node = 'n2', drift = '4%' }]\n\
+        network = { duplicate = '0%', latency = { median = '40ms', p99 = '150ms' } }\ndisk.sync = { median = '2ms', p99 = '100ms' }";
+    let plan = load("quorum", "60s", more).draw(Class::Storm, Orders::default(), 5_197_000_008);
+    assert!(blamed(&*plan, "linearizable").iter().any(|setting| setting.contains("siblings")));
+}
+
+#[test]
 fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
     let file =
         load("echo", "5s", "config.delivery = 'at-most-once'\nfault = [{ at = '1s', for = '3s', crash = 'server' }]");
@@ -97,6 +126,63 @@ fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
         ("saga", "a-compensation-follows-its-step", "", "config.refuse = '30%'"),
         ("services", "it-recovers", "", "fault = [{ at = '500ms', for = '50ms', pause = 'all' }]"),
         ("two_phase_commit", "looks-add-up", "", "workload.deals.mix.look = 1"),
+        ("lock", "one-lease-at-a-time", "workload.clients = 1", ""),
+        ("lock", "work-ends-when-healthy", "", "config.lease = '500ms'"),
+        ("raft", "leaders-stay-when-healthy", "config.heartbeat = '145ms'", ""),
+        (
+            "configuration",
+            "changes-arrive",
+            "workload.pace.think = '1s'\nconfig.follow = 'poll'",
+            "workload.pace.think = '1s'",
+        ),
+        ("operator", "one-leader-at-a-time", "fault = [{ at = '0s', crash = 'store' }]", ""),
+        (
+            "registry",
+            "the-new-become-visible",
+            "config = { registry = 'single', registries = 1, lease = '1s' }",
+            "config = { registry = 'single', registries = 1 }",
+        ),
+        ("gossip", "views-converge-when-healthy", "network.latency = '300ms'", ""),
+        ("raft", "election-safety", "config.nodes = 1", ""),
+        ("failover", "operations-succeed-when-healthy", "config.give_up = '100ms'", ""),
+        (
+            "failover",
+            "failed-primaries-are-replaced",
+            "fault = [{ at = '500ms', partition = [['n1'], 'rest'] }]",
+            "fault = [{ at = '500ms', crash = 'n1' }]",
+        ),
+        ("shards", "only-failovers-lose-data", "fault = [{ at = '500ms', crash = 'n1' }]", ""),
+        ("crdt", "replicas-converge", "config.anti_entropy = '1h'", ""),
+        (
+            "quorum",
+            "replicas-catch-up",
+            "config = { hint_window = '0s', read_repair = 'off', anti_entropy = '1h' }\nfault = [{ at = '100ms', for = '300ms', crash = 'n1' }]\nworkload.keys = 1000",
+            "",
+        ),
+        ("log", "served-when-healthy", "config.session_timeout = '1h'", ""),
+        ("two_phase_commit", "nobody-stays-blocked", "fault = [{ at = '1s', crash = 'coordinator' }]", ""),
+        ("outbox", "no-event-without-its-change", "fault = [{ at = '0s', crash = 'broker' }]", ""),
+        ("bft", "agreement", "config.validators = 1", ""),
+        (
+            "chain",
+            "accepted-payments-stay",
+            "config = { miners = 3, interval = '50ms', confirmations = 1 }\nworkload.payment_every = '100ms'",
+            "config = { miners = 3, interval = '50ms', confirmations = 1, attack = 'race', attacker_power = '0%' }\nworkload.payment_every = '100ms'",
+        ),
+        (
+            "chain",
+            "payments-are-included",
+            "config = { miners = 3, interval = '50ms', confirmations = 1 }",
+            "config = { miners = 3, interval = '50ms', confirmations = 1 }\nworkload.payment_every = '100ms'",
+        ),
+        ("trust", "permitted-calls-succeed", "workload.pace.think = '100ms'", ""),
+        ("twin", "devices-converge-when-healthy", "config.keep_alive = '40ms'", ""),
+        ("federated", "rounds-end-when-healthy", "fault = [{ at = '1s', crash = 'c1' }]", ""),
+        ("quantum", "memories-become-free", "config.timeout = '1h'", ""),
+        ("spiking", "spikes-equal-one-core", "config.neurons = 200", "config.neurons = 300"),
+        ("lock", "clients-give-up-in-time", "", "config.give_up = '500ms'\nfault = [{ at = '500ms', crash = 'lock' }]"),
+        ("echo", "no-retry-without-a-fault", "network.latency = '300ms'", ""),
+        ("services", "a-limit-holds", "", "config.services.shop.limit = '50/s'"),
     ] {
         let why = |more| load(pattern, "2s", more).run(&RunOptions::default()).why_untested(property);
         assert!(why(without).is_some(), "{property}");

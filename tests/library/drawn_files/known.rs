@@ -197,3 +197,26 @@ fn an_overload_shows_in_a_short_baseline() {
         fault = [{ at = '1s', for = '1s', surge = 3 }]";
     assert_eq!(run("services", "10s", file, Class::Written, 1).verdict, Verdict::Unknown);
 }
+
+#[test]
+fn a_late_watch_does_not_cut_a_client_off_from_news() {
+    let file = "config = { registry = 'single', registries = 1, instances = 2, lifetime = '8s', ping_every = '20s', stale_after = '1s' }\n\
+        workload.clients = 1\nnetwork.latency = '5ms'\n\
+        fault = [{ at = '0s', for = '20ms', delay = { kind = 'watch', by = '1500ms' } }]";
+    passes("registry", "12s", file);
+}
+
+#[test]
+fn a_node_that_was_paused_in_its_work_has_not_lost_its_timer() {
+    let file = "config = { api_servers = 1, hosts = 1 }\nworkload.resize_only = true\nnodes.work = '5ms'\n\
+        network = { latency = '100ms..200ms', loss = '1%' }\nclock = [{ node = 'all', drift = '200ppm' }]";
+    assert_eq!(run("operator", "30s", file, Class::Storm, 5_179_000_002).first, None);
+}
+
+#[test]
+fn a_backlog_that_grows_without_the_fault_too_is_no_failure_to_recover() {
+    let file = "nodes.work = '5ms'\nregions.far = ['service']\nnetwork.fifo = true\n\
+        network.link = [{ from = { region = 'far' }, to = '*', both_ways = true, latency = '20ms..40ms' }]\n\
+        fault = [{ at = '3s', for = '333ms', slow = { who = 'random', disk = 10 } }]";
+    assert_eq!(run("services", "10s", file, Class::Written, 5_140_000_000).unknown, ["it-recovers"]);
+}

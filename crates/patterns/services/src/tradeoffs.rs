@@ -2,6 +2,7 @@
 
 use crate::config::Config;
 use crate::config::Service;
+use crate::context::Propagation;
 use faultlab_scenario::Tradeoff;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -24,7 +25,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         .cure("a `budget` for retries"),
         Tradeoff::when(calls.profile.is_none() && calls.eject.is_some(), &["calls.eject"])
             .gives_up(&["it-recovers"], "an instance that works again stays ejected, which may outlast the run")
-            .cure("a longer `duration`, or a shorter `rest`"),
+            .cure("a longer `duration`, or a shorter `cooldown`"),
         Tradeoff::when(calls.throttle.is_some(), &["calls.throttle"])
             .gives_up(
                 &["it-recovers"],
@@ -40,15 +41,18 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(samples, &["tracing"])
             .gives_up(&["bad-requests-leave-traces"], "a trace is dropped before it is known whether its request fails")
             .cure("sample with `tail` alone"),
+        Tradeoff::when(tracing.is_some_and(|tracing| tracing.headers == Propagation::None), &["tracing.headers"])
+            .gives_up(&["bad-requests-leave-traces"], "without headers, each service begins a trace of its own")
+            .cure("headers = \"w3c\" in `tracing`"),
         Tradeoff::when(tracing.is_some_and(|tracing| !tracing.services.is_empty()), &["tracing.services"])
             .gives_up(&["bad-requests-leave-traces"], "a service that passes on other headers cuts the trace in two")
             .cure("the same `headers` in all services"),
         Tradeoff::when(tracing.is_some_and(|tracing| tracing.tail.is_some()), &["tracing.tail"])
             .gives_up(
                 &["bad-requests-leave-traces"],
-                "the collector decides after this time, even if a request takes longer",
+                "the collector decides before a request has ended, if that takes long or many traces wait",
             )
-            .cure("a `tail` that waits for the slowest request"),
+            .cure("a `tail` that waits for the slowest request, and has `room` for all traces of that time"),
     ]
 }
 

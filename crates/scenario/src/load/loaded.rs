@@ -67,7 +67,7 @@ impl Loaded {
         let find = || blame::settings(&self.file, &self.settings, report);
         let blamed = if report.seed == self.file.seed { self.blamed.get_or_init(find).clone() } else { find() };
         for weak in blamed {
-            report.stats.add_remark(Remark::new(ABOUT, weak.sentences(weak.gives_up[0])));
+            report.stats.add_remark(Remark::new(ABOUT, weak.sentences(&weak.gives_up.join(", "))));
         }
     }
 

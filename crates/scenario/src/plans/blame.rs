@@ -12,10 +12,13 @@ use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::sim::End;
 use std::sync::Arc;
 
 /// A property, and when it was violated.
 type Violation = (&'static str, Time);
+
+type Suspect = (WeakSetting, Weakness);
 
 /// The settings that are to blame, each with the properties that it has cost this run, the earliest first.
 pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
@@ -34,19 +37,22 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
     let can_replay = file.schedule.is_none() && !settings.about().runs_programs;
     let mut original =
         Cured { file: explicit(&file, &**settings, &[]), settings: settings.clone(), removed: Vec::new() };
+    // A cure may need more events to get as far. The replays of a run that was stopped would use up all that they get.
+    let factor = if report.end == End::EventLimit { 2 } else { 10 };
+    original.file.limits.events = file.limits.events.max(report.stats.events.saturating_mul(factor));
     // What the correct code does not do just the same is the work of the planted bug.
     if let Some(correct) = without_bug(&**settings) {
         original.settings = correct;
-        let remaining = if can_replay { replay(&original) } else { Vec::new() };
+        let remaining = if can_replay { replay(&original).violations } else { Vec::new() };
         violations.retain(|violation| remaining.contains(violation));
     }
-    let mut replays = Replays([(Vec::new(), violations.clone())].into_iter().collect());
+    let first = Replay { violations: violations.clone(), judged_until: Time::MAX };
+    let mut replays = Replays([(Vec::new(), first)].into_iter().collect());
     let mut blamed: Vec<WeakSetting> = Vec::new();
     for violation in violations {
-        for (weak, weakness) in suspects(&original, violation, report) {
-            if can_replay && !replays.confirm(&original, weak.reason, weakness, violation.0) {
-                continue;
-            }
+        let suspects = suspects(&original, violation, report);
+        let guilty = if can_replay { replays.guilty(&original, suspects, violation) } else { suspects };
+        for (weak, _) in guilty {
             match blamed.iter_mut().find(|known| known.reason == weak.reason) {
                 Some(known) => known.gives_up.push(violation.0),
                 None => blamed.push(WeakSetting { gives_up: vec![violation.0], ..weak }),
@@ -68,8 +74,17 @@ fn violations(report: &RunReport) -> Vec<Violation> {
     violations
 }
 
-fn replay(scenario: &Cured) -> Vec<Violation> {
-    violations(&run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false))
+/// What a replay has shown.
+struct Replay {
+    violations: Vec<Violation>,
+    /// When it reached its limit of events.
+    judged_until: Time,
+}
+
+fn replay(scenario: &Cured) -> Replay {
+    let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
+    let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
+    Replay { violations: violations(&report), judged_until }
 }
 
 fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
@@ -79,7 +94,7 @@ fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
 }
 
 /// The weak settings that could have done their harm by the time of a violation.
-fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -> Vec<(WeakSetting, Weakness)> {
+fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -> Vec<Suspect> {
     let mut past = scenario.file.clone();
     let length = past.duration.min(time.since(Time::ZERO));
     past.duration = length;
@@ -94,45 +109,78 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
         let needs_crash = match weakness {
             Weakness::Tradeoff(tradeoff) => tradeoff.needs_crash,
             // Monitors notice at once that an answer has overtaken its write.
-            Weakness::Assumption(assumption) => !matches!(assumption, Assumption::Barrier | Assumption::IntactMessages),
+            Weakness::Assumption(assumption) => matches!(assumption, Assumption::OrderedLoss | Assumption::DiskStays),
         };
         weak.explains(property) && (!needs_crash || has_crash || report.stats.disk_failures > 0)
     });
     suspects
 }
 
-/// The violations of each replay so far, by what was removed from it.
-struct Replays(OrderedMap<Vec<&'static str>, Vec<Violation>>);
+/// The replays so far, by what was removed from them.
+struct Replays(OrderedMap<Vec<&'static str>, Replay>);
 
 impl Replays {
-    fn violates(&mut self, scenario: &Cured, property: &str) -> bool {
-        let violations = self.0.entry(scenario.removed.clone()).or_insert_with(|| replay(scenario));
-        violations.iter().any(|(violated, _)| *violated == property)
+    fn of(&mut self, scenario: &Cured) -> &Replay {
+        self.0.entry(scenario.removed.clone()).or_insert_with(|| replay(scenario))
     }
 
-    /// Whether the violation of a property depends on a weakness.
-    fn confirm(&mut self, original: &Cured, reason: &'static str, weakness: Weakness, property: &str) -> bool {
-        if original.without(reason, weakness).is_some_and(|cured| !self.violates(&cured, property)) {
+    fn violates(&mut self, scenario: &Cured, (property, _): Violation) -> bool {
+        self.of(scenario).violations.iter().any(|(violated, _)| *violated == property)
+    }
+
+    /// A replay that was stopped before the moment of the violation shows nothing.
+    fn avoids(&mut self, scenario: &Cured, violation: Violation) -> bool {
+        !self.violates(scenario, violation) && self.of(scenario).judged_until >= violation.1
+    }
+
+    /// The suspects on which a violation depends.
+    fn guilty(&mut self, original: &Cured, mut suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
+        let mut guilty = suspects.clone();
+        guilty.retain(|(weak, weakness)| self.confirm(original, weak.reason, *weakness, violation));
+        if !guilty.is_empty() || suspects.len() < 2 {
+            return guilty;
+        }
+        // None is needed, and none is enough. So they go one by one for as long as the violation stays, and some must remain.
+        let mut least = original.clone();
+        suspects.retain(|(weak, weakness)| {
+            let Some(cured) = least.without(weak.reason, *weakness) else { return false };
+            if is_traded(original, &cured, violation.0) || self.avoids(&cured, violation) {
+                return true;
+            }
+            least = cured;
+            false
+        });
+        if self.is_cured(original, &least, violation) { suspects } else { Vec::new() }
+    }
+
+    /// Whether a violation needs a weakness, or that alone is enough for it.
+    fn confirm(&mut self, original: &Cured, reason: &'static str, weakness: Weakness, violation: Violation) -> bool {
+        if original.without(reason, weakness).is_some_and(|cured| self.avoids(&cured, violation)) {
             return true;
         }
-        // Each of several settings may be enough, so this one is tried alone too.
-        let alone = without_all(original, property, Some(reason));
-        if !self.violates(&alone, property) {
+        let alone = without_all(original, violation.0, Some(reason));
+        if !self.violates(&alone, violation) {
             return false;
         }
         // If no setting takes it away, no other explanation is left.
-        let Some(cured) = alone.without(reason, weakness) else { return true };
-        let cured = without_all(&cured, property, None);
-        // A replay refutes nothing if the cure has only traded this weakness for another.
-        let known = remaining(original, property);
-        let is_traded =
-            remaining(&cured, property).iter().any(|(new, _)| known.iter().all(|(old, _)| old.reason != new.reason));
-        is_traded || !self.violates(&cured, property)
+        alone.without(reason, weakness).is_none_or(|cured| self.is_cured(original, &cured, violation))
+    }
+
+    /// Whether a violation goes with the weak settings that a scenario still has.
+    fn is_cured(&mut self, original: &Cured, scenario: &Cured, violation: Violation) -> bool {
+        let cured = without_all(scenario, violation.0, None);
+        is_traded(original, &cured, violation.0) || self.avoids(&cured, violation)
     }
 }
 
+/// Whether a cure has only traded one weakness for another. Its replay then refutes nothing.
+fn is_traded(original: &Cured, cured: &Cured, property: &str) -> bool {
+    let known = remaining(original, property);
+    remaining(cured, property).iter().any(|(new, _)| known.iter().all(|(old, _)| old.reason != new.reason))
+}
+
 /// The weak settings that give up a property, and have not been removed.
-fn remaining(scenario: &Cured, property: &str) -> Vec<(WeakSetting, Weakness)> {
+fn remaining(scenario: &Cured, property: &str) -> Vec<Suspect> {
     let mut left = weak::settings(&scenario.file, &*scenario.settings);
     left.retain(|(weak, _)| weak.explains(property) && !scenario.removed.contains(&weak.reason));
     left

@@ -2,6 +2,7 @@
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
+use super::controls;
 use super::cutoff::Cutoff;
 use super::effects::{self, DrawnFault, FaultReport};
 use super::simulation::{Keep, Ran};
@@ -145,11 +146,7 @@ pub(crate) fn outline(file: &Common, settings: &dyn AnyConfigured, gauges: bool)
 /// Checks the causes of a run by control runs, if it has come to its end and something went wrong.
 pub(crate) fn check_causes(file: &Common, settings: &dyn AnyConfigured, report: &mut RunReport) {
     let repeat = |without: &[usize]| {
-        let mut run = Blueprint::of(file, &settings.about(), settings.nodes(), report.seed);
-        // They stay in the list, so that the others keep their numbers.
-        for fault in without {
-            run.faults[*fault].at = Time::ZERO + file.duration.times(2);
-        }
+        let run = controls::without(file, settings, report.seed, without);
         let ran = settings.run(&run, Keep::Nothing, true);
         (ran.end == End::Finished && ran.ended == report.ended).then_some(ran.stats)
     };
@@ -191,6 +188,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         "{}: `Protocol::kinds` does not list all that `kind` returns",
         about.name
     );
+    controls::doubt_recovery(file, settings, run, &mut ran);
     for judged in ran.judged.iter_mut().filter(|_| about.writes_node_ids) {
         if let PropertyStatus::Broken(violation) = &mut judged.standing {
             violation.text = with_names(&violation.text, &run.nodes);

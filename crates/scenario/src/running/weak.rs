@@ -111,9 +111,11 @@ impl Assumption {
                 "a node answers before its write is durable, so a crash can take the write back",
                 "barrier = true",
             ],
-            Self::HonestSync => {
-                ["lying_sync", "a crash loses writes that the disk has confirmed", "use disks that honour a sync"]
-            }
+            Self::HonestSync => [
+                "lying_sync",
+                "a node acts on writes that are confirmed and not durable, and a crash can take them back",
+                "use disks that honour a sync",
+            ],
             Self::OrderedLoss => [
                 "[disk] on_crash = \"subset\"",
                 "the pattern assumes that a crash loses only the last writes",
@@ -203,7 +205,14 @@ fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
 /// Settings with their values, and the profile if it is their origin.
 fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
-    let one = |key: &&str| match tables.iter().find_map(|table| value(table, key)) {
+    // Of several services, a `*` means one whose value is not the default.
+    let changed = settings.tables();
+    let one = |key: &&str| match changed
+        .iter()
+        .filter(|_| key.contains('*'))
+        .chain(&tables)
+        .find_map(|table| value(table, key))
+    {
         Some((key, value)) => format!("{key} = {value}"),
         None => format!("no {key}"),
     };

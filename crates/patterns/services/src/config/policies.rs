@@ -228,12 +228,13 @@ number_or_text! { BreakerWindow, as in "a number of calls such as 100, or a time
 /// When a caller leaves out an instance. What is left out has the default of the call's `profile`, or the one that its text names.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
+#[schemars(extend("patternProperties" = { "^cooldown$": { "type": "string" } }))]
 pub struct Ejection {
     /// After so many failures of it in a row: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failures: Option<u32>,
-    /// How long it is left out the first time: 30s. The n-th time it is n times as long.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// How long it is left out the first time, also written `cooldown`: 30s. The n-th time it is n times as long.
+    #[serde(alias = "cooldown", skip_serializing_if = "Option::is_none")]
     pub rest: Option<Span>,
     /// How long it is left out at most: 5m.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -54,9 +54,11 @@ impl Connection {
 
     /// Takes a segment or an acknowledgement, and returns the packets that are now in order. `None` if it is of another connection.
     pub(in crate::twin) fn receive(&mut self, message: &Msg, now: LocalTime) -> Option<Vec<Packet>> {
+        // A node that has lost its disk uses old numbers again. As in TCP, a message that confirms what was never sent is a stray.
+        let sent = self.confirmed + self.unconfirmed.len() as u64;
         let confirmed = match *message {
-            Msg::Ack(connection, received) if connection == self.id => received,
-            Msg::Segment { connection, number, received, packet } if connection == self.id => {
+            Msg::Ack(connection, received) if connection == self.id && received <= sent => received,
+            Msg::Segment { connection, number, received, packet } if connection == self.id && received <= sent => {
                 if number >= self.received {
                     self.early.insert(number, packet);
                 }
@@ -67,7 +69,7 @@ impl Connection {
         };
         self.last_received = now;
         while self.confirmed < confirmed {
-            self.unconfirmed.pop_front().expect("the peer confirms only what was sent");
+            self.unconfirmed.pop_front();
             self.confirmed += 1;
             self.waiting_since = now;
             self.backoff = 1;
