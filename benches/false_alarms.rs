@@ -5,12 +5,16 @@
 //! ```
 //!
 //! It draws FILES files of each pattern, from the number FIRST on, and sweeps each with SEEDS seeds. It prints each file that raises an
-//! alarm, with the command that repeats it, and then the counts.
+//! alarm, with the command that repeats it, and then the counts. After each pattern it names the settings that no file had.
 
+#[path = "../tests/library/drawn_files/faults.rs"]
+mod faults;
 #[path = "../tests/library/drawn_files/file.rs"]
 mod file;
 #[path = "../tests/library/drawn_files/search.rs"]
 mod search;
+#[path = "../tests/library/drawn_files/undrawn.rs"]
+mod undrawn;
 #[path = "../tests/library/drawn_files/values.rs"]
 mod values;
 
@@ -36,7 +40,8 @@ fn main() -> ExitCode {
     let mut counts = Counts::default();
     for pattern in patterns::ALL.iter().filter(|it| names.is_empty() || names.iter().any(|name| name == it.name())) {
         search(*pattern, numbers.clone(), seeds.into(), &mut counts, &mut |file| println!("{file}"));
-        eprintln!("after {}: {counts}", pattern.name());
+        let undrawn = undrawn::undrawn(*pattern, numbers.clone().map(|number| file::draw(*pattern, number)));
+        eprintln!("after {}: {counts}\n  never drawn: {}", pattern.name(), Vec::from_iter(undrawn).join(" "));
     }
     println!("# {counts}");
     if counts.alarms == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }

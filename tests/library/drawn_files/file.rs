@@ -1,9 +1,11 @@
 //! A whole scenario file, drawn from its number.
 
+use super::faults::has_lasting_fault;
 use super::values::Schema;
 use faultlab::engine::Span;
 use faultlab::engine::random::{Domain, Stream};
-use faultlab::scenario::AnyPattern;
+use faultlab::engine::trace::RecordKind;
+use faultlab::scenario::{AnyPattern, RunOptions};
 use toml::{Table, Value};
 
 /// How many events a run may handle. A file that needs more is judged up to there.
@@ -34,32 +36,28 @@ const SURROUNDINGS: &[(&str, &str, u64, &[&str])] = &[
     ("disk", "sync", 3, &["'0s'", "'50us'", "'5ms..10ms'", "'50ms'", "{ median = '2ms', p99 = '100ms' }"]),
     ("network", "reorder_delay", 12, &["'0s..5ms'", "'100ms..1s'"]),
     ("network", "max_in_flight", 20, &["10", "100"]),
+    ("network", "queue", 4, &["'16kB'", "'1MB'"]),
+    (
+        "network",
+        "order",
+        12,
+        &["{ by = 'pos', within = '10ms' }", "{ by = 'pct', within = '40ms', depth = 2, every = '200ms' }"],
+    ),
     ("disk", "on_crash", 8, &["'lose'", "'prefix'", "'torn'", "'subset'"]),
     ("disk", "barrier", 40, &["false"]),
     ("disk", "lying_sync", 40, &["'100ms'", "'5s'"]),
     ("limits", "inbox", 20, &["10", "100"]),
-    ("nemesis", "kinds", 10, &["['crash', 'partition']", "['pause', 'isolate', 'restart']"]),
+    ("limits", "trace", 40, &["1000"]),
     ("nodes", "work", 3, &["'10us'", "'100us'", "'100us'", "'1ms'", "'1ms'", "'5ms'"]),
 ];
 
-/// Faults that end, and that every pattern survives.
-const FAULTS: &[&str] = &[
-    "crash = 'random'",
-    "crash = 'all'",
-    "pause = 'random'",
-    "partition = ['minority', 'rest']",
-    "slow = { who = 'random', disk = 10 }",
-    "surge = 3",
-    "one_way = { from = 'random', to = 'all' }",
-    "bridge = 'random'",
-    "ring = 'all'",
-    "stall = 'random'",
-    "disk_full = 'random'",
-    "disk_error = 'random'",
-    "clog = { from = 'random' }",
-    "degrade = { from = 'random', loss = '30%' }",
-    "duplicate = '20%'",
-    "corrupt = { share = '10%' }",
+/// What may be special about the links of a node that lies far from the others.
+const LINKS: &[&str] = &[
+    "latency = '5ms'",
+    "latency = '20ms..40ms', loss = '5%', duplicate = '5%'",
+    "latency = '100ms', fifo = true",
+    "bandwidth = '100kB/s', queue = '16kB'",
+    "reorder = '30%', reorder_delay = '0s..200ms'",
 ];
 
 /// The text of the file with this number. It is valid, and plants no bug.
@@ -82,23 +80,31 @@ pub(crate) fn draw(pattern: &dyn AnyPattern, number: u64) -> String {
     if rng.below(8) == 0 {
         file.draw_region(rng);
     }
+    if rng.below(10) == 0 {
+        file.draw_nemesis(rng);
+    }
+    for _ in 0..rng.one_of(&[0, 0, 1, 1, 2, 3]) {
+        file.draw_fault(duration, rng);
+    }
+    if rng.below(10) == 0 {
+        file.draw_operations(duration, rng);
+    }
     // How soon someone on call must find a cause is a demand of the user, like the bounds of `[expect]`.
-    file.try_setting("expect", "ignores", value("['the-cause-is-found-in-time']"));
-    for _ in 0..rng.one_of(&[0, 0, 1, 1, 2]) {
-        let at = duration.times(1 + rng.below(6)) / 10;
-        let lasts = duration / rng.one_of(&[100, 30, 10, 5]);
-        file.try_entry("fault", &format!("{{ at = '{at}', for = '{lasts}', {} }}", rng.one_of(FAULTS)));
+    file.try_to_ignore("the-cause-is-found-in-time");
+    // Nothing needs to recover from a fault that never ends.
+    if has_lasting_fault(&file.table) {
+        file.try_to_ignore("it-recovers");
     }
     file.table.to_string()
 }
 
-fn value(text: &str) -> Value {
+pub(super) fn value(text: &str) -> Value {
     text.parse().unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
 /// A file that is valid after each change.
-struct File<'p> {
-    pattern: &'p dyn AnyPattern,
+pub(super) struct File<'p> {
+    pub(super) pattern: &'p dyn AnyPattern,
     table: Table,
 }
 
@@ -112,9 +118,16 @@ impl File<'_> {
             settings.sort_by_key(|(name, _)| *name != "services");
             for (name, setting) in settings.iter().filter(|(name, _)| *name != "bug") {
                 let drawn = match name.as_str() {
-                    "services" if setting["type"] == "object" => Some(schema.services(setting, rng)),
+                    "services" if setting["type"] == "object" => {
+                        self.draw_services(&schema, rng);
+                        continue;
+                    }
                     "queues" => {
                         self.draw_queue(&schema, setting, rng);
+                        continue;
+                    }
+                    "data" if table == "workload" => {
+                        self.draw_examples(rng);
                         continue;
                     }
                     "profile" | "pace" | "calls" => schema.draw(setting, rng).filter(|_| rng.below(2) == 0),
@@ -123,6 +136,30 @@ impl File<'_> {
                 if let Some(drawn) = drawn {
                     self.try_setting(table, name, drawn);
                 }
+            }
+        }
+    }
+
+    /// One to three services, of which each calls the next. Settings are tried one by one, since many contradict each other.
+    fn draw_services(&mut self, schema: &Schema, rng: &mut Stream) {
+        let names = &["shop", "cart", "database"][..=rng.below(3) as usize];
+        let services = names.iter().enumerate().map(|(index, name)| match names.get(index + 1) {
+            Some(next) => format!("{name}.calls = [{{ to = '{next}' }}]"),
+            None => format!("{name} = {{}}"),
+        });
+        self.try_setting("config", "services", value(&format!("{{ {} }}", Vec::from_iter(services).join(", "))));
+        for name in names {
+            for (setting, drawn) in schema.some_of("Service", rng).into_iter().filter(|(key, _)| key != "calls") {
+                self.try_change(|file| {
+                    file["config"]["services"][name].as_table_mut().unwrap().insert(setting, drawn);
+                });
+            }
+        }
+        for name in &names[..names.len() - 1] {
+            for (setting, drawn) in schema.some_of("Call", rng).into_iter().filter(|(key, _)| key != "to") {
+                self.try_change(|file| {
+                    file["config"]["services"][name]["calls"][0].as_table_mut().unwrap().insert(setting, drawn);
+                });
             }
         }
     }
@@ -141,16 +178,54 @@ impl File<'_> {
         self.keep_if_valid(changed);
     }
 
+    /// A table of examples to learn from, in one of four files.
+    fn draw_examples(&mut self, rng: &mut Stream) {
+        if rng.below(4) > 0 {
+            return;
+        }
+        let mut data = "note,site,age,weight,ill\n".to_owned();
+        for row in 0..rng.one_of(&[40, 200]) {
+            let age = rng.below(90);
+            data += &format!("{row},{},{age},{},{}\n", row % 4, 40 + rng.below(60), age + rng.below(30) > 60);
+        }
+        let mut settings: Table = "label = 'ill'\nignore = ['note']".parse().unwrap();
+        settings.insert("data".into(), data.into());
+        if rng.below(2) == 0 {
+            settings.insert("client".into(), "site".into());
+        }
+        self.try_change(|file| {
+            file.entry("workload").or_insert_with(|| Table::new().into()).as_table_mut().unwrap().extend(settings);
+        });
+    }
+
+    /// Operations that the workload might ask for, in another order and at other times, some of them at once.
+    fn draw_operations(&mut self, duration: Span, rng: &mut Stream) {
+        let mut short = self.table.clone();
+        short["limits"]["events"] = 3_000.into();
+        let scenario = self.pattern.load("drawn", &short.to_string()).unwrap();
+        let trace = scenario.run(&RunOptions { trace: true, seed: None }).trace.unwrap();
+        let asked = trace.records.iter().filter_map(|record| match &record.what {
+            RecordKind::Invoke { text, .. } => Some((&trace.header.nodes[record.node?.index()].name, text)),
+            _ => None,
+        });
+        let asked: Vec<_> = asked.collect();
+        for _ in 0..asked.len().min(rng.one_of(&[1, 4, 12])) {
+            let (client, ask) = rng.one_of(&asked);
+            let at = duration.times(rng.below(16)) / 20;
+            let ask = Value::from(ask.as_str());
+            self.try_entry("operation", &format!("{{ at = '{at}', client = '{client}', ask = {ask} }}"));
+        }
+    }
+
     /// One node lies far from the others.
     fn draw_region(&mut self, rng: &mut Stream) {
         let node = self.draw_node(rng);
         self.try_setting("regions", "far", vec![node].into());
-        let latency = rng.one_of(&["5ms", "20ms..40ms", "100ms"]);
-        let link = format!("[{{ from = {{ region = 'far' }}, to = '*', both_ways = true, latency = '{latency}' }}]");
+        let link = format!("[{{ from = {{ region = 'far' }}, to = '*', both_ways = true, {} }}]", rng.one_of(LINKS));
         self.try_setting("network", "link", value(&link));
     }
 
-    fn draw_node(&self, rng: &mut Stream) -> String {
+    pub(super) fn draw_node(&self, rng: &mut Stream) -> String {
         let mut nodes = self.pattern.load("drawn", &self.table.to_string()).unwrap().nodes();
         nodes.swap_remove(rng.below(nodes.len() as u64) as usize).0
     }
@@ -164,16 +239,29 @@ impl File<'_> {
         self.try_entry("clock", &format!("{{ node = '{node}', offset = '{offset}', drift = '{drift}' }}"));
     }
 
-    fn try_setting(&mut self, table: &str, setting: &str, value: Value) {
-        let mut changed = self.table.clone();
-        let table = changed.entry(table).or_insert_with(|| Table::new().into());
-        table.as_table_mut().unwrap().insert(setting.to_owned(), value);
-        self.keep_if_valid(changed);
+    pub(super) fn try_setting(&mut self, table: &str, setting: &str, value: Value) {
+        self.try_change(|file| {
+            let table = file.entry(table).or_insert_with(|| Table::new().into());
+            table.as_table_mut().unwrap().insert(setting.to_owned(), value);
+        });
     }
 
-    fn try_entry(&mut self, list: &str, entry: &str) {
+    pub(super) fn try_entry(&mut self, list: &str, entry: &str) {
+        self.try_change(|file| {
+            file.entry(list).or_insert_with(|| Value::Array(Vec::new())).as_array_mut().unwrap().push(value(entry));
+        });
+    }
+
+    fn try_to_ignore(&mut self, property: &str) {
+        let known = self.table.get("expect").and_then(|expect| expect["ignores"].as_array());
+        let mut ignores = known.cloned().unwrap_or_default();
+        ignores.push(property.into());
+        self.try_setting("expect", "ignores", ignores.into());
+    }
+
+    fn try_change(&mut self, change: impl FnOnce(&mut Table)) {
         let mut changed = self.table.clone();
-        changed.entry(list).or_insert_with(|| Value::Array(Vec::new())).as_array_mut().unwrap().push(value(entry));
+        change(&mut changed);
         self.keep_if_valid(changed);
     }
 

@@ -3,9 +3,11 @@
 //! A sweep draws faults and a few settings. Users also write slow nodes, wide networks, open loops and long timeouts, and a monitor can be
 //! wrong about each of these. `benches/false_alarms.rs` is the long form of this test.
 
+mod faults;
 mod file;
 mod known;
 mod search;
+mod undrawn;
 mod values;
 
 use faultlab::patterns;
@@ -32,11 +34,17 @@ fn sweeps_of_drawn_files_raise_no_alarm() {
 }
 
 #[test]
-fn drawn_files_have_all_tables_and_repeat_exactly() {
-    let lock = *patterns::ALL.iter().find(|pattern| pattern.name() == "lock").unwrap();
-    let files: Vec<String> = (0..20).map(|number| file::draw(lock, number)).collect();
-    for part in ["[config]", "[network]", "[disk", "[nodes]", "[[clock]]", "[[fault]]", "rate = ", "think = "] {
-        assert!(files.iter().any(|file| file.contains(part)), "no file has {part}");
-    }
-    assert_eq!(file::draw(lock, 7), files[7]);
+fn a_drawn_file_repeats_exactly() {
+    assert_eq!(file::draw(&patterns::lock::Lock, 7), file::draw(&patterns::lock::Lock, 7));
+}
+
+/// The bench prints the same for each pattern.
+#[test]
+#[ignore = "long"]
+fn drawn_files_have_every_setting_that_their_pattern_allows() {
+    let lock = &patterns::lock::Lock;
+    let undrawn = undrawn::undrawn(lock, (0..500).map(|number| file::draw(lock, number)));
+    let of_real_programs = "bytes call corrupt_file damage file grace kill log peer port reset terminate";
+    let of_other_patterns = "corrupt_silently errors fast groups machine partition_by_phase zone";
+    assert_eq!(undrawn, of_real_programs.split(' ').chain(of_other_patterns.split(' ')).map(str::to_owned).collect());
 }

@@ -3,13 +3,19 @@
 //! The schema gives the type, the range and the default of each setting. Most ranges end at numbers that no run could handle, so values are
 //! drawn around the default: from a tenth of it to ten times as much.
 
+use super::file::value;
 use faultlab::engine::random::Stream;
 use faultlab::engine::{Span, SpanRange};
 use serde_json::Value as Json;
+use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Factors by which a value differs from its default, in tenths.
 const FACTORS: [u64; 7] = [1, 3, 5, 20, 20, 40, 100];
+
+/// Loads that change with time, as a table and as the text of a CSV file.
+const CURVES: &[&str] =
+    &["{ 0s = '5/s', 2s = '60/s' }", "{ 1s = '40/s', 3s = '0/s', 8s = '20/s' }", r#""time,rate\n0,10\n2,50\n5,20\n""#];
 
 /// The schema of one pattern.
 pub(super) struct Schema(pub(super) Json);
@@ -36,6 +42,28 @@ impl Schema {
         table["properties"].as_object().into_iter().flatten().collect()
     }
 
+    /// The keys of all its tables, except these and those within them.
+    pub(super) fn keys_except(&self, left_out: &[&str]) -> BTreeSet<String> {
+        let mut keys = BTreeSet::new();
+        let mut seen = BTreeSet::new();
+        let mut open = vec![&self.0];
+        while let Some(schema) = open.pop() {
+            let (name, schema) = self.resolve(schema);
+            if !schema.is_object() || !name.is_empty() && !seen.insert(name) {
+                continue;
+            }
+            for (key, setting) in schema["properties"].as_object().into_iter().flatten() {
+                if !left_out.contains(&key.as_str()) {
+                    keys.insert(key.clone());
+                    open.push(setting);
+                }
+            }
+            open.extend(["anyOf", "oneOf"].iter().flat_map(|choice| schema[choice].as_array()).flatten());
+            open.extend([&schema["items"], &schema["additionalProperties"]]);
+        }
+        keys
+    }
+
     /// A value for a setting; `None` if its schema does not say enough, as for a name.
     pub(super) fn draw(&self, setting: &Json, rng: &mut Stream) -> Option<Value> {
         self.draw_near(setting, &setting["default"], rng)
@@ -54,6 +82,7 @@ impl Schema {
             "BreakerWindow" => return Some(rng.one_of(&["1s", "10s"]).into()),
             "When" => return Some(rng.one_of(&["errors > 5%", "errors > 50%"]).into()),
             "Pace" => return Some(pace(default, rng)),
+            "Curve" => return Some(value(rng.one_of(CURVES))),
             _ => {}
         }
         if let Some(choices) = schema["anyOf"].as_array().or(schema["oneOf"].as_array()) {
@@ -100,6 +129,10 @@ impl Schema {
                     "to" | "add" | "add_learner" | "remove" if self.resolve(setting).1["minimum"].is_null() => {
                         Some(format!("n{}", 1 + rng.below(7)).into())
                     }
+                    "members" if setting["items"]["type"] == "string" => Some(value("['n1', 'n2', 'n4']")),
+                    "reads" if setting["items"]["type"] == "string" => Some(value("['shop']")),
+                    "owner" => Some(rng.one_of(&["shop", "scale"]).into()),
+                    "origin" => Some("Deployment/shop".into()),
                     _ => self.draw(setting, rng),
                 };
                 table.extend(drawn.map(|value| (name.clone(), value)));
@@ -108,18 +141,9 @@ impl Schema {
         table
     }
 
-    /// One to three services, of which each calls the next.
-    pub(super) fn services(&self, setting: &Json, rng: &mut Stream) -> Value {
-        let (_, service) = self.resolve(&setting["additionalProperties"]);
-        let names = &["shop", "cart", "database"][..=rng.below(3) as usize];
-        let mut services = Table::new();
-        for (place, name) in names.iter().enumerate() {
-            let mut table = self.table(service, rng);
-            table.remove("calls");
-            table.extend(names.get(place + 1).map(|next| ("calls".to_owned(), vec![*next].into())));
-            services.insert((*name).to_owned(), table.into());
-        }
-        services.into()
+    /// A few settings of the table with this name among the definitions.
+    pub(super) fn some_of(&self, definition: &str, rng: &mut Stream) -> Table {
+        self.table(&self.0["definitions"][definition], rng)
     }
 }
 
