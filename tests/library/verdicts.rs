@@ -64,10 +64,44 @@ fn settings_that_do_harm_only_together_are_blamed_together() {
 }
 
 #[test]
-fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
-    let file =
-        load("echo", "5s", "config.delivery = 'at-most-once'\nfault = [{ at = '1s', for = '3s', crash = 'server' }]");
-    assert_eq!(blamed(&*file, "every-request-is-answered"), ["delivery = \"at-most-once\""]);
+fn a_setting_whose_cure_changes_nothing_is_not_blamed() {
+    let slow = load("echo", "5s", "config.delivery = 'at-most-once'\nnetwork.latency = '1100ms'");
+    assert_eq!(blamed(&*slow, "every-request-is-answered"), ["give_up = \"2s\""]);
+    let later =
+        "config.reads = 'local'\ndisk.lying_sync = 'all'\nfault = [{ at = '2s', for = '100ms', crash = 'all' }]";
+    assert_eq!(blamed(&*load("raft", "4s", later), "reads-are-fresh"), ["reads = \"local\""]);
+}
+
+#[test]
+fn each_setting_that_was_enough_is_blamed() {
+    let more = "config.sync_every = '1s'\nworkload.relies_on = ['no-read-is-stale']\n\
+        fault = [{ at = '500ms', for = '10ms', crash = 'all', wipe = true }]";
+    assert_eq!(blamed(&*load("quorum", "2s", more), "no-read-is-stale"), ["wipe = true", "sync_every = \"1s\""]);
+}
+
+#[test]
+fn a_loss_that_the_settings_allow_gives_a_warning() {
+    let warns = |workload: &str| {
+        let more = format!(
+            "config.persistence = 'none'\nfault = [{{ at = '1900ms', for = '10ms', crash = 'all' }}]\n{workload}"
+        );
+        let report = load("failover", "2s", &more).run(&RunOptions::default());
+        report.stats.warnings().any(|warning| warning.contains("no-write-is-lost"))
+    };
+    assert!(warns(""));
+    assert!(!warns("workload.relies_on = ['no-write-is-lost']"));
+}
+
+#[test]
+fn a_fault_that_lets_the_clock_of_a_client_drift_is_a_wrong_clock() {
+    let file = load("quorum", "2s", "fault = [{ at = '1s', clock_drift = { who = 'c2', by = '3%' } }]");
+    assert!(file.weak_settings().iter().any(|weak| weak.explains("no-read-is-stale")));
+}
+
+#[test]
+fn a_released_half_of_a_confirmed_transfer_is_lost_money() {
+    let more = "config = { expiry = '10ms', on_expiry = 'release', scan_interval = '10ms..20ms' }";
+    assert_eq!(blamed(&*load("tcc", "2s", more), "money-is-conserved"), ["on_expiry = \"release\""]);
 }
 
 #[test]
@@ -182,6 +216,8 @@ fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
         ("spiking", "spikes-equal-one-core", "config.neurons = 200", "config.neurons = 300"),
         ("lock", "clients-give-up-in-time", "", "config.give_up = '500ms'\nfault = [{ at = '500ms', crash = 'lock' }]"),
         ("echo", "no-retry-without-a-fault", "network.latency = '300ms'", ""),
+        ("echo", "no-request-is-executed-twice", "disk.lying_sync = 'all'", ""),
+        ("lock", "no-addition-is-lost", "fault = [{ at = '1s', for = '10ms', crash = 'storage', wipe = true }]", ""),
         ("services", "a-limit-holds", "", "config.services.shop.limit = '50/s'"),
     ] {
         let why = |more| load(pattern, "2s", more).run(&RunOptions::default()).why_untested(property);

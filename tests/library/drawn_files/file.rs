@@ -45,7 +45,7 @@ const SURROUNDINGS: &[(&str, &str, u64, &[&str])] = &[
     ),
     ("disk", "on_crash", 8, &["'lose'", "'prefix'", "'torn'", "'subset'"]),
     ("disk", "barrier", 40, &["false"]),
-    ("disk", "lying_sync", 40, &["'100ms'", "'5s'"]),
+    ("disk", "lying_sync", 40, &["'all'"]),
     ("limits", "inbox", 20, &["10", "100"]),
     ("limits", "trace", 40, &["1000"]),
     ("nodes", "work", 3, &["'10us'", "'100us'", "'100us'", "'1ms'", "'1ms'", "'5ms'"]),

@@ -220,3 +220,10 @@ fn a_backlog_that_grows_without_the_fault_too_is_no_failure_to_recover() {
         fault = [{ at = '3s', for = '333ms', slow = { who = 'random', disk = 10 } }]";
     assert_eq!(run("services", "10s", file, Class::Written, 5_140_000_000).unknown, ["it-recovers"]);
 }
+
+#[test]
+fn failures_that_begin_by_themselves_after_a_fault_are_no_failure_to_recover() {
+    let file = "config.services = { shop.limit = '20/s', idle = {} }\nworkload.curve = { 0s = '5/s', 5s = '100/s' }\n\
+        workload.ask.shop = 1\nfault = [{ at = '4s', for = '100ms', pause = 'idle' }]";
+    assert_eq!(run("services", "20s", file, Class::Written, 1).unknown, ["it-recovers"]);
+}

@@ -45,6 +45,6 @@ fn drawn_files_have_every_setting_that_their_pattern_allows() {
     let lock = &patterns::lock::Lock;
     let undrawn = undrawn::undrawn(lock, (0..500).map(|number| file::draw(lock, number)));
     let of_real_programs = "bytes call corrupt_file damage file grace kill log peer port reset terminate";
-    let of_other_patterns = "corrupt_silently errors fast groups machine partition_by_phase zone";
+    let of_other_patterns = "corrupt_silently errors fast groups machine partition_by_phase ring zone";
     assert_eq!(undrawn, of_real_programs.split(' ').chain(of_other_patterns.split(' ')).map(str::to_owned).collect());
 }

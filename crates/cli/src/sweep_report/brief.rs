@@ -98,7 +98,7 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
         // One setting often gives up several properties.
         for weak in shown.explanation.weak_settings(name) {
             let text = match named.contains(&weak.reason) {
-                true => format!("{} gives it up too.", weak.setting),
+                true => format!("{} gives up this property too.", weak.setting),
                 false => weak.sentences("this property"),
             };
             named.push(weak.reason);

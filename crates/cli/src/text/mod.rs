@@ -245,6 +245,8 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
         PropertyStatus::Happened(time) if to_break => {
             format!("it happened at {}, but the scenario expects that it never happens", moment(*time))
         }
+        // Some monitors look only when the run is over.
+        PropertyStatus::Happened(time) if *time == report.ended => "seen at the end".into(),
         PropertyStatus::Happened(time) => format!("first at {}", moment(*time)),
         PropertyStatus::Broken(Violation { time, text, .. }) => {
             let how = if to_break { "violated as expected" } else { "violated" };

@@ -212,6 +212,11 @@ pub trait Pattern: Sync + Send + 'static {
         Vec::new()
     }
 
+    /// The same for the settings of `[workload]`. Replays do not change these.
+    fn workload_tradeoffs(_load: &Self::Load) -> Vec<Tradeoff> {
+        Vec::new()
+    }
+
     /// What measures its call graph from the beginning of this world, if its nodes are services that call each other.
     fn graph_observer(
         _config: &Self::Config,

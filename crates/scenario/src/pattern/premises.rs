@@ -16,6 +16,8 @@ pub struct Premises<'r> {
     pub length: Span,
     /// The properties by which it is judged.
     pub(crate) properties: Vec<&'static str>,
+    /// Those that hold, if a disk was wiped or has lied.
+    pub(crate) on_unsound_disks: Vec<&'static str>,
     pub(crate) had_healthy_period: bool,
     pub(crate) are_all_up: bool,
     pub(crate) untested: Untested,
@@ -52,6 +54,18 @@ impl Premises<'_> {
     pub fn need_all_servers(&mut self, properties: &[&'static str]) {
         self.need_healthy_period(properties);
         self.need(properties, self.are_all_up, "it does not apply while a server is down, and one stayed down");
+    }
+
+    /// Monitors that follow writes as they become durable do not see what a wipe takes, or what a lying disk never keeps. So all
+    /// properties need sound disks, but for these and those whose names end in `-when-healthy`.
+    pub fn need_sound_disks_except(&mut self, others: &[&'static str]) {
+        let mut properties = self.on_unsound_disks.clone();
+        properties.retain(|name| !others.contains(name) && !name.ends_with("-when-healthy"));
+        self.need(
+            &properties,
+            false,
+            "a disk was wiped or lied about its syncs, and the check may miss what that does",
+        );
     }
 
     /// Whether a node has noted this counter.

@@ -46,8 +46,8 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
         let remaining = if can_replay { replay(&original).violations } else { Vec::new() };
         violations.retain(|violation| remaining.contains(violation));
     }
-    let first = Replay { violations: violations.clone(), judged_until: Time::MAX };
-    let mut replays = Replays([(Vec::new(), first)].into_iter().collect());
+    let first = Replay { violations: violations.clone(), untested: Vec::new(), judged_until: Time::MAX };
+    let mut replays = Replays([((Vec::new(), original.postponed()), first)].into_iter().collect());
     let mut blamed: Vec<WeakSetting> = Vec::new();
     for violation in violations {
         let suspects = suspects(&original, violation, report);
@@ -77,6 +77,8 @@ fn violations(report: &RunReport) -> Vec<Violation> {
 /// What a replay has shown.
 struct Replay {
     violations: Vec<Violation>,
+    /// The properties that had nothing to judge.
+    untested: Vec<&'static str>,
     /// When it reached its limit of events.
     judged_until: Time,
 }
@@ -84,7 +86,9 @@ struct Replay {
 fn replay(scenario: &Cured) -> Replay {
     let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
     let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
-    Replay { violations: violations(&report), judged_until }
+    let names = report.properties.iter().map(|property| property.judged.claim.name);
+    let untested = names.filter(|name| report.why_untested(name).is_some()).collect();
+    Replay { violations: violations(&report), untested, judged_until }
 }
 
 fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
@@ -116,12 +120,12 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
     suspects
 }
 
-/// The replays so far, by what was removed from them.
-struct Replays(OrderedMap<Vec<&'static str>, Replay>);
+/// The replays so far, by the weak settings and the number of faults that were removed from them.
+struct Replays(OrderedMap<(Vec<&'static str>, usize), Replay>);
 
 impl Replays {
     fn of(&mut self, scenario: &Cured) -> &Replay {
-        self.0.entry(scenario.removed.clone()).or_insert_with(|| replay(scenario))
+        self.0.entry((scenario.removed.clone(), scenario.postponed())).or_insert_with(|| replay(scenario))
     }
 
     fn violates(&mut self, scenario: &Cured, (property, _): Violation) -> bool {
@@ -155,11 +159,15 @@ impl Replays {
 
     /// Whether a violation needs a weakness, or that alone is enough for it.
     fn confirm(&mut self, original: &Cured, reason: &'static str, weakness: Weakness, violation: Violation) -> bool {
-        if original.without(reason, weakness).is_some_and(|cured| self.avoids(&cured, violation)) {
+        // A cure can hide a violation, as a timeout does that outlasts the run.
+        let is_needed =
+            |cured: Cured| self.avoids(&cured, violation) && !self.of(&cured).untested.contains(&violation.0);
+        if original.without(reason, weakness).is_some_and(is_needed) {
             return true;
         }
+        // What it would do after a later fault is no cause of this violation.
         let alone = without_all(original, violation.0, Some(reason));
-        if !self.violates(&alone, violation) {
+        if !alone.removed.is_empty() && !self.violates(&alone.with_faults_until(violation.1), violation) {
             return false;
         }
         // If no setting takes it away, no other explanation is left.

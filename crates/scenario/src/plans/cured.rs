@@ -7,6 +7,7 @@ use crate::pattern::tradeoff::{Hazard, Tradeoff};
 use crate::running::configured::AnyConfigured;
 use crate::running::weak::{self, Assumption, Weakness};
 use crate::tables::machines::OnCrashSetting;
+use faultlab_core::engine::Time;
 use std::sync::Arc;
 use toml::Table;
 
@@ -45,6 +46,18 @@ impl Cured {
         Some(cured)
     }
 
+    /// The same without the faults that begin after a moment.
+    pub(super) fn with_faults_until(&self, moment: Time) -> Self {
+        let mut cured = self.clone();
+        postpone(&mut cured.file, |fault| Time::ZERO + fault.at > moment);
+        cured
+    }
+
+    /// How many of its faults never begin.
+    pub(super) fn postponed(&self) -> usize {
+        self.file.fault.iter().filter(|fault| fault.at > self.file.duration).count()
+    }
+
     /// The first valid settings that do not have a tradeoff: those with its cure, or with the defaults of more and more of its keys.
     fn settings_without(&self, tradeoff: Tradeoff) -> Option<Arc<dyn AnyConfigured>> {
         let [mut config, _] = self.settings.whole_tables();
@@ -74,7 +87,7 @@ impl Cured {
 }
 
 /// Moves faults beyond the end. They stay in the list, so that the others keep their numbers, and with them their random targets.
-fn postpone(file: &mut Common, is_meant: fn(&FaultTable) -> bool) {
+fn postpone(file: &mut Common, is_meant: impl Fn(&FaultTable) -> bool) {
     let never = file.duration.times(2);
     file.fault.iter_mut().filter(|fault| is_meant(fault)).for_each(|fault| fault.at = never);
 }

@@ -191,7 +191,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     }
 
     fn tradeoffs(&self) -> Vec<Tradeoff> {
-        P::tradeoffs(&self.config)
+        [P::tradeoffs(&self.config), P::workload_tradeoffs(&self.load)].concat()
     }
 
     fn premises(&self, run: &mut Premises) {

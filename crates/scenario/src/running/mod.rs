@@ -2,7 +2,7 @@
 //!
 //! `blueprint` is made once for a run. `configured` asks a pattern for its parts, and `simulation` builds their world and runs it; only
 //! these two are compiled more than once. `run` judges what the run left, `effects` and `troubles` say which faults had an effect, and
-//! `summary` is the report for programs. `weak` finds the settings that give up a property. `controls` repeats a run without its faults,
+//! `summary` is the report for programs. `weak` finds the settings that give up a property. `controls` checks a failure to recover,
 //! and `cutoff` ends a run early for a search.
 
 pub(super) mod blueprint;

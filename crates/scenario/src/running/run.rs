@@ -19,6 +19,8 @@ use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
 use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::sim::fault::Action;
+use faultlab_core::sim::node_fault::NodeFault;
 use faultlab_core::sim::{Attachment, End, Stats};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
@@ -146,7 +148,11 @@ pub(crate) fn outline(file: &Common, settings: &dyn AnyConfigured, gauges: bool)
 /// Checks the causes of a run by control runs, if it has come to its end and something went wrong.
 pub(crate) fn check_causes(file: &Common, settings: &dyn AnyConfigured, report: &mut RunReport) {
     let repeat = |without: &[usize]| {
-        let run = controls::without(file, settings, report.seed, without);
+        let mut run = Blueprint::of(file, &settings.about(), settings.nodes(), report.seed);
+        // They stay in the list, so that the others keep their numbers.
+        for fault in without {
+            run.faults[*fault].at = Time::ZERO + file.duration.times(2);
+        }
         let ran = settings.run(&run, Keep::Nothing, true);
         (ran.end == End::Finished && ran.ended == report.ended).then_some(ran.stats)
     };
@@ -197,7 +203,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
-    note_untested(settings, &mut ran);
+    note_untested(file, settings, run, &mut ran);
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
     let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
     if file.is_regression {
@@ -222,7 +228,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         counters: zeros.chain(ran.stats.notes()).collect(),
         digest: ran.digest,
         struck: Vec::new(),
-        troubles: troubles::of(&file.network, &run.faults, &ran.fault_effects, &ran.stats),
+        troubles: troubles::of(file, &run.faults, &ran.fault_effects, &ran.stats),
         gauges: Vec::new(),
         trace: None,
         failures: Vec::new(),
@@ -244,7 +250,8 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
 }
 
 /// Adds the properties whose premises the run lacks to those that monitors have found untested.
-fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
+fn note_untested(file: &Common, settings: &dyn AnyConfigured, run: &Blueprint, ran: &mut Ran) {
+    let had_unsound_disk = had_unsound_disk(file, run, ran);
     let judged = ran.judged.iter().map(|judged| &judged.claim);
     let promises = judged.filter(|claim| matches!(claim.kind, Kind::Always | Kind::AtEnd) && **claim != NO_PANIC);
     let properties: Vec<_> = promises.map(|claim| claim.name).collect();
@@ -254,13 +261,30 @@ fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
     let needed = settings.tolerance().patience.times(3).min(length / 4);
     let untested = ran.stats.attached::<Untested>().cloned().unwrap_or_default();
     let had_healthy_period = ran.longest_fault_free >= needed;
+    let holding = ran.judged.iter().filter(|judged| judged.standing == PropertyStatus::Held);
+    let holding = holding.map(|judged| judged.claim.name).filter(|name| properties.contains(name));
+    let on_unsound_disks = holding.filter(|_| had_unsound_disk).collect();
+    let are_all_up = ran.are_all_up;
     let mut premises =
-        Premises { stats: &ran.stats, length, properties, had_healthy_period, are_all_up: ran.are_all_up, untested };
+        Premises { stats: &ran.stats, length, properties, on_unsound_disks, had_healthy_period, are_all_up, untested };
     settings.premises(&mut premises);
     premises.need_healthy_period(&when_healthy);
     premises.need_all_servers(&["work-ends-when-healthy"]);
     let untested = premises.untested;
     ran.stats.attach([Attachment::new(untested)]);
+}
+
+/// Whether a disk was wiped, or has confirmed writes that never became durable.
+fn had_unsound_disk(file: &Common, run: &Blueprint, ran: &Ran) -> bool {
+    let mut struck = run.faults.iter().zip(&ran.fault_effects).filter(|(_, effect)| effect.met > 0);
+    file.disk.lying_sync.is_some()
+        || struck.any(|(fault, _)| match fault.action {
+            Action::Node(_, NodeFault::Crash { wipe, .. }) => wipe,
+            Action::Node(_, NodeFault::LyingSync) => {
+                ran.stats.writes_lost > 0 || fault.lasts.is_none_or(|lasts| fault.at + lasts >= ran.ended)
+            }
+            _ => false,
+        })
 }
 
 /// A regression expects a violation of a property that may exist only in its test. Without the test that stays unknown.

@@ -2,7 +2,7 @@
 
 use crate::faults::kinds::Drawn;
 use crate::faults::table::FaultTable;
-use crate::tables::network::NetworkTable;
+use crate::file::own::Common;
 use faultlab_core::engine::Share;
 use faultlab_core::sim::fault::Fault;
 use faultlab_core::sim::{FaultEffect, Stats};
@@ -25,9 +25,9 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 }
 
 /// How many faults of each kind had an effect. Random losses, duplicates and reorderings on the network count as one
-/// each if they occurred at all. Kinds that did not occur are left out.
+/// each if they occurred at all, and so do disks that always lie. Kinds that did not occur are left out.
 pub(crate) fn of(
-    network: &NetworkTable,
+    file: &Common,
     faults: &[Fault],
     fault_effects: &[FaultEffect],
     stats: &Stats,
@@ -38,6 +38,10 @@ pub(crate) fn of(
             *counts.entry(fault.action.word()).or_default() += 1;
         }
     }
+    if file.disk.lying_sync.is_some() {
+        *counts.entry("lying_sync").or_default() += 1;
+    }
+    let network = &file.network;
     let kinds = stats.kinds();
     let reorders = |share: Share| share != Share::NEVER;
     let happened = [

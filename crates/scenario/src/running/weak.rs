@@ -145,13 +145,15 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
         }
         Hazard::WrongClocks => {
             let nodes = settings.nodes();
-            let of_a_client = |clock: &ClockTable| {
-                clock.node.fixed_nodes(&nodes).is_some_and(|named| named.iter().any(|node| nodes[*node].client))
+            let has_client = |who: &Selector| {
+                who.fixed_nodes(&nodes).is_some_and(|named| named.iter().any(|node| nodes[*node].client))
             };
             let is_wrong =
-                |clock: &ClockTable| !clock.offset.is_zero() || clock.drift != Drift::NONE && of_a_client(clock);
+                |clock: &ClockTable| !clock.offset.is_zero() || clock.drift != Drift::NONE && has_client(&clock.node);
             let is_set = draws(Random::ClockStep) || file.fault.iter().any(|fault| fault.clock_step.is_some());
-            is_set || file.clock.iter().any(is_wrong) || has(file, settings, Hazard::DriftingClocks)
+            let client_drifts =
+                file.fault.iter().flat_map(|fault| &fault.clock_drift).any(|drift| has_client(&drift.who));
+            is_set || client_drifts || file.clock.iter().any(is_wrong) || has(file, settings, Hazard::DriftingClocks)
         }
         Hazard::LastingFault => {
             let stops = |fault: &&FaultTable| {

@@ -212,6 +212,7 @@ impl Pattern for Echo {
         run.need(&["every-request-is-answered"], could_tell, "the run ended before waiting clients could give up");
         run.need_success(&["a-reply-echoes-its-request"]);
         run.need(&["no-request-is-executed-twice"], run.has_counted("executions"), "no request was executed");
+        run.need_sound_disks_except(&["every-request-is-answered", "a-reply-echoes-its-request"]);
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -23,9 +23,14 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("numbering = \"boots\"")
             .only_with(Hazard::WrongClocks),
-        Tradeoff::when(config.delivery != Delivery::AtMostOnce, &["give_up"])
+        Tradeoff::when(true, &["give_up"])
             .gives_up(&["every-request-is-answered"], "a client gives up if faults, losses or delays last longer")
-            .cure("a `give_up` that outlasts them")
+            .cure(match config.delivery {
+                Delivery::AtMostOnce => {
+                    "a `give_up` that outlasts them; a lost request also needs delivery = \"exactly-once\""
+                }
+                _ => "a `give_up` that outlasts them",
+            })
             .only_with(hazard),
     ]
 }

@@ -241,6 +241,7 @@ impl Pattern for Lock {
             "the lock was not granted twice",
         );
         run.need(&["no-addition-is-lost"], run.has_delivered("request"), "no request reached the storage");
+        run.need_sound_disks_except(&["one-lease-at-a-time"]);
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -168,6 +168,7 @@ impl Pattern for Crdt {
         );
         run.need_success(&["replies-are-true", "no-update-is-lost"]);
         run.need_healthy_period(&["replicas-converge"]);
+        run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -105,6 +105,25 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
         self.guarantees.contains(&guarantee)
     }
 
+    /// A pass must not hide what the settings allow. A sweep shows warnings, and no other remarks.
+    fn warn_of_unjudged(&self, findings: &mut Findings) {
+        let tally = &self.ledger.tally;
+        let mut warnings = Vec::new();
+        for (guarantee, name, anomalies) in [
+            (Guarantee::NoWriteIsLost, DURABLE.name, tally.lost.len()),
+            (Guarantee::NoReadIsStale, FRESH.name, tally.stale.len()),
+        ] {
+            if anomalies > 0 && !self.judges(guarantee) {
+                warnings.push(format!(
+                    "{name} would be violated, but these settings do not promise it. To judge it, add it to `relies_on` in [workload]."
+                ));
+            }
+        }
+        if !warnings.is_empty() {
+            findings.remark(Remark::warning(&warnings));
+        }
+    }
+
     /// The property that an anomaly breaks, if it is judged.
     fn violation(&self, anomaly: Anomaly, world: &World<P>) -> Option<(Property, String)> {
         match anomaly {
@@ -197,5 +216,6 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         let text = format!("{lost} of {writes} acknowledged writes {}, {stale} of {reads} reads stale", self.loss);
         let counts = [("acknowledged", writes), ("lost", lost), ("reads", reads), ("stale", stale)];
         findings.remark(Remark::new("Data", text).with_counts(counts));
+        self.warn_of_unjudged(findings);
     }
 }

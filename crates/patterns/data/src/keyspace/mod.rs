@@ -19,3 +19,7 @@ pub use audit::{Audit, Guarantee};
 pub use ledger::Tally;
 pub use operation::{Answer, Key, Op, Value};
 pub use workload::{Load, Mix, Operations};
+
+/// The guarantees that are judged by what clients were told, whatever the disks did. `no-write-is-lost` sees only the final values, so
+/// later writes hide a loss from it.
+pub(crate) const SEEN_BY_CLIENTS: &[&str] = &["values-were-written", "no-read-is-stale", "linearizable"];

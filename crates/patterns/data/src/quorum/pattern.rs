@@ -134,6 +134,7 @@ impl Pattern for Quorum {
         run.need(&["replicas-catch-up"], repairs, "hints, anti-entropy and background repair are off");
         run.need(&["replicas-catch-up"], config.n > 1, "each key has only one replica");
         run.need_all_servers(&["replicas-catch-up"]);
+        run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -14,6 +14,7 @@ const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let by_time = config.conflicts != Conflicts::Siblings;
+    let is_blocking = config.read_repair == ReadRepair::Blocking;
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
             .gives_up(LOST, "replicas confirm a write before it is on disk, and a crash loses it")
@@ -59,9 +60,16 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.sloppy, &["sloppy"])
             .gives_up(STALE, "fallback nodes count towards quorums, and hand their writes to the replicas only later")
             .cure("sloppy = false"),
-        Tradeoff::when(config.read_repair != ReadRepair::Blocking || 2 * config.r <= config.n, &["read_repair", "r"])
-            .gives_up(&["linearizable"], "a read can return a write that the next read misses")
-            .cure("read_repair = \"blocking\", and a majority in `r`"),
+        Tradeoff::when(
+            !is_blocking || 2 * config.r <= config.n,
+            if is_blocking { &["r", "n"] } else { &["read_repair", "r"] },
+        )
+        .gives_up(&["linearizable"], "a read can return a write that the next read misses")
+        .cure(if is_blocking {
+            "a majority in `r`"
+        } else {
+            "read_repair = \"blocking\", and a majority in `r`"
+        }),
         Tradeoff::when(config.has_vector_clocks(), &["conflicts"])
             .gives_up(&["linearizable"], "concurrent writes have no order")
             .cure("conflicts = \"timestamps\""),

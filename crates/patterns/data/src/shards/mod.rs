@@ -166,6 +166,7 @@ impl Pattern for Shards {
         run.need(&["writes-are-replicated"], config.wait > 0, "with `wait = 0`, no write waits for a replica");
         // A timeout counts as an answer here.
         run.need_success(&["served-when-healthy"]);
+        run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -193,6 +193,7 @@ impl Pattern for Gossip {
             "no member was declared dead after it had stopped",
         );
         run.need_healthy_period(&["catalog-catches-up"]);
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

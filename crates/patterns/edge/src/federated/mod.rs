@@ -246,10 +246,15 @@ impl Pattern for Federated {
             run.has_counted("models"),
             "no model was trained",
         );
+        run.need_sound_disks_except(&[]);
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {
         tradeoffs::of(config)
+    }
+
+    fn workload_tradeoffs(load: &Load) -> Vec<Tradeoff> {
+        tradeoffs::of_workload(load)
     }
 
     fn drawing(config: &Config, load: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -1,6 +1,6 @@
 //! The settings that give up a guarantee, and their cures.
 
-use super::config::{Rule, Secure};
+use super::config::{Load, Rule, Scale, Secure};
 use super::{Config, masks};
 use faultlab_scenario::{Hazard, Tradeoff};
 
@@ -59,5 +59,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         )
         .gives_up(&["model-does-not-diverge"], "steps that are too long overshoot the minimum")
         .cure("a smaller `learning_rate`"),
+    ]
+}
+
+pub(super) fn of_workload(load: &Load) -> Vec<Tradeoff> {
+    vec![
+        Tradeoff::when(load.scale == Scale::Off, &["scale"])
+            .gives_up(&["model-does-not-diverge"], "features with large values make the steps too long")
+            .cure("scale = \"standard\", or a smaller `learning_rate`"),
     ]
 }

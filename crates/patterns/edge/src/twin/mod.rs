@@ -209,6 +209,7 @@ impl Pattern for Twin {
             config.qos > 0 && run.has_counted("acknowledged"),
             "no reading was acknowledged",
         );
+        run.need_sound_disks_except(&[]);
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {

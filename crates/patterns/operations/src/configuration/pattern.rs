@@ -216,6 +216,7 @@ impl Pattern for Configuration {
         run.need(&["rollouts-go-on", "stages-end-in-health"], has_ended, "no stage passed or failed");
         run.need(&["answers-are-true"], run.stats.ok + run.stats.failed > 0, "no operator got an answer");
         run.need_healthy_period(&["changes-arrive", "rollbacks-hold", "rollouts-go-on"]);
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -393,6 +393,7 @@ impl Pattern for ControlPlane {
             "one-process-per-member",
         ]);
         run.need_healthy_period(&["clusters-become-as-wished"]);
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

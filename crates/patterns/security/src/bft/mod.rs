@@ -307,6 +307,7 @@ impl Pattern for Bft {
         run.need(&["forks-are-accountable"], run.has_remarked("Blame", "forks"), "there was no fork");
         run.need(&["the-chain-grows"], run.has_remarked("Chain", "blocks"), "no block was committed");
         run.need_healthy_period(&["the-chain-grows"]);
+        run.need_sound_disks_except(&[]);
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

@@ -227,6 +227,7 @@ impl Pattern for Chain {
         run.need(&["accepted-payments-stay"], run.has_counted("accepted"), "no payment was accepted");
         run.need(&["accepted-payments-stay"], run.has_counted("attacks"), "no attacker tried to take a payment back");
         run.need_healthy_period(&["nodes-converge"]);
+        run.need_sound_disks_except(&[]);
     }
 
     fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

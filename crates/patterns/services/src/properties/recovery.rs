@@ -152,8 +152,11 @@ impl Recovery {
     /// Whether anything has happened that the services must recover from. Instances that break by themselves may do so at any time, so
     /// their baseline is the first tenth of the run.
     fn is_disturbed(&self, world: &World<Msg>) -> bool {
-        world.last_fault_change().is_some()
-            || self.first_release.is_some_and(|at| at <= world.now())
+        world.last_fault_change().is_some() || self.is_disturbed_by_settings(world)
+    }
+
+    fn is_disturbed_by_settings(&self, world: &World<Msg>) -> bool {
+        self.first_release.is_some_and(|at| at <= world.now())
             || self.first_load.is_some_and(|at| at <= world.now())
             || self.breaks && world.now() > Time::ZERO + tenth(world)
     }
@@ -238,7 +241,7 @@ impl Recovery {
         } else if !self.had_time(world) {
             findings.unknown(RECOVERS.name, format!("the run ends too soon after the last fault: {text}"));
         } else {
-            findings.violated(&RECOVERS, format!("the backlog still grows: {text}"));
+            self.fail(world, format!("the backlog still grows: {text}"), findings);
         }
     }
 
@@ -279,13 +282,22 @@ impl Recovery {
         ];
         match doubts.into_iter().find(|(applies, _)| *applies) {
             Some((_, why)) => findings.unknown(RECOVERS.name, why),
-            None => findings.violated(
-                &RECOVERS,
-                match broken {
+            None => {
+                let seen = match broken {
                     Some((name, samples)) => format!("{name} has not recovered: ") + &describe(*samples, 0),
                     None => describe([self.baseline, self.last], stuck),
-                },
-            ),
+                };
+                self.fail(world, seen, findings);
+            }
+        }
+    }
+
+    /// The run ends badly. That is a failure to recover only if something has struck the services.
+    fn fail(&self, world: &World<Msg>, seen: String, findings: &mut Findings) {
+        if self.is_disturbed_by_settings(world) || world.fault_effects().any(|effect| effect.met > 0) {
+            findings.violated(&RECOVERS, seen);
+        } else {
+            findings.unknown(RECOVERS.name, format!("no fault had an effect, and yet {seen}"));
         }
     }
 }

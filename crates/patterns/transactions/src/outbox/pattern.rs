@@ -110,6 +110,7 @@ impl Pattern for Outbox {
             run.has_delivered("deliver"),
             "no event was delivered",
         );
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -241,6 +241,9 @@ impl Monitor<Msg> for Promises {
         };
         if self.deals.iter().all(|(_, seen)| seen.accepted == 0) {
             findings.untested(PHANTOM.name, "the broker stored no event");
+            if owed.is_empty() {
+                findings.untested(LOST.name, "no committed transfer had an event");
+            }
         }
         let is_overdue = |(_, _, (_, since)): (DealId, u128, (NodeId, Time))| since + under_way < world.now();
         if self.deals.iter().all(|(_, seen)| seen.committed.is_none()) {
@@ -251,6 +254,7 @@ impl Monitor<Msg> for Promises {
         }
         let mut lost = owed.into_iter().filter(is_lost).peekable();
         if let Some((deal, events, (bank, since))) = lost.peek().copied() {
+            findings.untested("money-is-conserved", "the money of a lost event still counts as on its way");
             let (id, name) = (Id((deal, events.trailing_zeros() as u16)), &self.names[bank.index()]);
             let count: u32 = lost.map(|(_, events, _)| events.count_ones()).sum();
             let text = format!("lost events: {count}; the first is {id} of {name}, committed at {since}");

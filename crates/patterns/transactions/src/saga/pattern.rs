@@ -131,6 +131,7 @@ impl Pattern for Saga {
             run.has_delivered("compensate") || run.has_delivered("pass_back"),
             "no step was compensated",
         );
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

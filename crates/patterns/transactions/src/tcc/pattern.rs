@@ -132,6 +132,7 @@ impl Pattern for Tcc {
         );
         let asks = config.expiry.is_some() && config.on_expiry == config::OnExpiry::Ask;
         run.need(&["reservations-expire-on-time"], asks, "participants do not ask about expired reservations");
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

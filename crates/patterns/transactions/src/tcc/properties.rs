@@ -9,7 +9,7 @@ use super::manager::Manager;
 use super::message::{Answer, Msg};
 use crate::barrier::Phase;
 use crate::business::receipts::TWICE;
-use crate::business::{self, Audit, Business, DealId, Party, Receipts, Totals};
+use crate::business::{self, Audit, Business, DealId, Part, Party, Receipts, Totals};
 use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
@@ -136,6 +136,9 @@ impl Promises {
             if *phase == Phase::Onward {
                 self.audit.pending(|pending| *pending -= Totals::of(lines));
                 self.receipts.entered(Party(party.0), *deal, false);
+            } else if *phase == Phase::Back && seen.decided == Some(true) && seen.confirmed & bit == 0 {
+                // This part was decided, and will never be booked.
+                self.audit.pending(|pending| *pending -= Totals::of(lines));
             }
         }
         if seen.tried & bit == 0 {
@@ -178,6 +181,7 @@ impl Promises {
 
     fn decided(&mut self, deal: DealId, confirm: bool, log: &Log, findings: &mut Findings) {
         let seen = self.deals.get_or_insert_with(deal, Seen::default);
+        let cancelled = seen.cancelled;
         if seen.decided.replace(confirm).is_some_and(|before| before != confirm) {
             let (now, before) = if confirm { ("confirm", "cancel") } else { ("cancel", "confirm") };
             findings.violated(
@@ -189,7 +193,9 @@ impl Promises {
             findings.reached(&HAPPENED);
             self.receipts.took_effect(deal, findings);
             let parts = log.open.get(deal).map(|global| &global.parts);
-            for part in parts.into_iter().flat_map(|parts| parts.iter()) {
+            // A part that its participant has released will never be booked.
+            let is_kept = |part: &&Part| cancelled & (1 << part.party.0) == 0;
+            for part in parts.into_iter().flat_map(|parts| parts.iter()).filter(is_kept) {
                 self.audit.pending(|pending| *pending += Totals::of(&part.lines));
             }
         }
@@ -198,7 +204,7 @@ impl Promises {
     fn ended(&mut self, deal: DealId, findings: &mut Findings) {
         let seen = self.deals.get_or_insert_with(deal, Seen::default);
         seen.ended = true;
-        if seen.decided == Some(true) && seen.tried | seen.confirmed == 0 {
+        if seen.decided == Some(true) && seen.confirmed == 0 && seen.tried & !seen.cancelled == 0 {
             findings.violated(&TOLD, format!("{deal:?} has ended as confirmed, but no participant has carried it out"));
         }
         let left = seen.tried & !(seen.confirmed | seen.cancelled);

@@ -158,6 +158,7 @@ impl Pattern for TwoPhaseCommit {
             "no transaction wrote anything",
         );
         run.need(&["clients-are-told-the-outcome"], run.stats.failed > 0, "no abort was reported");
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -171,6 +171,7 @@ impl Pattern for Raft {
         run.need(&["election-safety", "log-matching"], config.nodes > 1, "there is only one server");
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         run.need_success(&["answers-match-the-log", "served-when-healthy"]);
+        run.need_sound_disks_except(&["linearizable"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

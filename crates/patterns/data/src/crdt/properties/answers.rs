@@ -62,6 +62,11 @@ impl Observer {
         if let Some(first) = lost.first().filter(|_| self.judges_loss) {
             findings.violated(&KEPT, format!("{text}; the first is `{}` ({})", first.op, first.dot));
         }
+        if !lost.is_empty() && !self.judges_loss {
+            let warning =
+                format!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
+            findings.remark(Remark::warning(&[warning]));
+        }
         if !self.derailed {
             findings.remark(Remark::new("Updates", text).with_counts(counts));
         }

@@ -202,6 +202,7 @@ impl Pattern for Log {
             run.has_delivered("produce"),
             "no record reached a broker",
         );
+        run.need_sound_disks_except(&["no-acknowledged-record-is-lost"]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

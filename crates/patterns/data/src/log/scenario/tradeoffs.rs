@@ -31,7 +31,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("transaction_version = 2, as since Kafka 4"),
         Tradeoff::when(config.acks != Acks::All, &["acks"])
             .gives_up(
-                &["no-acknowledged-record-is-lost"],
+                &["no-acknowledged-record-is-lost", "answers-are-true"],
                 "a producer does not wait until the followers have its record",
             )
             .cure("acks = \"all\""),

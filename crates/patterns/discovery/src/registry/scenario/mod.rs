@@ -199,6 +199,7 @@ impl Pattern for Registry {
             None => "no lease expired",
         };
         run.need(&["no-lease-outlives-its-bound"], run.has_counted("expiries"), lack);
+        run.need_sound_disks_except(&[]);
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {
