@@ -3,7 +3,9 @@
 use crate::common;
 use faultlab::check::Untested;
 use faultlab::explore::mix::Mix;
+use faultlab::explore::outcome::Outcome;
 use faultlab::explore::scoreboard;
+use faultlab::explore::tally::Tally;
 use faultlab::patterns;
 use faultlab::scenario::{self, AnyScenario, Class, Orders, RunOptions};
 
@@ -90,6 +92,25 @@ fn a_loss_that_the_settings_allow_gives_a_warning() {
     };
     assert!(warns(""));
     assert!(!warns("workload.relies_on = ['no-write-is-lost']"));
+}
+
+#[test]
+fn a_sweep_knows_what_none_of_its_seeds_has_tested() {
+    let file = load("log", "1s", "config = { idempotence = false, transactions = false }");
+    let mut tally = Tally::default();
+    for seed in 0..3 {
+        tally.add(&Outcome::of(&*file, Class::Calm, Orders::default(), seed));
+    }
+    let untested: Vec<&str> = tally.never_tested().collect();
+    assert!(untested.contains(&"records-are-written-once") && !untested.contains(&"replicas-agree"), "{untested:?}");
+}
+
+#[test]
+fn the_column_of_the_clients_decides_whether_liars_win() {
+    let rows: String = (0..40).map(|row| format!("{},{row},{}\\n", row % 4, row > 20)).collect();
+    let data = format!("workload = {{ client = 'site', label = 'ill', data = \"site,age,ill\\n{rows}\" }}");
+    let file = load("federated", "1s", &format!("config = {{ rule = 'median', liars = 2, min_updates = 4 }}\n{data}"));
+    assert!(file.weak_settings().iter().any(|weak| weak.setting.contains("client =")));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
 use crate::run::CARDS;
-use crate::text::{command, plan_options, verdict};
+use crate::text::{command, never_tested_in_words, plan_options, verdict};
 use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::Class;
@@ -46,6 +46,9 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     let mut out = head(shown, "") + "\n";
     broken(&mut out, shown);
     unknown(&mut out, shown);
+    if let Some(text) = never_tested_in_words(tally, &shown.subject.pattern) {
+        let _ = writeln!(out, "- {}", wrapped(&text, "  "));
+    }
     recovery(&mut out, shown);
     out.push('\n');
     let indented = |text: &str| wrapped(text, FACT);

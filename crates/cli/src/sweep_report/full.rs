@@ -5,7 +5,7 @@ use crate::layout::wrapped;
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
 use crate::run::CARDS;
-use crate::text::{command, plan_options, verdict};
+use crate::text::{command, never_tested_in_words, plan_options, verdict};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_search::explore::tally::{Example, Measured, OurFault, Property, Tally, Verdicts};
@@ -19,6 +19,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     classes(&mut out, tally);
     properties(&mut out, tally);
     let doubts = shown.explanation.doubts.iter().map(|(name, why)| format!("{name} is unknown: {why}"));
+    let doubts = doubts.chain(never_tested_in_words(tally, &shown.subject.pattern));
     for text in doubts.chain(shown.warnings().iter().map(|warning| format!("Warning {warning}"))) {
         let _ = writeln!(out, "{}\n", crate::layout::wrapped(&text, "  "));
     }

@@ -55,6 +55,9 @@ struct Json<'a> {
     doubts: &'a BTreeMap<String, String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<&'a Warning>,
+    /// The guarantees that no seed has tested.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    untested: Vec<&'a str>,
 }
 
 /// A setting that gives up a property that broke.
@@ -83,6 +86,7 @@ impl Shown<'_> {
             weak_settings,
             doubts: &self.explanation.doubts,
             warnings: self.tally.warnings(),
+            untested: text::never_tested(self.tally, &self.subject.pattern),
         }
     }
 

@@ -27,6 +27,7 @@ use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, EVERY_FAULT, Expectation, Orders, PropertyReport, Purpose, RunReport, Status};
 use faultlab_search::explore::tally::Example;
+use faultlab_search::explore::tally::Tally;
 use std::path::Path;
 
 /// A command for a file, as a shell takes it.
@@ -208,6 +209,18 @@ fn self_checks(report: &RunReport) -> &'static [&'static str] {
 /// What a property of this run is for.
 fn purpose(report: &RunReport, property: &PropertyReport) -> Purpose {
     Purpose::of(&property.judged.claim, self_checks(report))
+}
+
+/// The guarantees that no seed of a sweep has tested.
+pub(super) fn never_tested<'t>(tally: &'t Tally, pattern: &str) -> Vec<&'t str> {
+    let self_checks = catalogue::named(pattern).map_or(&[][..], |pattern| pattern.self_checks());
+    tally.never_tested().filter(|name| !self_checks.contains(name)).collect()
+}
+
+/// The same as a sentence, if there is any.
+pub(super) fn never_tested_in_words(tally: &Tally, pattern: &str) -> Option<String> {
+    let names = never_tested(tally, pattern);
+    (!names.is_empty()).then(|| format!("not tested by any seed: {}; `faultlab run` says why", names.join(", ")))
 }
 
 /// The run as data, with what each property is for.

@@ -212,9 +212,9 @@ pub trait Pattern: Sync + Send + 'static {
         Vec::new()
     }
 
-    /// The same for the settings of `[workload]`. Replays do not change these.
-    fn workload_tradeoffs(_load: &Self::Load) -> Vec<Tradeoff> {
-        Vec::new()
+    /// The same for a pattern whose tradeoffs also depend on `[workload]`. Replays do not change that table.
+    fn tradeoffs_under(config: &Self::Config, _load: &Self::Load) -> Vec<Tradeoff> {
+        Self::tradeoffs(config)
     }
 
     /// What measures its call graph from the beginning of this world, if its nodes are services that call each other.

@@ -191,7 +191,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
     }
 
     fn tradeoffs(&self) -> Vec<Tradeoff> {
-        [P::tradeoffs(&self.config), P::workload_tradeoffs(&self.load)].concat()
+        P::tradeoffs_under(&self.config, &self.load)
     }
 
     fn premises(&self, run: &mut Premises) {

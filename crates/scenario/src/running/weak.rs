@@ -109,7 +109,7 @@ impl Assumption {
             Self::Barrier => [
                 "[disk] barrier = false",
                 "a node answers before its write is durable, so a crash can take the write back",
-                "barrier = true",
+                "barrier = true in [disk]",
             ],
             Self::HonestSync => [
                 "lying_sync",

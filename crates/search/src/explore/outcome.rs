@@ -18,6 +18,9 @@ use std::panic::{self, AssertUnwindSafe};
 /// A released struct gets no new field, so warnings are counters whose names begin with this.
 pub(super) const WARNING: &str = "warning: ";
 
+/// The same for the properties that a run has not tested.
+pub(super) const UNTESTED: &str = "untested: ";
+
 /// What became of one seed. Lengths of time are nanoseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
@@ -50,7 +53,8 @@ pub struct Outcome {
     pub latency_p99_ns: Option<u64>,
     /// The share of half-second windows in which an operation took effect, in parts per million.
     pub availability_ppm: Option<u32>,
-    /// The pattern's counters. The warnings of the run stand here too, each as a name that begins with `warning: `.
+    /// The pattern's counters. The warnings of the run stand here too, each as a name that begins with `warning: `,
+    /// and the properties that it has not tested, behind `untested: `.
     pub counters: BTreeMap<String, u64>,
     /// How many times each kind of fault had an effect.
     pub troubles: BTreeMap<String, u64>,
@@ -107,6 +111,9 @@ impl Outcome {
         let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
         let warnings = stats.warnings().chain(stops.map(|stop| stop.text.as_str()));
         let warnings = warnings.map(|text| (format!("{WARNING}{text}"), 1));
+        let names = judged().map(|judged| judged.claim.name);
+        let untested = names.filter(|name| report.why_untested(name).is_some() && verdict != Verdict::Unknown);
+        let untested = untested.map(|name| (format!("{UNTESTED}{name}"), 1));
         Self {
             seed: report.seed,
             class,
@@ -126,6 +133,7 @@ impl Outcome {
                 .iter()
                 .map(|(name, count)| ((*name).to_owned(), *count))
                 .chain(warnings)
+                .chain(untested)
                 .collect(),
             troubles: report.troubles.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),
             digest: report.digest.to_string(),

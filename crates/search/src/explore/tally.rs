@@ -4,7 +4,7 @@
 //! was interrupted, or from several parts put together makes no difference: the summary is the same to the byte.
 
 use super::journal::Header;
-use super::outcome::{Outcome, WARNING};
+use super::outcome::{Outcome, UNTESTED, WARNING};
 use super::statistics::wilson;
 pub use super::warnings::Warning;
 use super::warnings::Warnings;
@@ -26,6 +26,8 @@ pub struct Tally {
     events: u128,
     idle: u64,
     warnings: Warnings,
+    /// Under how many seeds each property was not tested.
+    untested: BTreeMap<String, u64>,
     /// For each property the first seed under which it was unknown.
     first_unknown: BTreeMap<String, (u64, Class)>,
     our_fault: Option<OurFault>,
@@ -131,6 +133,9 @@ impl Tally {
         self.idle += u64::from(outcome.is_idle());
         self.measure(outcome);
         self.warnings.add(outcome);
+        for name in outcome.counters.keys().filter_map(|name| name.strip_prefix(UNTESTED)) {
+            *entry(&mut self.untested, name) += 1;
+        }
     }
 
     /// The warnings of the runs, the commonest first.
@@ -183,7 +188,8 @@ impl Tally {
             ("availability_ppm", outcome.availability_ppm.map(u64::from)),
         ];
         let counters = outcome.counters.iter().map(|(name, count)| (name.as_str(), Some(*count)));
-        for (name, value) in measures.into_iter().chain(counters.filter(|(name, _)| !name.starts_with(WARNING))) {
+        let counters = counters.filter(|(name, _)| !name.starts_with(WARNING) && !name.starts_with(UNTESTED));
+        for (name, value) in measures.into_iter().chain(counters) {
             if let Some(value) = value {
                 let measured = entry(&mut self.measures, name);
                 measured.all.record(Span::from_nanos(value));
@@ -215,6 +221,12 @@ impl Tally {
     /// The *sometimes* properties that happened under no seed.
     pub fn never_happened(&self) -> impl Iterator<Item = &str> {
         self.sometimes.iter().filter(|(_, seeds)| **seeds == 0).map(|(name, _)| name.as_str())
+    }
+
+    /// The properties that no seed with a verdict has put to the test.
+    pub fn never_tested(&self) -> impl Iterator<Item = &str> {
+        let Verdicts { seeds, unknown, .. } = self.verdicts();
+        self.untested.iter().filter(move |(_, untested)| **untested == seeds - unknown).map(|(name, _)| name.as_str())
     }
 
     /// The kinds of faults that had an effect under no seed, although plans may have them.

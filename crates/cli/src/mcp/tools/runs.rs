@@ -90,6 +90,9 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
     let swept = ops::sweep(&loaded, &options, &mut call.search_control())?;
     let done = swept.tally.verdicts().seeds;
     let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept));
+    if let Some(text) = text::never_tested_in_words(&swept.tally, loaded.scenario().pattern()) {
+        let _ = writeln!(out, "- {text}");
+    }
     if swept.was_interrupted {
         let next = from + done;
         let _ =

@@ -25,11 +25,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 LOST,
                 "hints and tombstones expire, so a replica that is not repaired in time misses a write or a deletion",
             )
-            .cure("a `tombstone_grace` that outlasts every outage and the repair after it")
+            .cure("tombstone_grace = \"240h\"; it must outlast every outage and the repair after it")
             .only_with(Hazard::RunLongerThan(config.tombstone_grace.unwrap_or_default())),
         Tradeoff::when(config.reap_after.is_some(), &["reap_after"])
             .gives_up(LOST, "a hint or a late write brings a deleted value back")
-            .cure("a `reap_after` that outlasts every outage")
+            .cure("reap_after = \"24h\"; it must outlast every outage")
             .only_with(Hazard::RunLongerThan(config.reap_after.unwrap_or_default())),
         Tradeoff::when(config.join.iter().any(|join| !join.bootstrap), &["join"])
             .gives_up(LOST, "a server replaces a replica without having its keys")
@@ -46,10 +46,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "an earlier write can get the later timestamp: \
                  from a clock that is ahead, or because its request is repeated",
             )
-            .cure("conflicts = \"siblings\""),
+            .cure("conflicts = \"siblings\"; that loses no write, but is not linearizable either"),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Client, &["conflicts"])
             .gives_up(MISORDERED, "a later write loses if its client has an earlier clock")
-            .cure("conflicts = \"siblings\"")
+            .cure("right clocks; conflicts = \"siblings\" loses no write with any clocks, but is not linearizable")
             .only_with(Hazard::WrongClocks),
         Tradeoff::when(config.conflicts == Conflicts::NewestSibling, &["conflicts"])
             .gives_up(&["no-write-is-overwritten-unseen"], "of two concurrent writes only the newer one stays")
@@ -72,6 +72,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         }),
         Tradeoff::when(config.has_vector_clocks(), &["conflicts"])
             .gives_up(&["linearizable"], "concurrent writes have no order")
-            .cure("conflicts = \"timestamps\""),
+            .cure("conflicts = \"timestamps\"; these must come from clients with right clocks"),
     ]
 }

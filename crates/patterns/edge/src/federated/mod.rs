@@ -250,11 +250,13 @@ impl Pattern for Federated {
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {
-        tradeoffs::of(config)
+        tradeoffs::of(config, &Load::default(), config.clients)
     }
 
-    fn workload_tradeoffs(load: &Load) -> Vec<Tradeoff> {
-        tradeoffs::of_workload(load)
+    fn tradeoffs_under(config: &Config, load: &Load) -> Vec<Tradeoff> {
+        // Counting reads the whole table, and the number matters only against liars.
+        let clients = if config.liars > 0 { count_clients(config, load).ok() } else { None };
+        tradeoffs::of(config, load, clients.unwrap_or(config.clients))
     }
 
     fn drawing(config: &Config, load: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {

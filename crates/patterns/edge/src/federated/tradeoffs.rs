@@ -4,9 +4,10 @@ use super::config::{Load, Rule, Scale, Secure};
 use super::{Config, masks};
 use faultlab_scenario::{Hazard, Tradeoff};
 
-pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
+/// A column of the data may decide the number of `clients`.
+pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
     let rate = config.learning_rate.get();
-    let updates = config.goal.or(config.per_round).unwrap_or(config.clients);
+    let updates = config.goal.or(config.per_round).unwrap_or(clients);
     let are_too_many = |updates: u32| config.liars as usize > config.tolerated(updates as usize);
     // A mean and a buffer have tradeoffs of their own.
     let liars_win = |updates| config.rule != Rule::Mean && config.buffer.is_none() && are_too_many(updates);
@@ -26,6 +27,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             match (config.goal, config.per_round) {
                 (Some(_), _) => &["liars", "goal"],
                 (_, Some(_)) => &["liars", "per_round"],
+                _ if load.client.is_some() => &["liars", "client"],
                 _ => &["liars", "clients"],
             },
         )
@@ -59,11 +61,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         )
         .gives_up(&["model-does-not-diverge"], "steps that are too long overshoot the minimum")
         .cure("a smaller `learning_rate`"),
-    ]
-}
-
-pub(super) fn of_workload(load: &Load) -> Vec<Tradeoff> {
-    vec![
         Tradeoff::when(load.scale == Scale::Off, &["scale"])
             .gives_up(&["model-does-not-diverge"], "features with large values make the steps too long")
             .cure("scale = \"standard\", or a smaller `learning_rate`"),

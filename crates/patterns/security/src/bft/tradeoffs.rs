@@ -25,11 +25,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.standby == Some(Standby::CopiedKey), &["standby"])
             .gives_up(&["no-double-signing"], "neither node knows what the other has signed")
             .cure("standby = \"remote-signer\""),
-        Tradeoff::when(has_a_third(&[Conduct::Silent]), &["silent", "validators"])
-            .gives_up(
-                &["a-block-is-committed"],
-                "a third of the voting power or more is silent, so the rest is no quorum",
-            )
-            .cure("more validators, or fewer silent ones"),
+        Tradeoff::when(
+            has_a_third(&[Conduct::Silent]),
+            if config.powers.is_empty() { &["silent", "validators"] } else { &["silent", "powers"] },
+        )
+        .gives_up(&["a-block-is-committed"], "a third of the voting power or more is silent, so the rest is no quorum")
+        .cure("more validators, or fewer silent ones"),
     ]
 }

@@ -31,8 +31,8 @@ pub(super) struct Mesh {
     config: Config,
     /// The proxy whose permission is withdrawn, and since when.
     withdrawn: Option<(NodeId, Time)>,
-    /// Whether the policy has denied a call of that proxy.
-    has_denied: bool,
+    /// Whether a call of that proxy has come when it had to be denied.
+    had_to_deny: bool,
     /// Why a call that has failed without a fault was excused: the settings leave too little time.
     excuse: Option<&'static str>,
     /// Whether a permitted call has failed, and whether one has ended that had to succeed.
@@ -46,7 +46,7 @@ impl Mesh {
         Self {
             config: config.clone(),
             withdrawn: None,
-            has_denied: false,
+            had_to_deny: false,
             excuse: None,
             has_failed: false,
             has_demanded: false,
@@ -54,11 +54,16 @@ impl Mesh {
         }
     }
 
-    fn check_withdrawal(&self, world: &World<Msg>, callee: NodeId, caller: NodeId, findings: &mut Findings) {
-        let Some((_, withdrawn)) = self.withdrawn.filter(|(proxy, _)| *proxy == caller) else { return };
-        let Some(since) = healthy_since(world) else { return };
+    /// When the permission of this proxy was withdrawn, if all must know that by now.
+    fn known_withdrawal(&self, world: &World<Msg>, caller: NodeId) -> Option<Time> {
+        let (_, withdrawn) = self.withdrawn.filter(|(proxy, _)| *proxy == caller)?;
         let bound = world.on_slowest_clock(self.config.push_time(world.slowest()));
-        if world.now().since(since.max(withdrawn)) > bound {
+        (world.now().since(healthy_since(world)?.max(withdrawn)) > bound).then_some(withdrawn)
+    }
+
+    fn check_withdrawal(&mut self, world: &World<Msg>, callee: NodeId, caller: NodeId, findings: &mut Findings) {
+        if let Some(withdrawn) = self.known_withdrawal(world, caller) {
+            self.had_to_deny = true;
             let (callee, caller) = (&world.info(callee).name, &world.info(caller).name);
             let late = world.now().since(withdrawn);
             findings
@@ -87,7 +92,7 @@ impl Mesh {
                 return findings.reached(&CALLED);
             }
             Answer::Refused(refusal) if self.withdrawn.is_some_and(|(proxy, _)| proxy == caller) => {
-                self.has_denied |= refusal == Refusal::Denied;
+                self.had_to_deny |= refusal == Refusal::Denied && self.known_withdrawal(world, caller).is_some();
                 return;
             }
             // A reset, a handshake and the call are six messages, and each may wait for a sync and in an inbox.
@@ -183,8 +188,11 @@ impl Monitor<Msg> for Mesh {
         }
         if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
-        } else if !self.has_denied {
-            findings.untested(WITHDRAWN.name, "the run did not get to a call that the new policy had to deny");
+        } else if !self.had_to_deny {
+            findings.untested(
+                WITHDRAWN.name,
+                "no call was denied after the time that a push may take, which grows with `retry`",
+            );
         }
         if let Some(excuse) = self.excuse {
             findings.untested(SERVED.name, excuse);
