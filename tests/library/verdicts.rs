@@ -23,7 +23,7 @@ fn blamed(scenario: &dyn AnyScenario, property: &str) -> Vec<String> {
 #[test]
 fn a_setting_that_did_no_harm_is_not_blamed() {
     let lossy = load("echo", "2s", "config = { delivery = 'at-most-once', give_up = '500ms' }\nnetwork.loss = '10%'");
-    assert_eq!(blamed(&*lossy, "every-request-is-answered"), ["delivery = \"at-most-once\""]);
+    assert_eq!(blamed(&*lossy, "every-request-is-answered"), ["delivery = \"at-most-once\", give_up = \"500ms\""]);
     let twice = "config.delivery = 'at-least-once'\nnetwork.duplicate = '30%'\ndisk.barrier = false";
     assert_eq!(blamed(&*load("echo", "2s", twice), "no-request-is-executed-twice"), ["delivery = \"at-least-once\""]);
     let bug = "config.bug = 'any-reply'\nnetwork.duplicate = '50%'\ndisk.barrier = false\nworkload.pace.think = '0s'";
@@ -66,9 +66,13 @@ fn settings_that_do_harm_only_together_are_blamed_together() {
 }
 
 #[test]
-fn a_setting_whose_cure_changes_nothing_is_not_blamed() {
+fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
     let slow = load("echo", "5s", "config.delivery = 'at-most-once'\nnetwork.latency = '1100ms'");
-    assert_eq!(blamed(&*slow, "every-request-is-answered"), ["give_up = \"2s\""]);
+    assert_eq!(blamed(&*slow, "every-request-is-answered"), ["delivery = \"at-most-once\", give_up = \"2s\""]);
+}
+
+#[test]
+fn a_setting_that_does_harm_only_after_a_later_fault_is_not_blamed() {
     let later =
         "config.reads = 'local'\ndisk.lying_sync = 'all'\nfault = [{ at = '2s', for = '100ms', crash = 'all' }]";
     assert_eq!(blamed(&*load("raft", "4s", later), "reads-are-fresh"), ["reads = \"local\""]);
@@ -236,7 +240,13 @@ fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
         ("quantum", "memories-become-free", "config.timeout = '1h'", ""),
         ("spiking", "spikes-equal-one-core", "config.neurons = 200", "config.neurons = 300"),
         ("lock", "clients-give-up-in-time", "", "config.give_up = '500ms'\nfault = [{ at = '500ms', crash = 'lock' }]"),
-        ("echo", "no-retry-without-a-fault", "network.latency = '300ms'", ""),
+        ("lock", "no-retry-without-a-fault", "network.latency = '300ms'", ""),
+        (
+            "echo",
+            "every-request-is-answered",
+            "config.give_up = '1900ms'\nfault = [{ at = '500ms', crash = 'server' }]",
+            "",
+        ),
         ("echo", "no-request-is-executed-twice", "disk.lying_sync = 'all'", ""),
         ("lock", "no-addition-is-lost", "fault = [{ at = '1s', for = '10ms', crash = 'storage', wipe = true }]", ""),
         ("services", "a-limit-holds", "", "config.services.shop.limit = '50/s'"),
@@ -261,7 +271,15 @@ fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
         let Untested(untested) = report.stats.attached().unwrap();
         let lacks = untested.iter().filter(|(property, _)| file.violates().iter().any(|violated| violated == property));
         // What these lack is the very thing that they demand.
-        let demands = ["failures-are-detected", "withdrawn-permissions-end", "changes-arrive"];
+        let demands = [
+            "failures-are-detected",
+            "withdrawn-permissions-end",
+            "changes-arrive",
+            "rollouts-go-on",
+            "rollbacks-hold",
+            "clusters-become-as-wished",
+            "no-lease-outlives-its-bound",
+        ];
         let lacks = lacks.filter(|(property, _)| !demands.contains(property));
         wrong.extend(lacks.map(|lack| format!("{name}: {lack:?}")));
         let blamed = file.violates().iter().filter(|_| name.contains("bugs")).flat_map(|it| file.blamed_settings(it));

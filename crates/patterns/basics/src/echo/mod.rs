@@ -206,9 +206,9 @@ impl Pattern for Echo {
         monitors
     }
 
-    fn premises(config: &Config, run: &mut Premises) {
+    fn premises(_: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
-        let could_tell = config.give_up < run.length || run.stats.stuck() == 0;
+        let could_tell = run.stats.stuck() == 0 || run.stats.unknown + run.stats.failed > 0;
         run.need(&["every-request-is-answered"], could_tell, "the run ended before waiting clients could give up");
         run.need_success(&["a-reply-echoes-its-request"]);
         run.need(&["no-request-is-executed-twice"], run.has_counted("executions"), "no request was executed");

@@ -10,9 +10,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         false => Hazard::TroubledRunLongerThan(config.give_up),
     };
     vec![
-        Tradeoff::when(config.delivery == Delivery::AtMostOnce, &["delivery"])
-            .gives_up(&["every-request-is-answered"], "a client never repeats a request that gets no reply")
-            .cure("delivery = \"exactly-once\""),
+        Tradeoff::when(config.delivery == Delivery::AtMostOnce, &["delivery", "give_up"])
+            .gives_up(&["every-request-is-answered"], "a client asks once, and gives up if a message is lost or late")
+            .cure("delivery = \"exactly-once\"; and a `give_up` that outlasts faults and delays"),
         Tradeoff::when(config.delivery != Delivery::ExactlyOnce, &["delivery"])
             .gives_up(&["no-request-is-executed-twice"], "the server executes every copy of a request")
             .cure("delivery = \"exactly-once\""),
@@ -23,14 +23,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("numbering = \"boots\"")
             .only_with(Hazard::WrongClocks),
-        Tradeoff::when(true, &["give_up"])
+        Tradeoff::when(config.delivery != Delivery::AtMostOnce, &["give_up"])
             .gives_up(&["every-request-is-answered"], "a client gives up if faults, losses or delays last longer")
-            .cure(match config.delivery {
-                Delivery::AtMostOnce => {
-                    "a `give_up` that outlasts them; a lost request also needs delivery = \"exactly-once\""
-                }
-                _ => "a `give_up` that outlasts them",
-            })
+            .cure("a `give_up` that outlasts them")
             .only_with(hazard),
     ]
 }

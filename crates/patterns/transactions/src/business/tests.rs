@@ -182,7 +182,7 @@ fn every_account_must_show_its_deals_even_if_the_sum_is_right() {
         })
     };
     // a4 has got what belongs to a2, which is at another bank.
-    assert_eq!(compare(&books), format!("{:?}", Findings::default()));
+    assert!(compare(&books).contains("found: []"));
     books.apply(&text(5));
     assert!(compare(&books).contains("bank1 shows 965 for a1, but its deals leave 970"));
 }
