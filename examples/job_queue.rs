@@ -222,7 +222,7 @@ impl Monitor<Msg> for Payments {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for write in world.became_durable(BANK) {
+        for write in world.became_confirmed(BANK) {
             let Write::Pay(job) = write else { continue };
             if let Some(earlier) = self.paid.insert(*job, world.last_record()) {
                 // The two payments contradict each other, so the story tells what led to both.

@@ -36,7 +36,7 @@ impl Deadline {
         let known = std::mem::take(&mut self.open);
         let bound = (self.give_up + world.slowest()).times(2);
         for (client, op) in oldest(world.open_ops().collect()) {
-            if world.is_paused(client) || world.waiting(client) > 0 || world.unsynced(client) > 0 {
+            if world.is_paused(client) || world.waiting(client) > 0 || world.unconfirmed(client) > 0 {
                 continue;
             }
             let now = world.steady_clock(client);

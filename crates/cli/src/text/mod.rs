@@ -26,8 +26,7 @@ use faultlab_check::{LINEARIZABLE, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, EVERY_FAULT, Expectation, Orders, PropertyReport, Purpose, RunReport, Status};
-use faultlab_search::explore::tally::Example;
-use faultlab_search::explore::tally::Tally;
+use faultlab_search::explore::tally::{Example, Tally};
 use std::path::Path;
 
 /// A command for a file, as a shell takes it.

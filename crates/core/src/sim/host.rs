@@ -110,6 +110,10 @@ impl<P: Protocol> Host<P> {
         self.node.observed();
         self.disk.synced.observed();
         self.disk.fresh.clear();
+        if let Some(belief) = &mut self.disk.belief {
+            belief.disk.observed();
+            belief.fresh.clear();
+        }
     }
 
     /// Whether an input that arrives now is handled now.
@@ -155,6 +159,8 @@ pub(super) fn candidates<P: Protocol>(hosts: &[Host<P>]) -> Vec<Candidate<'_>> {
 pub(super) struct Disk<P: Protocol> {
     /// What became durable since observers last looked. Every event needs it, as it needs the counts that follow.
     pub(super) fresh: Vec<Write<P>>,
+    /// Exists from the first lie on. Until then, what syncs have confirmed is what is durable.
+    belief: Option<Box<Belief<P>>>,
     pub(super) queue: SyncQueue,
     pub(super) synced: P::Disk,
     unsynced: VecDeque<Write<P>>,
@@ -162,6 +168,15 @@ pub(super) struct Disk<P: Protocol> {
     pub(super) lied: Vec<Write<P>>,
     pub(super) sync: Option<EventId>,
     pub(super) cause: RecordId,
+    /// How many crashes have taken back writes that were confirmed.
+    pub(super) rollbacks: u32,
+}
+
+/// What a disk that has lied would hold if all its syncs had been honest.
+struct Belief<P: Protocol> {
+    disk: P::Disk,
+    /// What was confirmed since observers last looked.
+    fresh: Vec<Write<P>>,
 }
 
 impl<P: Protocol> Disk<P> {
@@ -174,13 +189,52 @@ impl<P: Protocol> Disk<P> {
             sync: None,
             cause: RecordId::default(),
             fresh: Vec::new(),
+            belief: None,
+            rollbacks: 0,
         }
     }
 
-    /// This write is durable from now on.
+    /// What syncs have confirmed, and the writes among it that observers have not seen.
+    #[inline]
+    pub(super) fn confirmed(&self) -> (&P::Disk, &[Write<P>]) {
+        match &self.belief {
+            Some(belief) => (&belief.disk, &belief.fresh),
+            None => (&self.synced, &self.fresh),
+        }
+    }
+
+    /// This write is confirmed and durable from now on.
     pub(super) fn keep(&mut self, write: Write<P>) {
+        if self.belief.is_some() {
+            self.believe(&write);
+        }
+        self.make_durable(write);
+    }
+
+    /// This write is confirmed, and not durable.
+    pub(super) fn lie(&mut self, write: Write<P>) {
+        self.believe(&write);
+        self.lied.push(write);
+    }
+
+    /// Makes durable what earlier syncs had only confirmed.
+    pub(super) fn own_up(&mut self) {
+        for write in std::mem::take(&mut self.lied) {
+            self.make_durable(write);
+        }
+    }
+
+    fn make_durable(&mut self, write: Write<P>) {
         self.synced.apply(&write);
         self.fresh.push(write);
+    }
+
+    #[cold]
+    fn believe(&mut self, write: &Write<P>) {
+        let first = || Box::new(Belief { disk: self.synced.clone(), fresh: self.fresh.clone() });
+        let belief = self.belief.get_or_insert_with(first);
+        belief.disk.apply(write);
+        belief.fresh.push(write.clone());
     }
 
     pub(super) fn write(&mut self, write: Write<P>, lazily: bool) {
@@ -217,19 +271,44 @@ impl<P: Protocol> Disk<P> {
         let count = self.queue.end();
         for _ in 0..count {
             let Some(write) = self.unsynced.pop_front() else { break };
-            self.lied.push(write);
+            self.lie(write);
         }
         count
     }
 
-    /// Takes out what is not durable, the oldest write first.
-    pub(super) fn crash(&mut self) -> Vec<Write<P>> {
+    /// How many writes are not durable.
+    pub(super) fn pending(&self) -> usize {
+        self.lied.len() + self.unsynced.len()
+    }
+
+    /// A crash loses the pending writes, except those for which `kept` says yes, from the oldest on. Tells how many it has lost.
+    pub(super) fn crash(&mut self, kept: &[bool]) -> u64 {
         self.queue.crash();
-        let mut pending = std::mem::take(&mut self.lied);
-        while let Some(write) = self.unsynced.pop_front() {
-            pending.push(write);
+        let confirmed = self.lied.len();
+        let pending = std::mem::take(&mut self.lied).into_iter().chain(std::mem::take(&mut self.unsynced));
+        let mut lost = Vec::new();
+        for (index, write) in pending.enumerate() {
+            if kept.get(index) != Some(&true) || !self.synced.fits(&write) {
+                lost.push(index);
+                continue;
+            }
+            if let Some(belief) = self.belief.as_mut().filter(|_| index >= confirmed) {
+                belief.fresh.push(write.clone());
+            }
+            self.make_durable(write);
         }
-        pending
+        if let Some(belief) = &mut self.belief {
+            belief.disk = self.synced.clone();
+        }
+        self.rollbacks += u32::from(lost.first().is_some_and(|index| *index < confirmed));
+        lost.len() as u64
+    }
+
+    /// A crash loses everything. Tells how many writes were pending.
+    pub(super) fn wipe(&mut self) -> u64 {
+        self.rollbacks += u32::from(self.lied.is_empty() && self.synced != P::Disk::default());
+        self.synced = P::Disk::default();
+        self.crash(&[])
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::host::{Host, Write};
 use super::node_fault::{NodeFault, Slowness};
-use crate::actor::{Condition, Durable, Protocol};
+use crate::actor::{Condition, Protocol};
 use crate::engine::clock::Clock;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
@@ -171,7 +171,7 @@ impl<P: Protocol> Host<P> {
         }
         if self.machine.lies > 0 {
             self.disk.queue.write();
-            return self.disk.lied.push(write);
+            return self.disk.lie(write);
         }
         self.own_up();
         self.disk.write(write, lazily);
@@ -191,30 +191,22 @@ impl<P: Protocol> Host<P> {
 
     /// An honest sync makes durable what earlier ones had only said to be.
     fn own_up(&mut self) {
-        for write in std::mem::take(&mut self.disk.lied) {
-            self.disk.keep(write);
-        }
+        self.disk.own_up();
         self.look_at_machine();
     }
 
     /// The disk after a crash: what is not durable is lost, or left as `policy` says. Tells how many writes were lost.
     pub(super) fn wreck(&mut self, seed: u64, policy: OnCrash, wipe: bool) -> u64 {
         self.machine.rest = None;
-        let pending = self.disk.crash();
-        let mut lost = pending.len() as u64;
-        if wipe {
-            self.disk.synced = P::Disk::default();
-        } else if !pending.is_empty() {
-            let survivors = policy.survivors(seed, self.node.id().0, self.incarnation, pending.len());
-            let mut kept = survivors.kept.into_iter();
-            for write in pending {
-                if kept.next() == Some(true) && self.disk.synced.fits(&write) {
-                    self.disk.keep(write);
-                    lost -= 1;
-                }
-            }
+        let lost = if wipe {
+            self.disk.wipe()
+        } else if self.disk.pending() == 0 {
+            self.disk.crash(&[])
+        } else {
+            let survivors = policy.survivors(seed, self.node.id().0, self.incarnation, self.disk.pending());
             self.machine.torn = survivors.torn && !self.keeps_files();
-        }
+            self.disk.crash(&survivors.kept)
+        };
         self.look_at_machine();
         if self.keeps_files() { 0 } else { lost }
     }

@@ -141,7 +141,7 @@ impl<P: Protocol> World<P> {
             let cause = host.deferred_cause;
             self.interpret(node, cause);
             // On a disk that takes no time, the writes that were put off have become durable just now.
-            if self.changed.is_empty() && !self.became_durable(node).is_empty() {
+            if self.changed.is_empty() && !self.became_confirmed(node).is_empty() {
                 self.changed.push(node);
                 self.only_synced = true;
             }

@@ -112,6 +112,28 @@ impl<P: Protocol> World<P> {
         &self.hosts[id.index()].disk.fresh
     }
 
+    /// The part of a node's disk that syncs have confirmed, on which the node acts. It is [what is durable](Self::synced), unless the disk
+    /// lies. Judge a protocol by this: a lie does no harm until a crash [takes the writes back](Self::rollbacks).
+    pub fn confirmed(&self, id: NodeId) -> &P::Disk {
+        self.hosts[id.index()].disk.confirmed().0
+    }
+
+    /// The writes of a node that were [confirmed](Self::confirmed) during the last step, in their order.
+    pub fn became_confirmed(&self, id: NodeId) -> &[<P::Disk as Durable>::Write] {
+        self.hosts[id.index()].disk.confirmed().1
+    }
+
+    /// How many of the node's writes wait for a sync.
+    pub fn unconfirmed(&self, id: NodeId) -> u64 {
+        let queue = &self.hosts[id.index()].disk.queue;
+        queue.written() - queue.durable()
+    }
+
+    /// How often the node has lost [confirmed](Self::confirmed) writes in a crash, because its disk was wiped or had lied.
+    pub fn rollbacks(&self, id: NodeId) -> u32 {
+        self.hosts[id.index()].disk.rollbacks
+    }
+
     /// Whether the node runs (it may be paused).
     pub fn is_up(&self, id: NodeId) -> bool {
         self.hosts[id.index()].up
@@ -258,7 +280,6 @@ impl<P: Protocol> World<P> {
 
     /// How many of the node's writes a crash could take back now.
     pub fn unsynced(&self, id: NodeId) -> u64 {
-        let host = &self.hosts[id.index()];
-        host.disk.queue.written() - host.disk.queue.durable() + host.disk.lied.len() as u64
+        self.unconfirmed(id) + self.hosts[id.index()].disk.lied.len() as u64
     }
 }

@@ -280,6 +280,25 @@ fn a_lying_sync_is_believed_and_a_crash_takes_back_what_was_said() {
 }
 
 #[test]
+fn what_a_lying_disk_confirms_stays_until_a_crash() {
+    for sync in [Span::ZERO, millis(1)] {
+        let mut lying = setup(100);
+        lying.sync = Distribution::Constant(sync);
+        fault(&mut lying, 25, 30, NodeFault::LyingSync);
+        crash(&mut lying, 45, 5);
+        let (mut world, mut seen) = (World::new(lying), Vec::<u64>::new());
+        while world.step().is_some() {
+            seen.extend(world.became_confirmed(WRITER));
+            if world.rollbacks(WRITER) == 0 {
+                assert_eq!(seen, world.confirmed(WRITER).0);
+            }
+        }
+        assert_eq!(seen[..6], [1, 2, 3, 4, 3, 4], "each write is confirmed once, and again after it was lost");
+        assert_eq!((world.rollbacks(WRITER), world.confirmed(WRITER)), (1, world.synced(WRITER)));
+    }
+}
+
+#[test]
 fn the_next_honest_sync_makes_up_for_the_lies() {
     for sync in [Span::ZERO, millis(1)] {
         let mut lying = setup(100);

@@ -51,10 +51,10 @@ impl Promises {
 
     fn watch_server(&mut self, world: &World<Msg>, findings: &mut Findings) {
         // An empty disk is new, or it was wiped, with all effects.
-        if world.synced(self.server).last.is_empty() {
+        if world.confirmed(self.server).last.is_empty() {
             self.executed.clear();
         }
-        for write in world.became_durable(self.server) {
+        for write in world.became_confirmed(self.server) {
             if let Write::Executed { client, id, .. } = write {
                 self.executed(world, *client, *id, findings);
             }

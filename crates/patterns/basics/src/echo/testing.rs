@@ -13,7 +13,7 @@ pub trait View: AsRef<World<Msg>> {
     /// How many requests the server has executed in the whole run. A request that it has executed twice counts twice.
     fn executions(&self) -> u64 {
         let world = self.as_ref();
-        world.actors::<Server>().map(|(id, _)| world.synced(id).executions).sum()
+        world.actors::<Server>().map(|(id, _)| world.confirmed(id).executions).sum()
     }
 
     /// How many requests clients have been asked to make.

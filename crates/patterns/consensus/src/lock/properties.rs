@@ -58,7 +58,7 @@ const IN_TIME: u64 = 8;
 pub(super) fn standstill(world: &World<Msg>) -> Option<u64> {
     let lease = world.actor::<LockService>(LOCK)?.lease();
     let serves = world.is_up(LOCK) && world.is_up(STORAGE) && world.slowest().times(IN_TIME) < lease;
-    serves.then_some(world.synced(STORAGE).writes)
+    serves.then_some(world.confirmed(STORAGE).writes)
 }
 
 /// A lock that is held for a client that is done with it. The end of the lease would free it too, but all others wait so long. A release
@@ -127,7 +127,7 @@ impl Monitor<Msg> for Answers {
         if self.repeated {
             return;
         }
-        for change in world.became_durable(STORAGE) {
+        for change in world.became_confirmed(STORAGE) {
             let Change::Number(token, _) = change else { continue };
             self.written.insert(*token);
             if self.denied.contains(token) {
@@ -198,14 +198,14 @@ impl Monitor<Msg> for Exclusion {
         for node in world.changed() {
             match *node {
                 STORAGE => {
-                    let disk = world.synced(STORAGE);
+                    let disk = world.confirmed(STORAGE);
                     if disk.number != disk.writes {
                         let text = format!("1 was added {} times, and the number is {}", disk.writes, disk.number);
                         findings.violated(&NOTHING_LOST, text);
                     }
                 }
                 LOCK => {
-                    let granted = world.synced(LOCK).granted;
+                    let granted = world.confirmed(LOCK).granted;
                     if granted < self.granted {
                         let text = format!("token {granted} was granted after token {}", self.granted);
                         findings.violated(&ASCENDING, text);

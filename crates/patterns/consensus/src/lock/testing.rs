@@ -50,7 +50,7 @@ pub trait View: AsRef<World<Msg>> {
     fn storage(&self) -> Storage {
         let world = self.as_ref();
         let (id, _) = world.actors::<server::Storage>().next().expect("each cluster has a storage");
-        let disk = world.synced(id);
+        let disk = world.confirmed(id);
         Storage { number: disk.number, writes: disk.writes, last_token: disk.writer }
     }
 }

@@ -136,5 +136,5 @@ fn lost_writes(values: &Values, case: usize, seed: u64) -> Option<Span> {
         acknowledged += world.history().iter().filter(done).count();
         world.now() > end && world.node(replica).role() == "primary"
     });
-    promoted.then(|| ratio(acknowledged.saturating_sub(world.synced(replica).log.contents.values.len()) as u64, 1))
+    promoted.then(|| ratio(acknowledged.saturating_sub(world.confirmed(replica).log.contents.values.len()) as u64, 1))
 }

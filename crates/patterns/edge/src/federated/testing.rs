@@ -27,7 +27,7 @@ pub trait View: AsRef<World<Msg>> {
     /// The latest durable model.
     fn model(&self) -> Model<'_> {
         let world = self.as_ref();
-        let checkpoint = world.synced(world.id_of("server"));
+        let checkpoint = world.confirmed(world.id_of("server"));
         Model {
             version: checkpoint.version,
             round: checkpoint.round,

@@ -44,7 +44,7 @@ pub trait View: AsRef<World<Msg>> {
     /// The latest version that was released. Its rollout may not have reached all instances.
     fn released(&self) -> Option<Version> {
         let world = self.as_ref();
-        world.ids().find_map(|id| Some(world.synced(id).book.as_ref()?.latest().version))
+        world.ids().find_map(|id| Some(world.confirmed(id).book.as_ref()?.latest().version))
     }
 }
 

@@ -348,7 +348,7 @@ impl Pattern for ControlPlane {
     }
 
     fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
-        let missing = properties::unfinished(&world.synced(message::STORE).catalog);
+        let missing = properties::unfinished(&world.confirmed(message::STORE).catalog);
         missing.filter(|_| core.contains(&message::STORE)).map(|(_, text)| (message::STORE, text)).into_iter().collect()
     }
 

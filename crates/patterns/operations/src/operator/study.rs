@@ -195,5 +195,5 @@ fn converged(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     setup.faults = treatment.map(disturb).into_iter().collect();
     let mut world = World::new(setup);
     while world.step().is_some() {}
-    vec![ratio(u64::from(unfinished(&world.synced(STORE).catalog).is_none()), 1)]
+    vec![ratio(u64::from(unfinished(&world.confirmed(STORE).catalog).is_none()), 1)]
 }

@@ -45,7 +45,7 @@ pub trait View: AsRef<World<Msg>> {
     fn clusters(&self) -> Vec<Cluster> {
         let world = self.as_ref();
         let (store, _) = world.actors::<Store>().next().expect("each control plane has a store");
-        let catalog = &world.synced(store).catalog;
+        let catalog = &world.confirmed(store).catalog;
         let clusters = catalog.objects.values().filter_map(|object| {
             let (Key::Cluster(number), Some((spec, _))) = (object.key, object.cluster()) else { return None };
             Some(Cluster {

@@ -90,7 +90,7 @@ impl Painter {
 impl Observer<Msg, Drawing> for Painter {
     fn step(&mut self, world: &World<Msg>) {
         for node in world.changed() {
-            for change in world.became_durable(*node) {
+            for change in world.became_confirmed(*node) {
                 self.note(*node, change, world.now());
             }
         }

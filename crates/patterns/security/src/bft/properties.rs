@@ -155,7 +155,7 @@ impl Monitor<Msg> for Safety {
         for node in world.changed() {
             // The first nodes are the validators. Twins, standbys and signers follow.
             let is_honest = node.0 < self.config.validators && self.config.conduct(Identity(node.0)) != Conduct::Twins;
-            for change in world.became_durable(*node) {
+            for change in world.became_confirmed(*node) {
                 if self.fork.is_some() {
                     return;
                 }

@@ -168,7 +168,7 @@ impl Split {
         setup.links = across.map(|(from, to)| cut(&setup, from, to)).collect();
         let mut world = World::new(setup);
         while world.step().is_some() {}
-        let first = |node| Some(world.synced(NodeId(node)).chain.first()?.block);
+        let first = |node| Some(world.confirmed(NodeId(node)).chain.first()?.block);
         let blocks: Vec<Block> = (self.twins..self.validators).filter_map(first).collect();
         blocks.iter().any(|block| *block != blocks[0])
     }

@@ -32,7 +32,7 @@ pub trait View: AsRef<World<Msg>> {
         let world = self.as_ref();
         let validators = world.running::<validator::Validator>().map(|(id, validator)| {
             let (height, round) = validator.position();
-            let blocks = world.synced(id).chain.iter().map(|certificate| certificate.block.0).collect();
+            let blocks = world.confirmed(id).chain.iter().map(|certificate| certificate.block.0).collect();
             Validator { id, name: world.name(id), height, round, blocks }
         });
         validators.collect()

@@ -118,7 +118,7 @@ impl Observer<Msg, Drawing> for Painter {
         let now = seconds(world.now());
         for node in world.changed() {
             if *node == AUTHORITY {
-                let disk = world.synced(AUTHORITY);
+                let disk = world.confirmed(AUTHORITY);
                 for root in &disk.roots.certificates {
                     self.roots.entry(root.root).or_insert_with(|| Held::new(*root, world));
                 }

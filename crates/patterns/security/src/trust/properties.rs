@@ -165,7 +165,7 @@ impl Monitor<Msg> for Mesh {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        self.withdrawn = self.withdrawn.or(world.synced(CONTROL).withdrawn.map(|proxy| (proxy, world.now())));
+        self.withdrawn = self.withdrawn.or(world.confirmed(CONTROL).withdrawn.map(|proxy| (proxy, world.now())));
         if let Some((node, exchange)) = world.last_exchange() {
             if let Some((peer, certificate)) = opened(exchange) {
                 self.has_opened = true;

@@ -98,7 +98,7 @@ impl Promises {
 
     /// What a bank has done since it was last looked at.
     fn look_at_bank(&mut self, node: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        let bank = &world.synced(node).bank;
+        let bank = &world.confirmed(node).bank;
         if !bank.opened {
             return;
         }
@@ -154,7 +154,7 @@ impl Promises {
 
     /// What the broker has accepted and delivered since it was last looked at.
     fn look_at_broker(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let queue = &world.synced(self.broker).queue;
+        let queue = &world.confirmed(self.broker).queue;
         let place = self.broker.index();
         let from = std::mem::replace(&mut self.read[place], queue.journal.count());
         for mark in queue.journal.since(from) {
@@ -179,6 +179,18 @@ impl Promises {
                 Mark::Delivered(_) => {}
             }
         }
+    }
+
+    /// The events of a transfer that no consumer has carried out, and that the broker does not have. It may have had them before it lost
+    /// its disk.
+    fn missing(&self, deal: DealId, seen: &Seen, world: &World<Msg>) -> u128 {
+        if world.rollbacks(self.broker) == 0 {
+            return seen.owed;
+        }
+        let open = &world.confirmed(self.broker).queue.open;
+        let is_kept = |place: &u16| open.contains_key(&(deal, *place));
+        let kept = (0..u128::BITS as u16).filter(is_kept).fold(0, |kept, place| kept | bit((deal, place)));
+        (seen.owed | seen.accepted & !kept) & !seen.consumed
     }
 
     fn told(&self, answer: Answer, findings: &mut Findings) {
@@ -225,18 +237,19 @@ impl Monitor<Msg> for Promises {
     /// An event that the broker lacks must be in the outbox. Without one it is stored nowhere: if it has not arrived after a while, it is lost.
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for (party, name) in self.names.iter().enumerate() {
-            self.receipts.close(name, &world.synced(NodeId(party as u32)).bank.ledger, findings);
+            self.receipts.close(name, &world.confirmed(NodeId(party as u32)).bank.ledger, findings);
         }
         self.receipts.end(findings);
         self.audit.end(findings);
-        let owed = self.deals.iter().filter(|(_, seen)| seen.owed != 0);
-        let owed: Vec<_> = owed.filter_map(|(deal, seen)| Some((deal, seen.owed, seen.committed?))).collect();
+        let owed =
+            self.deals.iter().filter_map(|(deal, seen)| Some((deal, self.missing(deal, seen, world), seen.committed?)));
+        let owed: Vec<_> = owed.filter(|(_, events, _)| *events != 0).collect();
         // A fault may have held an event up until it ended.
         let changed = world.last_fault_change().unwrap_or(Time::ZERO);
         let under_way =
             world.on_slowest_clock(self.publish_delay) + world.slowest_ever().max(world.slowest()).times(STEPS);
         let is_lost = |&(deal, events, (bank, since)): &(DealId, u128, (NodeId, Time))| match self.keeps {
-            true => !world.synced(bank).bank.outbox.contains_key(&(deal, events.trailing_zeros() as u16)),
+            true => !world.confirmed(bank).bank.outbox.contains_key(&(deal, events.trailing_zeros() as u16)),
             false => since.max(changed) + under_way < world.now(),
         };
         if self.deals.iter().all(|(_, seen)| seen.accepted == 0) {

@@ -34,7 +34,7 @@ pub trait View: AsRef<World<Msg>> {
     fn balances(&self) -> Vec<Balance<'_>> {
         let world = self.as_ref();
         let all = world.actors::<Bank>().flat_map(|(id, party)| {
-            let books = &world.synced(id).bank;
+            let books = &world.confirmed(id).bank;
             let ledger = if books.opened { &books.ledger } else { &party.opening };
             balances(world.name(id), ledger)
         });
@@ -46,7 +46,7 @@ pub trait View: AsRef<World<Msg>> {
         let world = self.as_ref();
         let events = world
             .actors::<Bank>()
-            .flat_map(|(id, _)| world.synced(id).bank.outbox.values().map(move |pending| event(world, id, pending)));
+            .flat_map(|(id, _)| world.confirmed(id).bank.outbox.values().map(move |pending| event(world, id, pending)));
         events.collect()
     }
 
@@ -55,7 +55,7 @@ pub trait View: AsRef<World<Msg>> {
         let world = self.as_ref();
         let events = world
             .actors::<Broker>()
-            .flat_map(|(id, _)| world.synced(id).queue.open.values().map(move |pending| event(world, id, pending)));
+            .flat_map(|(id, _)| world.confirmed(id).queue.open.values().map(move |pending| event(world, id, pending)));
         events.collect()
     }
 }

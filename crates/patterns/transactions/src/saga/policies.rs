@@ -195,7 +195,7 @@ impl Monitor<Msg> for Policies {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for &node in world.changed() {
-            for write in world.became_durable(node) {
+            for write in world.became_confirmed(node) {
                 if let Some(deal) = saga_of(write)
                     && let Some((claim, text)) = self.wrote(node, deal, write, world)
                     && !wipes_disks(world)

@@ -115,7 +115,7 @@ impl Promises {
 
     /// What a party has changed since it was last looked at.
     fn look_at_party(&mut self, party: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        let Disk { books, hops, .. } = world.synced(party);
+        let Disk { books, hops, .. } = world.confirmed(party);
         if !books.opened {
             return;
         }
@@ -125,7 +125,7 @@ impl Promises {
         }
         // A disk that shows less than before was wiped, and what it promised with it.
         let from = std::mem::replace(&mut self.read[party.index()], books.journal.count());
-        let log = self.orchestrator.map(|orchestrator| &world.synced(orchestrator).log);
+        let log = self.orchestrator.map(|orchestrator| &world.confirmed(orchestrator).log);
         for entry in books.journal.since(from) {
             self.changed(party, entry, log, findings);
         }
@@ -251,8 +251,10 @@ impl Promises {
             Answer::Refused | Answer::Unknown(_) => return,
         };
         let logged = match self.orchestrator {
-            Some(orchestrator) => world.synced(orchestrator).log.done(deal),
-            None => (0..self.read.len() as u32).find_map(|id| world.synced(NodeId(id)).hops.ended.get(&deal).copied()),
+            Some(orchestrator) => world.confirmed(orchestrator).log.done(deal),
+            None => {
+                (0..self.read.len() as u32).find_map(|id| world.confirmed(NodeId(id)).hops.ended.get(&deal).copied())
+            }
         };
         if logged != Some(done) {
             let log = match logged {
@@ -280,7 +282,7 @@ impl Monitor<Msg> for Promises {
             if node.index() < self.read.len() {
                 self.look_at_party(*node, world, findings);
             } else if Some(*node) == self.orchestrator {
-                let log = &world.synced(*node).log;
+                let log = &world.confirmed(*node).log;
                 if log.journal.count() != self.ends[node.index()] {
                     self.hear(node.index(), &log.journal, Some(log), findings);
                     self.audit.judge(findings);
@@ -299,7 +301,7 @@ impl Monitor<Msg> for Promises {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for (party, name) in self.names.iter().enumerate() {
-            self.receipts.close(name, &world.synced(NodeId(party as u32)).books.ledger, findings);
+            self.receipts.close(name, &world.confirmed(NodeId(party as u32)).books.ledger, findings);
         }
         self.receipts.end(findings);
         self.audit.end(findings);

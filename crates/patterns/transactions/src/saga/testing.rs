@@ -63,7 +63,7 @@ pub trait View: AsRef<World<Msg>> {
     fn balances(&self) -> Vec<Balance<'_>> {
         let world = self.as_ref();
         let all = world.actors::<Participant>().flat_map(|(id, party)| {
-            let books = &world.synced(id).books;
+            let books = &world.confirmed(id).books;
             let ledger = if books.opened { &books.ledger } else { &party.opening };
             balances(world.name(id), ledger)
         });
@@ -100,5 +100,5 @@ pub trait View: AsRef<World<Msg>> {
 impl View for World<Msg> {}
 
 fn new_writes(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Write)> {
-    world.ids().flat_map(|id| world.became_durable(id).iter().map(move |write| (id, write)))
+    world.ids().flat_map(|id| world.became_confirmed(id).iter().map(move |write| (id, write)))
 }

@@ -102,7 +102,7 @@ impl Promises {
 
     /// What a party has changed since it was last looked at.
     fn look_at_party(&mut self, party: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        let books = &world.synced(party).books;
+        let books = &world.confirmed(party).books;
         if !books.opened {
             return;
         }
@@ -160,7 +160,7 @@ impl Promises {
 
     /// What the manager has decided and ended since it was last looked at.
     fn look_at_manager(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let log = &world.synced(self.manager).log;
+        let log = &world.confirmed(self.manager).log;
         let place = self.manager.index();
         let from = std::mem::replace(&mut self.read[place], log.journal.count());
         if from != log.journal.count() {
@@ -236,7 +236,7 @@ impl Promises {
         };
         // The log forgets in the end; what was decided stands.
         let decided = self.deals.get(deal).and_then(|seen| seen.decided);
-        let standing = decided.map_or_else(|| world.synced(self.manager).log.standing(deal), Standing::Decided);
+        let standing = decided.map_or_else(|| world.confirmed(self.manager).log.standing(deal), Standing::Decided);
         if standing != Standing::Decided(confirmed) && (confirmed || standing != Standing::Unknown) {
             let log = match standing {
                 Standing::Unknown => "does not know it",
@@ -278,7 +278,7 @@ impl Monitor<Msg> for Promises {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for (party, name) in self.names.iter().enumerate() {
-            self.receipts.close(name, &world.synced(NodeId(party as u32)).books.ledger, findings);
+            self.receipts.close(name, &world.confirmed(NodeId(party as u32)).books.ledger, findings);
         }
         self.receipts.end(findings);
         self.audit.end(findings);

@@ -31,7 +31,7 @@ pub trait View: AsRef<World<Msg>> {
     fn balances(&self) -> Vec<Balance<'_>> {
         let world = self.as_ref();
         let all = world.actors::<Participant>().flat_map(|(id, party)| {
-            let books = &world.synced(id).books;
+            let books = &world.confirmed(id).books;
             let ledger = if books.opened { &books.ledger } else { &party.opening };
             balances(world.name(id), ledger)
         });
@@ -42,7 +42,7 @@ pub trait View: AsRef<World<Msg>> {
     fn reservations(&self) -> Vec<Reservation<'_>> {
         let world = self.as_ref();
         let reservations = world.actors::<Participant>().flat_map(|(id, _)| {
-            world.synced(id).books.ledger.holds().map(move |(transaction, lines)| Reservation {
+            world.confirmed(id).books.ledger.holds().map(move |(transaction, lines)| Reservation {
                 transaction,
                 party: world.name(id),
                 amounts: lines.iter().map(|line| (line.item, line.effect())).collect(),
@@ -56,7 +56,7 @@ pub trait View: AsRef<World<Msg>> {
     fn is_confirmed(&self, transaction: DealId) -> Option<bool> {
         let world = self.as_ref();
         let (manager, _) = world.actors::<Manager>().next()?;
-        match world.synced(manager).log.standing(transaction) {
+        match world.confirmed(manager).log.standing(transaction) {
             Standing::Decided(confirms) => Some(confirms),
             Standing::Unknown | Standing::Open => None,
         }

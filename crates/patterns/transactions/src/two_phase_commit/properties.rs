@@ -278,7 +278,7 @@ impl Promises {
             }
         }
         if !self.deciding.is_empty() {
-            let synced = &world.synced(node).log;
+            let synced = &world.confirmed(node).log;
             let mut deciding = std::mem::take(&mut self.deciding);
             deciding.retain(|txn| {
                 let durable = synced.get(*txn).is_some_and(|logged| logged.decided);
@@ -304,7 +304,7 @@ impl Promises {
         *known = mark;
         let open = |place: &Place| place.since.is_some() || place.state.is_some_and(State::in_doubt);
         let durable =
-            |txn, place: &Place| world.synced(NodeId(place.party)).branches.get(txn).map(|branch| branch.state);
+            |txn, place: &Place| world.confirmed(NodeId(place.party)).branches.get(txn).map(|branch| branch.state);
         let again = |txn, place: &Place| durable(txn, place).is_some_and(State::in_doubt);
         // The answer to its client may still be on its way.
         let is_split = |seen: &Seen| seen.decided && seen.branches.iter().any(|place| place.has_withdrawn);
@@ -316,7 +316,7 @@ impl Promises {
     /// What a participant has entered in its books for good.
     fn entered(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
         let party = Party(node.0);
-        for write in world.became_durable(node) {
+        for write in world.became_confirmed(node) {
             match write {
                 Write::Committed(txn) => {
                     let deal = self.txns.get(*txn).and_then(|seen| seen.deal);
@@ -330,7 +330,7 @@ impl Promises {
                 _ => {}
             }
         }
-        if let Some(books) = &world.synced(node).books {
+        if let Some(books) = &world.confirmed(node).books {
             self.receipts.compare(&world.info(node).name, books, findings);
         }
     }
@@ -399,7 +399,7 @@ impl Monitor<Msg> for Promises {
                     if acted {
                         self.participant(world, *node, findings);
                     }
-                    if !world.became_durable(*node).is_empty() {
+                    if !world.became_confirmed(*node).is_empty() {
                         self.entered(world, *node, findings);
                     }
                 }
@@ -419,7 +419,7 @@ impl Monitor<Msg> for Promises {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for node in (0..self.parties).map(NodeId) {
-            let books = world.synced(node).books.iter();
+            let books = world.confirmed(node).books.iter();
             books.for_each(|books| self.receipts.close(&world.info(node).name, books, findings));
         }
         self.receipts.end(findings);

@@ -43,7 +43,7 @@ pub trait View: AsRef<World<Msg>> {
     fn balances(&self) -> Vec<Balance<'_>> {
         let world = self.as_ref();
         let all = world.actors::<Participant>().flat_map(|(id, party)| {
-            let ledger = world.synced(id).books.as_ref().unwrap_or(&party.opening);
+            let ledger = world.confirmed(id).books.as_ref().unwrap_or(&party.opening);
             balances(world.name(id), ledger)
         });
         all.collect()
@@ -53,7 +53,7 @@ pub trait View: AsRef<World<Msg>> {
     fn branches(&self) -> Vec<Branch<'_>> {
         let world = self.as_ref();
         let branches = world.actors::<Participant>().flat_map(|(id, _)| {
-            let own = world.synced(id).branches.iter();
+            let own = world.confirmed(id).branches.iter();
             own.map(move |(transaction, branch)| Branch { transaction, party: world.name(id), state: branch.state })
         });
         branches.collect()

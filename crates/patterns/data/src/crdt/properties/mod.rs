@@ -72,7 +72,7 @@ pub(super) fn merged(world: &World<Msg>) -> Document {
     let mut all = Document::default();
     for node in world.ids() {
         let mut recovered = Document::default();
-        world.synced(node).replay(&mut recovered);
+        world.confirmed(node).replay(&mut recovered);
         all.merge(replica(world, node).map_or(&recovered, |replica| &replica.document));
     }
     all

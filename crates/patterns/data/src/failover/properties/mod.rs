@@ -53,7 +53,7 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
 
 impl Quorums<Msg> for Config {
     fn can_replace(&self, world: &World<Msg>, _: NodeId) -> bool {
-        let position = |server: NodeId| world.synced(server).log.position();
+        let position = |server: NodeId| world.confirmed(server).log.position();
         let candidates = self.server_ids().filter(|server| world.is_up(*server) && self.may_promote(*server));
         let Some(best) = candidates.map(position).max() else { return false };
         let covered = running(world, self.server_ids().filter(|server| position(*server) <= best));
@@ -138,7 +138,7 @@ impl Monitor<Msg> for Promotions {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for &node in world.changed() {
-            for write in world.became_durable(node) {
+            for write in world.became_confirmed(node) {
                 self.wrote((node, &world.info(node).name), write, findings);
             }
         }

@@ -129,7 +129,7 @@ impl Ledger {
             );
         }
         // A broker that syncs reveals nothing that is not durable, so such entries are not committed yet.
-        let revealed = if self.config.syncs() { &world.synced(broker).log(partition).entries } else { log };
+        let revealed = if self.config.syncs() { &world.confirmed(broker).log(partition).entries } else { log };
         let mut place = self.compared[broker.index()].min(log.len());
         while let Some(entry) =
             log.get(place).filter(|entry| entry.offset < watermark && revealed.get(place) == Some(entry))
@@ -171,7 +171,7 @@ impl Ledger {
 
     /// Checks the replicas that the controller has elected or may elect.
     pub(super) fn check_candidates(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let Some(metadata) = &world.synced(self.config.controller()).metadata else { return };
+        let Some(metadata) = &world.confirmed(self.config.controller()).metadata else { return };
         let (state, partition) = (metadata.partitions[self.partition as usize], self.partition);
         for broker in (state.isr | state.eligible).iter().map(NodeId).chain(state.leader) {
             self.receive(world, broker);

@@ -96,14 +96,14 @@ impl Audit {
                 self.ledgers[partition].compare(world, node, replica.watermark, findings);
             }
         } else if node == self.config.controller() {
-            for change in world.became_durable(node) {
+            for change in world.became_confirmed(node) {
                 let Change::Metadata(after) = change else { continue };
                 elections::check(&self.config, &self.metadata, after, findings);
                 self.metadata = after.clone();
                 self.ledgers.iter_mut().for_each(|ledger| ledger.check_candidates(world, findings));
             }
         } else if node == self.config.coordinator() {
-            for change in world.became_durable(node) {
+            for change in world.became_confirmed(node) {
                 self.transactions.on_write(change, &self.records, findings);
                 self.group.on_write(change, findings);
             }

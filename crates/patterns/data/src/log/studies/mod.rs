@@ -46,8 +46,8 @@ fn acknowledged(world: &mut World<Msg>, until: Time) -> Vec<(OpId, Span)> {
 
 /// How many of these operations the leader of the first partition lacks; `None` if it has no leader.
 fn lost(world: &World<Msg>, config: &Config, written: &[(OpId, Span)]) -> Option<u64> {
-    let leader = world.synced(config.controller()).metadata.as_ref()?.partitions[0].leader?;
-    let records = world.synced(leader).log(0).entries.iter().flat_map(|entry| entry.batch.records());
+    let leader = world.confirmed(config.controller()).metadata.as_ref()?.partitions[0].leader?;
+    let records = world.confirmed(leader).log(0).entries.iter().flat_map(|entry| entry.batch.records());
     let kept: OrderedSet<OpId> = records.map(|record| record.op).collect();
     Some(written.iter().filter(|(op, _)| !kept.contains(op)).count() as u64)
 }

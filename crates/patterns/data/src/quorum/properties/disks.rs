@@ -64,7 +64,7 @@ impl Observer {
         self.copies.retain(|(_, server, _), _| *server != wiped);
         self.debts.clear();
         for server in self.config.servers() {
-            for (key, object) in &world.synced(server).objects {
+            for (key, object) in &world.confirmed(server).objects {
                 self.owe_from(world, server, *key, object);
             }
         }

@@ -215,7 +215,7 @@ impl Monitor<Msg> for Observer {
             report(client, result);
         }
         for server in self.config.servers() {
-            for record in world.became_durable(server) {
+            for record in world.became_confirmed(server) {
                 report(server, self.judge_record(world, server, record));
             }
         }
@@ -227,7 +227,7 @@ impl Monitor<Msg> for Observer {
             if let Some(keeper) = self.hint_keepers.get_mut(node.index()) {
                 keeper.observe(world, *node);
             }
-            if !world.is_up(*node) && !world.info(*node).client && world.synced(*node).starts == 0 {
+            if !world.is_up(*node) && !world.info(*node).client && world.confirmed(*node).starts == 0 {
                 self.note_wipe(world, *node);
             }
         }

@@ -79,7 +79,7 @@ impl Copies {
     }
 
     fn read_disk<P: Replicated>(&mut self, world: &World<P>, server: NodeId, findings: &mut Findings) {
-        let log = P::log(world.synced(server));
+        let log = P::log(world.confirmed(server));
         let Some(known) = self.positions.get_mut(&server).filter(|known| **known != log.position()) else { return };
         let (before, name) = (std::mem::replace(known, log.position()), &world.info(server).name);
         let may_go_back = self.restarts_lose_data && world.incarnation(server) > 0;
@@ -131,12 +131,10 @@ impl Copies {
         if self.writes[&op].executed.iter().rev().any(|at| copies(at) > self.wait) {
             return;
         }
+        let replicas = if self.wait == 0 { String::new() } else { format!(" and {} of the replicas", self.wait) };
         match self.incomplete {
             true => findings.unknown(COPIED.name, "one sync had more writes than the backlog holds"),
-            false => findings.violated(
-                &COPIED,
-                format!("`{op}` was acknowledged before its primary and {} of the replicas had it", self.wait),
-            ),
+            false => findings.violated(&COPIED, format!("`{op}` was acknowledged before its primary{replicas} had it")),
         }
     }
 }
@@ -184,7 +182,7 @@ impl<P: Replicated> Monitor<P> for Copies {
         let mut first = OrderedMap::new();
         for (server, position) in &self.positions {
             let other = *first.entry(*position).or_insert(*server);
-            if P::log(world.synced(other)).contents != P::log(world.synced(*server)).contents {
+            if P::log(world.confirmed(other)).contents != P::log(world.confirmed(*server)).contents {
                 let [one, other] = [other, *server].map(|node| &world.info(node).name);
                 findings.violated(&MATCH, format!("{one} and {other} are both at {position}, and hold different data"));
             }

@@ -167,7 +167,7 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
     }
 
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {
-        if world.now() >= self.look_at || world.changed().iter().any(|node| !world.became_durable(*node).is_empty()) {
+        if world.now() >= self.look_at || world.changed().iter().any(|node| !world.became_confirmed(*node).is_empty()) {
             self.look_at = world.now() + self.promises.timeout / 4;
             (0..self.ends.len()).for_each(|group| self.look(world, group, findings));
             self.urgent.retain(|_, key| !self.quorums.may_defer(world, *key));

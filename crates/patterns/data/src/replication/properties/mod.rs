@@ -94,14 +94,14 @@ pub(crate) fn running<P: Replicated>(world: &World<P>, servers: impl Iterator<It
 
 /// The log that the servers of a group will all have if no more failovers happen.
 pub(crate) fn prevailing<P: Replicated>(world: &World<P>, group: impl Iterator<Item = NodeId>) -> &Log<P::Contents> {
-    let logs = group.map(|server| P::log(world.synced(server)));
+    let logs = group.map(|server| P::log(world.confirmed(server)));
     logs.max_by_key(|log| log.position()).expect("a group has a server")
 }
 
 /// The servers of a group that have to catch up.
 pub(crate) fn lagging<P: Replicated>(world: &World<P>, group: impl Iterator<Item = NodeId> + Clone) -> Vec<Task> {
     let end = prevailing(world, group.clone()).position();
-    let positions = group.map(|server| (server, P::log(world.synced(server)).position()));
+    let positions = group.map(|server| (server, P::log(world.confirmed(server)).position()));
     let task = |(server, position)| Task::new(server, format!("lags behind its primary at {position}"));
     positions.filter(|(_, position)| *position < end).map(task).collect()
 }

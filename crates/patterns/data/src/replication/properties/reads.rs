@@ -38,7 +38,7 @@ impl<P: Replicated> Monitor<P> for Reads {
                     self.writers.insert(*client);
                 }
                 HistoryEvent::Return { client, .. } if !self.writers.contains(client) => {
-                    if let Some(server) = world.ids().find(|id| P::received(world.synced(*id)).knows(*client)) {
+                    if let Some(server) = world.ids().find(|id| P::received(world.confirmed(*id)).knows(*client)) {
                         let [server, client] = [server, *client].map(|id| &world.info(id).name);
                         findings.violated(&NO_TRACE, format!("{server} has saved a read of {client}"));
                     }

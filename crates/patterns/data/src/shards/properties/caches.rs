@@ -49,8 +49,8 @@ impl Caches {
         {
             return None;
         }
-        let map = &world.synced(self.servers[0]).map;
-        if map.terms.is_empty() || self.servers.iter().any(|server| world.synced(*server).map != *map) {
+        let map = &world.confirmed(self.servers[0]).map;
+        if map.terms.is_empty() || self.servers.iter().any(|server| world.confirmed(*server).map != *map) {
             return None;
         }
         let (cached, owner) = (world.actor::<Client>(client)?.map().server(key), map.server(key));
@@ -72,7 +72,7 @@ impl Monitor<Msg> for Caches {
         if world
             .changed()
             .iter()
-            .flat_map(|node| world.became_durable(*node))
+            .flat_map(|node| world.became_confirmed(*node))
             .any(|write| matches!(write, Write::Map(_)))
         {
             self.changed = world.now();

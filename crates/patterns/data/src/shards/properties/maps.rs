@@ -93,7 +93,7 @@ impl Maps {
 
     fn is_committed(&self, world: &World<Msg>, map: &Map) -> bool {
         let changes = map.epoch() + u64::from(map.layout.version);
-        let saved = self.config.map_owners().filter(|owner| world.synced(*owner).raft.last_index() >= changes);
+        let saved = self.config.map_owners().filter(|owner| world.confirmed(*owner).raft.last_index() >= changes);
         2 * saved.count() > self.config.controllers as usize
     }
 
@@ -137,7 +137,7 @@ impl Monitor<Msg> for Maps {
         self.elapsed = world.now().since(Time::ZERO);
         for &node in world.changed() {
             let name = world.info(node).name.as_str();
-            for write in world.became_durable(node) {
+            for write in world.became_confirmed(node) {
                 match write {
                     Write::Map(map) if !self.config.gossips() && !self.is_committed(world, map) => {
                         findings.violated(

@@ -74,13 +74,13 @@ fn has_all_data(world: &World<Msg>) -> bool {
     let has_forgotten = |node| {
         world.incarnation(node) > 0 && world.actor::<Server>(node).is_some_and(|it| it.config.persistence.is_lossy())
     };
-    world.ids().all(|node| world.synced(node).map.epoch() == 0 && !has_forgotten(node))
+    world.ids().all(|node| world.confirmed(node).map.epoch() == 0 && !has_forgotten(node))
 }
 
 /// The newest of each part of the servers' maps.
 fn newest(config: &Config, world: &World<Msg>) -> Map {
     let first = Map::new(config.shards);
-    let maps = || config.server_ids().map(|server| &*world.synced(server).map);
+    let maps = || config.server_ids().map(|server| &*world.confirmed(server).map);
     let term = |(shard, first)| *maps().filter_map(|map| map.terms.get(shard)).fold(first, Ord::max);
     Map {
         terms: first.terms.iter().enumerate().map(term).collect(),
@@ -105,7 +105,7 @@ pub(super) fn unfinished(config: &Config, world: &World<Msg>) -> Vec<Task> {
     let map = newest(config, world);
     let mut tasks: Vec<_> = (0..map.terms.len()).flat_map(|shard| lagging(world, config.members(shard))).collect();
     for server in config.server_ids() {
-        let own = &*world.synced(server).map;
+        let own = &*world.confirmed(server).map;
         if *own != map {
             tasks.push(Task::new(server, format!("has the old {own:?}")));
         }
@@ -115,7 +115,7 @@ pub(super) fn unfinished(config: &Config, world: &World<Msg>) -> Vec<Task> {
     let due = config.reshard.iter().take_while(|step| on_time && Time::ZERO + step.at <= world.now()).last();
     if let Some(migration) = map.layout.migration {
         let source = map.terms[migration.from].primary;
-        let left = world.synced(source).log.contents.values.keys().filter(|key| migration.contains(**key)).count();
+        let left = world.confirmed(source).log.contents.values.keys().filter(|key| migration.contains(**key)).count();
         tasks.push(Task::new(
             source,
             format!("has {left} keys left to move with {migration} in layout {}", map.layout.version),
@@ -167,15 +167,15 @@ impl Quorums<Msg> for Config {
 
     /// The key is on its way, or the servers are just changing the layout.
     fn may_defer(&self, world: &World<Msg>, key: Key) -> bool {
-        let version = world.synced(NodeId(0)).map.layout.version;
-        self.server_ids().map(|server| world.synced(server)).any(|disk| {
+        let version = world.confirmed(NodeId(0)).map.layout.version;
+        self.server_ids().map(|server| world.confirmed(server)).any(|disk| {
             disk.map.layout.version != version
                 || disk.log.contents.outgoing.as_ref().is_some_and(|batch| batch.values.contains_key(&key))
         })
     }
 
     fn must_refuse(&self, world: &World<Msg>, primary: NodeId) -> bool {
-        let map = &world.synced(primary).map;
+        let map = &world.confirmed(primary).map;
         let is_gone = |shard| running(world, self.members(shard)) == 0;
         let uncovered = self.gossips() && self.full_coverage && (0..map.terms.len()).any(is_gone);
         uncovered

@@ -71,7 +71,7 @@ impl News {
         // A copy of a FAIL message may arrive at any later time, and sets the mark again.
         let has_copies = || world.stats().kinds().get("fail").is_some_and(|counts| counts.duplicated > 0);
         for (node, server) in servers(world) {
-            let map = &world.synced(node).map;
+            let map = &world.confirmed(node).map;
             let can_agree = has_majority(&self.config, world, map.primaries());
             for peer in self.config.server_ids() {
                 let (is_up, failed) = (world.is_up(peer), server.has_failed(peer));
@@ -119,7 +119,7 @@ impl News {
     fn compare_epochs(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let latest = servers(world).map(|(_, server)| server.epoch).max().unwrap_or(0);
         let (epoch, began) = (std::mem::replace(&mut self.epoch, latest), self.window.0);
-        let knows = |node, server: &Server| server.epoch.max(world.synced(node).map.epoch()) >= epoch;
+        let knows = |node, server: &Server| server.epoch.max(world.confirmed(node).map.epoch()) >= epoch;
         if let Some((node, _)) = servers(world).find(|(node, server)| !knows(*node, server))
             && self.promises.healthy_for(world, began) > Span::ZERO
         {
@@ -165,7 +165,7 @@ impl Monitor<Msg> for News {
         self.follow(world, findings);
         // Until then servers may still be catching up with changes whose announcement was lost.
         let caught_up = if self.config.gossips() { timeout } else { self.promises.recovery };
-        for write in world.changed().iter().flat_map(|node| world.became_durable(*node)) {
+        for write in world.changed().iter().flat_map(|node| world.became_confirmed(*node)) {
             if let Write::Map(map) = write
                 && self.promises.healthy_for(world, now) > caught_up
             {

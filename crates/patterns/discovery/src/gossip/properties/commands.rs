@@ -28,7 +28,7 @@ pub(super) const GIVE_UP: Span = Span::from_secs(1);
 /// Whether the operator's last attempt, a fifth of that time ago on its clock, must have been answered.
 fn is_reachable(world: &World<Msg>, node: NodeId) -> bool {
     let is_fault_free = world.fault_free_since().is_some_and(|since| since + GIVE_UP / 2 < world.now());
-    let is_idle = world.ids().all(|node| world.waiting(node) == 0) && world.unsynced(node) == 0;
+    let is_idle = world.ids().all(|node| world.waiting(node) == 0) && world.unconfirmed(node) == 0;
     is_fault_free && is_idle && world.is_up(node) && world.slowest() * 100 < GIVE_UP
 }
 

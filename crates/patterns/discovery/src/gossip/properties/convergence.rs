@@ -109,7 +109,10 @@ impl Monitor<Msg> for Convergence {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let now = world.now();
         if !world.history().is_empty()
-            || world.changed().iter().any(|node| world.unsynced(*node) > 0 || !world.became_durable(*node).is_empty())
+            || world
+                .changed()
+                .iter()
+                .any(|node| world.unconfirmed(*node) > 0 || !world.became_confirmed(*node).is_empty())
         {
             self.commanded = now;
         }

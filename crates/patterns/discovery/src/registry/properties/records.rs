@@ -49,7 +49,7 @@ impl Records {
         if world.actor::<ZoneServer>(node).is_none() {
             return;
         }
-        let zone = &world.synced(node).zone;
+        let zone = &world.confirmed(node).zone;
         for (record, version) in &zone.records {
             let before = self.follows.insert(*record, *version).unwrap_or_default();
             if self.compares && before > *version {

@@ -39,7 +39,7 @@ impl Readings {
     fn audit(&self, world: &World<Msg>, findings: &mut Findings) -> u64 {
         let running = world.actor::<Broker>(BROKER).filter(|_| world.is_up(BROKER)).map(Broker::store);
         // A broker that has just restarted may not have read its disk yet.
-        let stores = [&world.synced(GATEWAY).store, &world.synced(BROKER).store].into_iter().chain(running);
+        let stores = [&world.confirmed(GATEWAY).store, &world.confirmed(BROKER).store].into_iter().chain(running);
         let held: OrderedSet<ReadingId> = stores.flat_map(|store| store.held()).collect();
         let missing = self.owed.difference(&held).count() as u64;
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
@@ -57,14 +57,14 @@ impl Monitor<Msg> for Readings {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for write in world.became_durable(GATEWAY) {
+        for write in world.became_confirmed(GATEWAY) {
             match write {
                 Write::Session(Change::Receive { reading, queue: true, .. }) => _ = self.owed.insert(reading.id()),
                 Write::Session(Change::Evict(id)) => _ = self.owed.remove(id),
                 _ => {}
             }
         }
-        for write in world.became_durable(SHADOW) {
+        for write in world.became_confirmed(SHADOW) {
             let Write::Session(Change::Receive { reading, .. }) = write else { continue };
             self.owed.remove(&reading.id());
             if !self.delivered.insert(reading.id()) {

@@ -77,7 +77,7 @@ impl Monitor<Msg> for Setpoints {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for node in world.changed() {
-            for write in world.became_durable(*node) {
+            for write in world.became_confirmed(*node) {
                 self.on_write(*node, write, world, findings);
             }
         }

@@ -181,7 +181,7 @@ impl Watchman {
     }
 
     fn look_at_file(&self, node: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        for write in world.became_durable(node) {
+        for write in world.became_confirmed(node) {
             let Write::File(file) = write else { continue };
             if file.quality() == Quality::Malformed {
                 findings.violated(&FILES, format!("the file of {} has {file:?}", name(world, node)));

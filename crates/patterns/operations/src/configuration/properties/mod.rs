@@ -149,7 +149,7 @@ impl Monitor<Msg> for Watchman {
         for node in world.changed() {
             if *node == FIRST {
                 self.account.read(world);
-                for write in world.became_durable(FIRST) {
+                for write in world.became_confirmed(FIRST) {
                     self.answers.compare(write, world, findings);
                     self.answers.refusal(write, &self.account, &self.config, world, findings);
                     self.look_at_values(write, findings);

@@ -23,7 +23,9 @@ pub(super) struct Copied {
 impl Watchman {
     /// Follows the book of a server. Of the first server only the durable part counts.
     pub(super) fn look_at_server(&mut self, node: NodeId, world: &World<Msg>, findings: &mut Findings) {
-        let Some(book) = world.actor::<Server>(node).and_then(|server| server.book(world.synced(node))) else { return };
+        let Some(book) = world.actor::<Server>(node).and_then(|server| server.book(world.confirmed(node))) else {
+            return;
+        };
         let (before, mark, incarnation) = (self.copies[node.index()], book.mark(), world.incarnation(node));
         if (mark, incarnation) == (before.mark, before.incarnation) || !world.is_up(node) {
             return;

@@ -128,7 +128,7 @@ impl Monitor<Msg> for Answers {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for change in world.became_durable(STORE) {
+        for change in world.became_confirmed(STORE) {
             let Change::Commit(event, _) = change else { continue };
             if event.object.key != Key::Lease {
                 self.follow(event, findings);

@@ -183,7 +183,7 @@ impl Monitor<Msg> for Liveness {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if world.changed().contains(&STORE) {
-            for change in world.became_durable(STORE) {
+            for change in world.became_confirmed(STORE) {
                 if let Change::Commit(event, _) = change {
                     self.void |= event.revision != self.store.revision + 1;
                     if !self.void {
@@ -193,7 +193,7 @@ impl Monitor<Msg> for Liveness {
                 }
             }
             self.void |= !world.is_up(STORE)
-                && world.synced(STORE).catalog.revision < self.store.revision.max(self.copies.newest);
+                && world.confirmed(STORE).catalog.revision < self.store.revision.max(self.copies.newest);
         }
         self.convergence.look(&self.store, &self.config, world, findings);
         if self.void {

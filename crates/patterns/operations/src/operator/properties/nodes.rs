@@ -105,7 +105,7 @@ pub const GAUGES: &[Gauge<Msg>] = &[
         read: |world, node| match (world.actor::<ApiServer>(node), world.actor::<Operator>(node)) {
             (Some(api), _) => Some(api.informer().catalog.revision),
             (_, Some(operator)) => Some(operator.informer().catalog.revision),
-            _ => (node == STORE).then(|| world.synced(STORE).catalog.revision),
+            _ => (node == STORE).then(|| world.confirmed(STORE).catalog.revision),
         },
     },
     Gauge {

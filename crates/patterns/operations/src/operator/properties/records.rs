@@ -157,7 +157,7 @@ impl Monitor<Msg> for Records {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for change in world.became_durable(STORE) {
+        for change in world.became_confirmed(STORE) {
             if let Change::Commit(event, _) = change {
                 self.judge(event, findings);
                 self.catalog.apply(event, 0);

@@ -29,7 +29,7 @@ fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Tas
             tasks.push(Task::new(config.controller(), format!("has no leader for t-{partition}")));
             continue;
         };
-        let committed = (config.consumers > 0).then(|| world.synced(config.coordinator()).committed(partition));
+        let committed = (config.consumers > 0).then(|| world.confirmed(config.coordinator()).committed(partition));
         let is_held_back = config.isolation == Isolation::ReadCommitted
             && open.iter().any(|(_, state)| state.partitions.contains(partition));
         if let Some(offset) = committed.filter(|offset| *offset < watermark && !is_held_back) {
@@ -40,7 +40,7 @@ fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Tas
         }
     }
     if config.has_coordinator() {
-        let disk = world.synced(config.coordinator());
+        let disk = world.confirmed(config.coordinator());
         let is_due = |id: u32, state: Transaction| state.phase != Phase::Empty && !open.contains(&(id, state));
         for (id, state) in disk.transactions.iter().filter(|(id, state)| is_due(**id, **state)) {
             tasks
@@ -64,7 +64,7 @@ fn abandoned(world: &World<Msg>) -> Vec<(u32, Transaction)> {
         let has_timer = world.timers(config.coordinator()).any(|(timer, _)| timer == Timer::Transaction(*id));
         state.phase == Phase::Open && session != Some(state.session) && has_timer
     };
-    let all = world.synced(config.coordinator()).transactions.iter();
+    let all = world.confirmed(config.coordinator()).transactions.iter();
     all.map(|(id, state)| (*id, *state)).filter(is_abandoned).collect()
 }
 
@@ -113,6 +113,6 @@ fn rebalance(world: &World<Msg>, node: NodeId) -> Option<String> {
 fn zombie(world: &World<Msg>, node: NodeId) -> Option<String> {
     let producer = world.actor::<Producer>(node)?;
     let (session, (op, _)) = producer.session.zip(producer.oldest())?;
-    let mut ids = world.synced(config(world).coordinator()).transactions.values();
+    let mut ids = world.confirmed(config(world).coordinator()).transactions.values();
     ids.all(|state| state.session != session).then(|| format!("works on {op} without a transactional id"))
 }

@@ -66,7 +66,7 @@ fn config(world: &World<Msg>) -> &Config {
 }
 
 fn metadata(world: &World<Msg>) -> Option<&Metadata> {
-    world.synced(config(world).controller()).metadata.as_deref()
+    world.confirmed(config(world).controller()).metadata.as_deref()
 }
 
 /// The high watermark of a partition's leader.
