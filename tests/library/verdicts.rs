@@ -37,9 +37,31 @@ fn an_answer_that_overtakes_its_write_needs_no_crash() {
 }
 
 #[test]
-fn a_lying_sync_needs_no_crash_either() {
-    let file = load("tcc", "1s", "fault = [{ at = '100ms', lying_sync = 'all' }]");
-    assert_eq!(blamed(&*file, "clients-are-told-the-decision"), ["lying_sync"]);
+fn a_lying_sync_is_blamed_for_what_a_crash_takes_back() {
+    let more = "fault = [{ at = '100ms', lying_sync = 'all' }, { at = '500ms', for = '10ms', crash = 'all' }]";
+    assert_eq!(blamed(&*load("tcc", "1s", more), "money-is-conserved"), ["lying_sync"]);
+}
+
+/// No node can tell that its disk lies until it crashes, so nothing that is said about the run may differ.
+#[test]
+#[ignore = "long"]
+fn a_lying_disk_changes_nothing_without_a_crash() {
+    for pattern in patterns::ALL {
+        let said = |more| {
+            let report = load(pattern.name(), "3s", more).run(&RunOptions::default());
+            let untested: Vec<_> = report.untested().collect();
+            format!("{:#?}", (&report.properties, untested, report.stats.remarks()))
+        };
+        assert_eq!(said("disk.lying_sync = 'all'"), said(""), "{}", pattern.name());
+    }
+}
+
+#[test]
+fn a_wiped_broker_loses_the_events_that_it_has_not_delivered() {
+    let more = "fault = [{ at = '500ms', for = '600ms', pause = 'bank1' }, { at = '1s', for = '10ms', crash = 'broker', wipe = true }]";
+    let file = load("outbox", "3s", more);
+    assert_eq!(blamed(&*file, "no-event-is-lost"), ["wipe = true"]);
+    assert!(file.run(&RunOptions::default()).stats.warnings().any(|warning| warning.starts_with("broker lost")));
 }
 
 #[test]
@@ -68,7 +90,11 @@ fn settings_that_do_harm_only_together_are_blamed_together() {
 #[test]
 fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
     let slow = load("echo", "5s", "config.delivery = 'at-most-once'\nnetwork.latency = '1100ms'");
-    assert_eq!(blamed(&*slow, "every-request-is-answered"), ["delivery = \"at-most-once\", give_up = \"2s\""]);
+    let crash =
+        load("echo", "5s", "config.delivery = 'at-most-once'\nfault = [{ at = '1s', for = '3s', crash = 'server' }]");
+    for file in [slow, crash] {
+        assert_eq!(blamed(&*file, "every-request-is-answered"), ["delivery = \"at-most-once\", give_up = \"2s\""]);
+    }
 }
 
 #[test]
@@ -247,7 +273,12 @@ fn a_guarantee_is_tested_only_by_a_run_that_has_its_subject() {
             "config.give_up = '1900ms'\nfault = [{ at = '500ms', crash = 'server' }]",
             "",
         ),
-        ("echo", "no-request-is-executed-twice", "disk.lying_sync = 'all'", ""),
+        (
+            "echo",
+            "no-request-is-executed-twice",
+            "disk.lying_sync = 'all'\nfault = [{ at = '1999ms', crash = 'server' }]",
+            "disk.lying_sync = 'all'",
+        ),
         ("lock", "no-addition-is-lost", "fault = [{ at = '1s', for = '10ms', crash = 'storage', wipe = true }]", ""),
         ("services", "a-limit-holds", "", "config.services.shop.limit = '50/s'"),
     ] {

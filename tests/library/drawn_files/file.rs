@@ -167,15 +167,18 @@ impl File<'_> {
     /// A queue between the shop and a consumer.
     fn draw_queue(&mut self, schema: &Schema, setting: &serde_json::Value, rng: &mut Stream) {
         let Some(Value::Table(mut queue)) = schema.draw(&setting["additionalProperties"], rng) else { return };
-        let mut changed = self.table.clone();
-        let Some(Value::Table(config)) = changed.get_mut("config").filter(|_| rng.below(3) == 0) else { return };
-        let Some(Value::Table(services)) = config.get_mut("services") else { return };
-        services.insert("billing".into(), Table::new().into());
-        let calls = services["shop"].as_table_mut().unwrap().entry("calls").or_insert(Value::Array(Vec::new()));
-        calls.as_array_mut().unwrap().push("orders".into());
-        queue.insert("consumer".into(), "billing".into());
-        config.insert("queues".into(), Table::from_iter([("orders".to_owned(), queue.into())]).into());
-        self.keep_if_valid(changed);
+        if !self.table.contains_key("config") || rng.below(3) > 0 {
+            return;
+        }
+        self.try_change(|file| {
+            let config = file["config"].as_table_mut().unwrap();
+            let Some(Value::Table(services)) = config.get_mut("services") else { return };
+            services.insert("billing".into(), Table::new().into());
+            let calls = services["shop"].as_table_mut().unwrap().entry("calls").or_insert(Value::Array(Vec::new()));
+            calls.as_array_mut().unwrap().push("orders".into());
+            queue.insert("consumer".into(), "billing".into());
+            config.insert("queues".into(), Table::from_iter([("orders".to_owned(), queue.into())]).into());
+        });
     }
 
     /// A table of examples to learn from, in one of four files.

@@ -4,6 +4,8 @@ use faultlab_check::Untested;
 use faultlab_core::engine::Span;
 use faultlab_core::sim::{KindCounts, Stats};
 
+pub(crate) const UNSOUND_DISK: &str = "a disk was wiped or lied about its syncs, and the check may miss what that does";
+
 /// A finished run, of which a pattern [asks](super::Pattern::premises) whether it has put each property to the test.
 ///
 /// "No two members lead" is true of every run without elections. Such a property is reported as not tested, with the first premise that
@@ -16,7 +18,7 @@ pub struct Premises<'r> {
     pub length: Span,
     /// The properties by which it is judged.
     pub(crate) properties: Vec<&'static str>,
-    /// Those that hold, if a disk was wiped or has lied.
+    /// Those that hold, if a node has lost writes that syncs had confirmed.
     pub(crate) on_unsound_disks: Vec<&'static str>,
     pub(crate) had_healthy_period: bool,
     pub(crate) are_all_up: bool,
@@ -56,16 +58,12 @@ impl Premises<'_> {
         self.need(properties, self.are_all_up, "it does not apply while a server is down, and one stayed down");
     }
 
-    /// Monitors that follow writes as they become durable do not see what a wipe takes, or what a lying disk never keeps. So all
+    /// A monitor that follows writes as they are confirmed does not see that a wipe or a lying disk takes them back later. So all
     /// properties need sound disks, but for these and those whose names end in `-when-healthy`.
     pub fn need_sound_disks_except(&mut self, others: &[&'static str]) {
         let mut properties = self.on_unsound_disks.clone();
         properties.retain(|name| !others.contains(name) && !name.ends_with("-when-healthy"));
-        self.need(
-            &properties,
-            false,
-            "a disk was wiped or lied about its syncs, and the check may miss what that does",
-        );
+        self.need(&properties, false, UNSOUND_DISK);
     }
 
     /// Whether a node has noted this counter.

@@ -83,12 +83,16 @@ struct Replay {
     judged_until: Time,
 }
 
+impl Replay {
+    fn violates(&self, property: &str) -> bool {
+        self.violations.iter().any(|(violated, _)| *violated == property)
+    }
+}
+
 fn replay(scenario: &Cured) -> Replay {
     let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
     let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
-    let names = report.properties.iter().map(|property| property.judged.claim.name);
-    let untested = names.filter(|name| report.why_untested(name).is_some()).collect();
-    Replay { violations: violations(&report), untested, judged_until }
+    Replay { violations: violations(&report), untested: report.untested().collect(), judged_until }
 }
 
 fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
@@ -112,12 +116,23 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
     suspects.retain(|(weak, weakness)| {
         let needs_crash = match weakness {
             Weakness::Tradeoff(tradeoff) => tradeoff.needs_crash,
-            // Monitors notice at once that an answer has overtaken its write.
-            Weakness::Assumption(assumption) => matches!(assumption, Assumption::OrderedLoss | Assumption::DiskStays),
+            // Monitors notice at once that an answer has overtaken its write, or that a message is wrong.
+            Weakness::Assumption(Assumption::Barrier | Assumption::IntactMessages) => false,
+            Weakness::Assumption(Assumption::HonestSync | Assumption::OrderedLoss | Assumption::DiskStays) => true,
         };
         weak.explains(property) && (!needs_crash || has_crash || report.stats.disk_failures > 0)
     });
     suspects
+}
+
+/// What replays say about a suspect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Evidence {
+    Guilty,
+    /// No replay shows that the violation depends on it.
+    Innocent,
+    /// It has no cure to replay, or one that proves nothing: the cure leaves the property untested, or brings a weakness that has no cure.
+    Open,
 }
 
 /// The replays so far, by the weak settings and the number of faults that were removed from them.
@@ -128,63 +143,57 @@ impl Replays {
         self.0.entry((scenario.removed.clone(), scenario.postponed())).or_insert_with(|| replay(scenario))
     }
 
-    fn violates(&mut self, scenario: &Cured, (property, _): Violation) -> bool {
-        self.of(scenario).violations.iter().any(|(violated, _)| *violated == property)
+    /// The suspects on which a violation depends. If replays convict none, these are the suspects that they cannot clear.
+    fn guilty(&mut self, original: &Cured, suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
+        let evidence: Vec<_> = suspects.iter().map(|suspect| self.examine(original, suspect, violation)).collect();
+        let wanted = if evidence.contains(&Evidence::Guilty) { Evidence::Guilty } else { Evidence::Open };
+        suspects
+            .into_iter()
+            .zip(evidence)
+            .filter(|(_, evidence)| *evidence == wanted)
+            .map(|(suspect, _)| suspect)
+            .collect()
     }
 
-    /// A replay that was stopped before the moment of the violation shows nothing.
-    fn avoids(&mut self, scenario: &Cured, violation: Violation) -> bool {
-        !self.violates(scenario, violation) && self.of(scenario).judged_until >= violation.1
-    }
-
-    /// The suspects on which a violation depends.
-    fn guilty(&mut self, original: &Cured, mut suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
-        let mut guilty = suspects.clone();
-        guilty.retain(|(weak, weakness)| self.confirm(original, weak.reason, *weakness, violation));
-        if !guilty.is_empty() || suspects.len() < 2 {
-            return guilty;
+    fn examine(&mut self, original: &Cured, suspect: &Suspect, violation: Violation) -> Evidence {
+        if self.try_cure(original, suspect, violation) == Evidence::Guilty {
+            return Evidence::Guilty;
         }
-        // None is needed, and none is enough. So they go one by one for as long as the violation stays, and some must remain.
+        // Other settings may do the same harm, and hide what this one does.
+        let least = self.without_others(original, suspect, violation);
+        let is_alone = others(&least, suspect, violation.0).all(|other| cure(&least, &other, violation.0).is_none());
+        match self.try_cure(&least, suspect, violation) {
+            Evidence::Open if is_alone => Evidence::Guilty,
+            evidence => evidence,
+        }
+    }
+
+    /// Whether the violation of a scenario goes with a suspect.
+    fn try_cure(&mut self, scenario: &Cured, suspect: &Suspect, (property, time): Violation) -> Evidence {
+        let Some(cured) = cure(scenario, suspect, property) else { return Evidence::Open };
+        let replay = self.of(&cured);
+        // A replay that was stopped before the moment of the violation shows nothing.
+        if !replay.violates(property) && replay.judged_until >= time {
+            // A cure can hide a violation, as a timeout does that outlasts the run.
+            return if replay.untested.contains(&property) { Evidence::Open } else { Evidence::Guilty };
+        }
+        if new_weaknesses(scenario, &cured, property).is_empty() { Evidence::Innocent } else { Evidence::Open }
+    }
+
+    /// Cures the other weak settings one by one, for as long as the violation stays.
+    fn without_others(&mut self, original: &Cured, suspect: &Suspect, (property, time): Violation) -> Cured {
         let mut least = original.clone();
-        suspects.retain(|(weak, weakness)| {
-            let Some(cured) = least.without(weak.reason, *weakness) else { return false };
-            if is_traded(original, &cured, violation.0) || self.avoids(&cured, violation) {
-                return true;
+        for other in others(original, suspect, property) {
+            let Some(cured) = cure(&least, &other, property) else { continue };
+            // What the rest would do after a later fault is no cause of this violation.
+            if new_weaknesses(&least, &cured, property).is_empty()
+                && self.of(&cured.with_faults_until(time)).violates(property)
+            {
+                least = cured;
             }
-            least = cured;
-            false
-        });
-        if self.is_cured(original, &least, violation) { suspects } else { Vec::new() }
-    }
-
-    /// Whether a violation needs a weakness, or that alone is enough for it.
-    fn confirm(&mut self, original: &Cured, reason: &'static str, weakness: Weakness, violation: Violation) -> bool {
-        // A cure can hide a violation, as a timeout does that outlasts the run.
-        let is_needed =
-            |cured: Cured| self.avoids(&cured, violation) && !self.of(&cured).untested.contains(&violation.0);
-        if original.without(reason, weakness).is_some_and(is_needed) {
-            return true;
         }
-        // What it would do after a later fault is no cause of this violation.
-        let alone = without_all(original, violation.0, Some(reason));
-        if !alone.removed.is_empty() && !self.violates(&alone.with_faults_until(violation.1), violation) {
-            return false;
-        }
-        // If no setting takes it away, no other explanation is left.
-        alone.without(reason, weakness).is_none_or(|cured| self.is_cured(original, &cured, violation))
+        least
     }
-
-    /// Whether a violation goes with the weak settings that a scenario still has.
-    fn is_cured(&mut self, original: &Cured, scenario: &Cured, violation: Violation) -> bool {
-        let cured = without_all(scenario, violation.0, None);
-        is_traded(original, &cured, violation.0) || self.avoids(&cured, violation)
-    }
-}
-
-/// Whether a cure has only traded one weakness for another. Its replay then refutes nothing.
-fn is_traded(original: &Cured, cured: &Cured, property: &str) -> bool {
-    let known = remaining(original, property);
-    remaining(cured, property).iter().any(|(new, _)| known.iter().all(|(old, _)| old.reason != new.reason))
 }
 
 /// The weak settings that give up a property, and have not been removed.
@@ -194,15 +203,27 @@ fn remaining(scenario: &Cured, property: &str) -> Vec<Suspect> {
     left
 }
 
-/// Removes the weak settings that give up a property, but for one. A cure may bring another to light, which then goes too.
-fn without_all(scenario: &Cured, property: &str, kept: Option<&str>) -> Cured {
-    let mut cured = scenario.clone();
+/// The same without one of them.
+fn others(scenario: &Cured, (suspect, _): &Suspect, property: &str) -> impl Iterator<Item = Suspect> {
+    remaining(scenario, property).into_iter().filter(|(weak, _)| weak.reason != suspect.reason)
+}
+
+/// The weak settings that a cure has brought to light.
+fn new_weaknesses(before: &Cured, after: &Cured, property: &str) -> Vec<Suspect> {
+    let known = remaining(before, property);
+    let mut new = remaining(after, property);
+    new.retain(|(new, _)| known.iter().all(|(old, _)| old.reason != new.reason));
+    new
+}
+
+/// A scenario without a suspect, and without what its cure brings to light, as far as that has a cure too.
+fn cure(scenario: &Cured, (weak, weakness): &Suspect, property: &str) -> Option<Cured> {
+    let mut cured = scenario.without(weak.reason, *weakness)?;
     loop {
-        let mut left = remaining(&cured, property);
-        left.retain(|(weak, _)| Some(weak.reason) != kept);
-        match left.iter().find_map(|(weak, weakness)| cured.without(weak.reason, *weakness)) {
+        let new = new_weaknesses(scenario, &cured, property);
+        match new.iter().find_map(|(weak, weakness)| cured.without(weak.reason, *weakness)) {
             Some(next) => cured = next,
-            None => return cured,
+            None => return Some(cured),
         }
     }
 }

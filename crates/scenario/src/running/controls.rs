@@ -2,10 +2,10 @@
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
+use super::run::add_reason;
 use super::simulation::{Keep, Ran};
 use crate::file::own::Common;
 use faultlab_check::{Judged, Kind, PropertyStatus, Reasons};
-use faultlab_core::sim::Attachment;
 use faultlab_core::sim::fault::{Action, Targets};
 
 /// A system that is at its limit may end badly whatever happens to it. So an unexpected failure to recover is unknown if the monitor
@@ -29,12 +29,10 @@ pub(super) fn doubt_recovery(file: &Common, settings: &dyn AnyConfigured, run: &
         fault.action = Action::Pause(Targets::Named(Vec::new()));
     }
     let control = settings.run(&harmless, Keep::Nothing, false);
-    let mut reasons = ran.stats.attached::<Reasons>().map(|reasons| reasons.0.clone()).unwrap_or_default();
     for (name, why) in control.stats.attached::<Reasons>().into_iter().flat_map(|reasons| &reasons.0) {
         if let Some(judged) = ran.judged.iter_mut().find(|judged| judged.claim.name == *name && is_suspect(judged)) {
             judged.standing = PropertyStatus::Unknown;
-            reasons.push((name, format!("a control run without the faults is undecided: {why}")));
+            add_reason(&mut ran.stats, name, format!("a control run without the faults is undecided: {why}"));
         }
     }
-    ran.stats.attach([Attachment::new(Reasons(reasons))]);
 }

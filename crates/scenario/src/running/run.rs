@@ -10,7 +10,7 @@ use super::troubles;
 use crate::file::own::Common;
 use crate::pattern::about::About;
 use crate::pattern::gauge::GaugeReport;
-use crate::pattern::premises::Premises;
+use crate::pattern::premises::{Premises, UNSOUND_DISK};
 use crate::tables::expect::Bound;
 use crate::tables::measure::Unit;
 use faultlab_check::violation::Scene;
@@ -19,9 +19,7 @@ use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
 use faultlab_core::engine::{NodeId, Share, Span, Time};
-use faultlab_core::sim::fault::Action;
-use faultlab_core::sim::node_fault::NodeFault;
-use faultlab_core::sim::{Attachment, End, Stats};
+use faultlab_core::sim::{Attachment, End, Remark, Stats};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::failure::Failure;
@@ -203,7 +201,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
-    note_untested(file, settings, run, &mut ran);
+    note_untested(settings, &mut ran);
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
     let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
     if file.is_regression {
@@ -250,8 +248,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
 }
 
 /// Adds the properties whose premises the run lacks to those that monitors have found untested.
-fn note_untested(file: &Common, settings: &dyn AnyConfigured, run: &Blueprint, ran: &mut Ran) {
-    let had_unsound_disk = had_unsound_disk(file, run, ran);
+fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
     let judged = ran.judged.iter().map(|judged| &judged.claim);
     let promises = judged.filter(|claim| matches!(claim.kind, Kind::Always | Kind::AtEnd) && **claim != NO_PANIC);
     let properties: Vec<_> = promises.map(|claim| claim.name).collect();
@@ -263,7 +260,7 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, run: &Blueprint, r
     let had_healthy_period = ran.longest_fault_free >= needed;
     let holding = ran.judged.iter().filter(|judged| judged.standing == PropertyStatus::Held);
     let holding = holding.map(|judged| judged.claim.name).filter(|name| properties.contains(name));
-    let on_unsound_disks = holding.filter(|_| had_unsound_disk).collect();
+    let on_unsound_disks = holding.filter(|_| ran.rolled_back.is_some()).collect();
     let are_all_up = ran.are_all_up;
     let mut premises =
         Premises { stats: &ran.stats, length, properties, on_unsound_disks, had_healthy_period, are_all_up, untested };
@@ -271,33 +268,29 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, run: &Blueprint, r
     premises.need_healthy_period(&when_healthy);
     premises.need_all_servers(&["work-ends-when-healthy"]);
     let untested = premises.untested;
+    if let Some(node) = ran.rolled_back.as_ref().filter(|_| untested.0.iter().any(|(_, why)| *why == UNSOUND_DISK)) {
+        let warning = format!("{node} lost confirmed writes in a crash, and not every check can see what that costs.");
+        ran.stats.add_remark(Remark::warning(&[warning]));
+    }
     ran.stats.attach([Attachment::new(untested)]);
-}
-
-/// Whether a disk was wiped, or has confirmed writes that never became durable.
-fn had_unsound_disk(file: &Common, run: &Blueprint, ran: &Ran) -> bool {
-    let mut struck = run.faults.iter().zip(&ran.fault_effects).filter(|(_, effect)| effect.met > 0);
-    file.disk.lying_sync.is_some()
-        || struck.any(|(fault, _)| match fault.action {
-            Action::Node(_, NodeFault::Crash { wipe, .. }) => wipe,
-            Action::Node(_, NodeFault::LyingSync) => {
-                ran.stats.writes_lost > 0 || fault.lasts.is_none_or(|lasts| fault.at + lasts >= ran.ended)
-            }
-            _ => false,
-        })
 }
 
 /// A regression expects a violation of a property that may exist only in its test. Without the test that stays unknown.
 fn leave_out_checks_of_test(file: &Common, judged: &mut Vec<Judged>, stats: &mut Stats) {
     const WHY: &str = "only the test in Rust has this check, so it is left out here, and so is whatever that test does to the run; `cargo test` replays the file with both";
-    let mut reasons = stats.attached::<Reasons>().map(|reasons| reasons.0.clone()).unwrap_or_default();
     for name in &file.expect.violates {
         if judged.iter().all(|known| known.claim.name != name) {
             let claim = Property::always(intern(name), "A property of the test that has kept this file", "");
-            reasons.push((claim.name, WHY.into()));
+            add_reason(stats, claim.name, WHY.into());
             judged.push(Judged { claim, standing: PropertyStatus::Unknown });
         }
     }
+}
+
+/// Notes why a property is unknown.
+pub(super) fn add_reason(stats: &mut Stats, property: &'static str, why: String) {
+    let mut reasons = stats.attached::<Reasons>().map(|reasons| reasons.0.clone()).unwrap_or_default();
+    reasons.push((property, why));
     stats.attach([Attachment::new(Reasons(reasons))]);
 }
 
@@ -434,6 +427,12 @@ impl RunReport {
         let (_, why) = untested.iter().find(|(name, _)| *name == property)?;
         let judged = &self.properties.iter().find(|known| known.judged.claim.name == property)?.judged;
         matches!(judged.standing, PropertyStatus::Held | PropertyStatus::Happened(_)).then_some(why)
+    }
+
+    /// The properties that are [not tested](Self::why_untested), without those that the file ignores.
+    pub fn untested(&self) -> impl Iterator<Item = &'static str> {
+        let judged = self.properties.iter().filter(|property| property.status != Status::Ignored);
+        judged.map(|property| property.judged.claim.name).filter(|name| self.why_untested(name).is_some())
     }
 
     /// The pattern's own picture, if it has one and a trace was kept.

@@ -45,6 +45,8 @@ pub(crate) struct Ran {
     pub(super) longest_fault_free: Span,
     /// Whether all servers run at the end.
     pub(super) are_all_up: bool,
+    /// The first node that has lost writes which syncs had confirmed.
+    pub(super) rolled_back: Option<String>,
     /// What only a run with records has.
     pub(crate) kept: Option<Kept>,
 }
@@ -193,6 +195,7 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         last_record: world.last_record(),
         longest_fault_free: world.longest_fault_free(),
         are_all_up: world.ids().all(|id| world.info(id).client || world.is_up(id)),
+        rolled_back: world.ids().find(|id| world.rollbacks(*id) > 0).map(|id| world.info(id).name.clone()),
         kept,
         stats: world.into_stats().with_remarks(remarks),
     };

@@ -208,15 +208,12 @@ fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
 fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
     // Of several services, a `*` means one whose value is not the default.
-    let changed = settings.tables();
-    let one = |key: &&str| match changed
-        .iter()
-        .filter(|_| key.contains('*'))
-        .chain(&tables)
-        .find_map(|table| value(table, key))
-    {
-        Some((key, value)) => format!("{key} = {value}"),
-        None => format!("no {key}"),
+    let one = |key: &&str| {
+        let changed = key.contains('*').then(|| settings.tables());
+        match changed.iter().flatten().chain(&tables).find_map(|table| value(table, key)) {
+            Some((key, value)) => format!("{key} = {value}"),
+            None => format!("no {key}"),
+        }
     };
     let text = keys.iter().map(one).collect::<Vec<_>>().join(", ");
     let is_written = keys.iter().any(|key| file.writes("config", key) || file.writes("workload", key));

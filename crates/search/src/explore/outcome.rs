@@ -111,8 +111,7 @@ impl Outcome {
         let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
         let warnings = stats.warnings().chain(stops.map(|stop| stop.text.as_str()));
         let warnings = warnings.map(|text| (format!("{WARNING}{text}"), 1));
-        let names = judged().map(|judged| judged.claim.name);
-        let untested = names.filter(|name| report.why_untested(name).is_some() && verdict != Verdict::Unknown);
+        let untested = report.untested().filter(|_| verdict != Verdict::Unknown);
         let untested = untested.map(|name| (format!("{UNTESTED}{name}"), 1));
         Self {
             seed: report.seed,
