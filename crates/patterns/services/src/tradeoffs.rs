@@ -22,7 +22,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             &["calls.retries", "calls.budget"],
         )
         .gives_up(&["it-recovers"], "retries multiply the load, which can keep a service overloaded after the fault")
-        .cure("a `budget` for retries"),
+        .cure("a `budget` for retries; a service near its limit may also need `drop_late = true`, or callers that do not retry"),
         Tradeoff::when(calls.profile.is_none() && calls.eject.is_some(), &["calls.eject"])
             .gives_up(&["it-recovers"], "an instance that works again stays ejected, which may outlast the run")
             .cure("a longer `duration`, or a shorter `cooldown`"),

@@ -46,7 +46,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "an earlier write can get the later timestamp: \
                  from a clock that is ahead, or because its request is repeated",
             )
-            .cure("conflicts = \"siblings\"; that loses no write, but is not linearizable either"),
+            .cure("timestamps = \"client\"; that needs right clocks. conflicts = \"siblings\" loses no write with any clocks, but is not linearizable"),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Client, &["conflicts"])
             .gives_up(MISORDERED, "a later write loses if its client has an earlier clock")
             .cure("right clocks; conflicts = \"siblings\" loses no write with any clocks, but is not linearizable")

@@ -8,14 +8,14 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let is_chain = config.mode == Mode::Chain;
     let may_be_too_noisy = is_chain && config.worst_fidelity() < probability(config.min_fidelity);
     vec![
-        Tradeoff::when(may_be_too_noisy, &["cutoff", "repeaters", "fidelity", "min_fidelity"])
+        Tradeoff::when(may_be_too_noisy, &["cutoff", "repeaters", "fidelity", "coherence", "min_fidelity"])
             .gives_up(
                 &["fidelity-is-reached"],
                 "the noise of links, swaps and waiting adds up to a pair below `min_fidelity`",
             )
             .cure(match config.purify {
-                true => "links of a higher `fidelity`, a shorter `cutoff`, or fewer `repeaters`",
-                false => "links of a higher `fidelity`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`",
+                true => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, or fewer `repeaters`",
+                false => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`",
             }),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(

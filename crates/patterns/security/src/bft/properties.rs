@@ -185,10 +185,13 @@ impl Monitor<Msg> for Safety {
         let last_wait = if self.fork.is_some() { Span::ZERO } else { world.now().since(self.last_commit) };
         let stall_ms = self.longest_stall.max(last_wait).as_nanos() / 1_000_000;
         let stall = Span::from_millis(stall_ms);
-        let text = format!(
-            "height {blocks}, after {}; the longest time without a block was {stall}",
-            count(failed, "failed round")
-        );
+        let text = match self.chain.is_empty() {
+            true => format!("no block was committed in {stall}"),
+            false => format!(
+                "height {blocks}, after {}; the longest time without a block was {stall}",
+                count(failed, "failed round")
+            ),
+        };
         let counts = [("blocks", blocks as u64), ("failed_rounds", failed), ("stall_ms", stall_ms)];
         findings.remark(Remark::new("Chain", text).with_counts(counts));
         if self.fork.is_some() || self.config.has_second_nodes() || !self.convicted.is_empty() {

@@ -25,6 +25,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["accepted-payments-stay"],
                 "a chain that the merchant does not see yet may have the rival payment",
             )
-            .cure("more confirmations, and against partitions pause_if_slower = 2"),
+            .cure(match config.pause_if_slower {
+                None => "more confirmations, and against partitions pause_if_slower = 2",
+                Some(_) => "more confirmations than the merchant's side can mine while it is cut off, because `pause_if_slower` notices only a large loss of hash power",
+            }),
     ]
 }

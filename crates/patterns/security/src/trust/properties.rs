@@ -35,7 +35,7 @@ pub(super) struct Mesh {
     had_to_deny: bool,
     /// Why a call that has failed without a fault was excused: the settings leave too little time.
     excuse: Option<&'static str>,
-    /// Whether a permitted call has failed, and whether one has ended that had to succeed.
+    /// Whether a permitted call has failed, and whether one has ended since then that had to succeed.
     has_failed: bool,
     has_demanded: bool,
     has_opened: bool,
@@ -114,8 +114,8 @@ impl Mesh {
         if healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some() {
             self.excuse = Some("certificates or roots expire too soon for the delays");
         }
-        if self.must_serve(world, invoked) {
-            self.has_demanded = true;
+        self.has_demanded = self.must_serve(world, invoked);
+        if self.has_demanded {
             findings
                 .violated(&SERVED, format!("a call of {} fails without any fault: {what}", world.info(caller).name));
         }
@@ -188,6 +188,8 @@ impl Monitor<Msg> for Mesh {
         }
         if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
+        } else if !self.had_to_deny && healthy_since(world).is_none() {
+            findings.untested(WITHDRAWN.name, "at the end, a fault, a missing server or long delays had suspended it");
         } else if !self.had_to_deny {
             findings.untested(
                 WITHDRAWN.name,

@@ -428,10 +428,11 @@ impl Monitor<Msg> for Promises {
         // A fault that has ended only just now excuses the locks that it has held up.
         let has_settled = world.last_fault_change().is_none_or(|changed| world.now().since(changed) > too_long);
         let can_be_late = has_settled && world.now().since(Time::ZERO) > too_long;
-        if (0..self.parties).all(|party| !world.is_up(NodeId(party))) {
+        let is_running = |node: &NodeId| world.is_up(*node) && !world.is_paused(*node);
+        if !(0..self.parties).map(NodeId).any(|node| is_running(&node)) {
             findings.untested(BLOCKED.name, "all participants were down at the end");
         }
-        for node in (0..self.parties).map(NodeId).filter(|node| world.is_up(*node)) {
+        for node in (0..self.parties).map(NodeId).filter(is_running) {
             let Some(participant) = world.actor::<Participant>(node) else { continue };
             let name = &world.info(node).name;
             for (item, txn) in participant.locks().held() {

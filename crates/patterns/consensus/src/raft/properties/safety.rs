@@ -154,7 +154,10 @@ impl Past {
             && committed.fingerprint != fingerprint
         {
             let (name, by) = (&world.info(node).name, &world.info(committed.node).name);
-            let text = format!("{name} and {by} have applied different entries at or before index {known}");
+            let text = match node == committed.node {
+                true => format!("{name} has applied other entries than before its restart, at or before index {known}"),
+                false => format!("{name} and {by} have applied different entries at or before index {known}"),
+            };
             findings.broken_against(STATE_MACHINE_SAFETY, committed.record, text);
         }
         for index in known + 1..=applied {

@@ -8,7 +8,7 @@ use crate::keyspace::{Audit, Guarantee, Key, Load};
 use crate::replication::REFUSALS;
 use crate::replication::log::Term;
 use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
-use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
+use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running, surviving};
 use faultlab_check::{Backlog, Findings, GoodPath, Monitor, Property, Service};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -34,10 +34,12 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         give_up: config.give_up,
         declined: &[REFUSALS],
     };
-    let (servers, timeout) = (config.server_ids(), config.timeout());
-    let audit =
-        Audit::new(load, move |world, key| vec![prevailing::<Msg>(world, servers.clone()).contents.get(&key).copied()]);
     let servers = config.server_ids();
+    let persistence = config.persistence;
+    let audit = Audit::new(load, move |world, key| {
+        vec![surviving::<Msg>(world, servers.clone(), persistence).contents.get(&key).copied()]
+    });
+    let (servers, timeout) = (config.server_ids(), config.timeout());
     let behind =
         move |world: &World<Msg>| if is_quick(world, timeout) { lagging(world, servers.clone()) } else { Vec::new() };
     let own: [Box<dyn Monitor<Msg>>; 6] = [

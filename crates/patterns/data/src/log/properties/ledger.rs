@@ -101,6 +101,14 @@ impl Ledger {
         self.entries.split_off(common)
     }
 
+    /// The run is over. Returns the entries that crashes have taken from every broker, which no new leader has had to notice.
+    pub(super) fn close(&mut self, world: &World<Msg>) -> Vec<Entry> {
+        let kept = (0..self.config.brokers).map(|broker| self.common(self.log(world, NodeId(broker)), 0));
+        let kept = kept.max().unwrap_or(0);
+        self.committed = self.committed.min(kept);
+        self.entries.split_off(kept)
+    }
+
     /// A leader that restarts has forgotten its followers and proposals, and perhaps entries.
     pub(super) fn check_leader(&self, world: &World<Msg>, leader: NodeId, findings: &mut Findings) {
         if world.incarnation(leader) != self.incarnation {

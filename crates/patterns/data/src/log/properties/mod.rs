@@ -83,7 +83,8 @@ impl Audit {
                 self.transactions.append(partition, entry, &self.records, &self.ledgers, findings);
             }
         }
-        self.records.check_dropped(&world.info(leader).name, partition, &dropped, findings);
+        let tell = |lost| format!("{} now leads t-{partition} and lacks {lost}", world.info(leader).name);
+        self.records.check_dropped(&dropped, tell, findings);
     }
 
     fn on_server(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
@@ -140,10 +141,17 @@ impl Monitor<Msg> for Audit {
         }
     }
 
-    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
-        findings.remark(self.records.remark());
-        if self.config.consumers > 0 {
-            findings.remark(self.group.remark(&self.ledgers));
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let consumed = (self.config.consumers > 0).then(|| self.group.remark(&self.ledgers));
+        for ledger in &mut self.ledgers {
+            let dropped = ledger.close(world);
+            if !dropped.is_empty() {
+                self.records.roll_back(ledger, &dropped);
+                let tell = |lost| format!("every replica of t-{} has lost {lost}", ledger.partition);
+                self.records.check_dropped(&dropped, tell, findings);
+            }
         }
+        findings.remark(self.records.remark());
+        consumed.into_iter().for_each(|remark| findings.remark(remark));
     }
 }

@@ -121,7 +121,8 @@ impl Records {
         }
     }
 
-    pub(super) fn check_dropped(&self, leader: &str, partition: Partition, dropped: &[Entry], findings: &mut Findings) {
+    /// `tell` makes a sentence of the lost records.
+    pub(super) fn check_dropped(&self, dropped: &[Entry], tell: impl Fn(String) -> String, findings: &mut Findings) {
         let mut lost = records(dropped).filter(|record| {
             let operation = self.operation(record.op);
             operation.is_acknowledged() && self.places[operation.place(record.key)].copies == 0
@@ -131,7 +132,7 @@ impl Records {
             0 => format!("{first}, which was acknowledged"),
             more => format!("{} acknowledged records, from {first} on", more + 1),
         };
-        findings.violated(&KEPT, format!("{leader} now leads t-{partition} and lacks {lost}"));
+        findings.violated(&KEPT, tell(lost));
     }
 
     pub(super) fn answer(&mut self, id: OpId, answer: Answer, ledgers: &[Ledger], findings: &mut Findings) {

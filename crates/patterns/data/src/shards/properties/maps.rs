@@ -128,7 +128,7 @@ impl Monitor<Msg> for Maps {
         if !has_all_data(world) {
             findings.untested(
                 CONSISTENT.name,
-                "it applies only until a failover or a restart that may lose data, and there was one",
+                "it applies only until a failover or a crash that may lose data, and there was one",
             );
         }
     }

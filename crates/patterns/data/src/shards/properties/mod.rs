@@ -14,7 +14,7 @@ use super::server::Server;
 use super::{ASKED, Config, MOVED, SUSPICIONS, VOTE_REQUESTS};
 use crate::keyspace::{Audit, Guarantee, Key, Load, Value};
 use crate::replication::REFUSALS;
-use crate::replication::properties::{Promises, Quorums, is_quick, lagging, prevailing, running};
+use crate::replication::properties::{Promises, Quorums, is_quick, lagging, running, surviving};
 use faultlab_check::{Backlog, GoodPath, Monitor, Property, Service, Task};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
@@ -91,7 +91,7 @@ fn newest(config: &Config, world: &World<Msg>) -> Map {
 /// The value of a key at its owner, on its way, or at the target of its migration.
 fn held(config: &Config, world: &World<Msg>, key: Key) -> Option<Value> {
     let layout = newest(config, world).layout;
-    let data = |shard| &prevailing(world, config.members(shard)).contents;
+    let data = |shard| &surviving(world, config.members(shard), config.persistence).contents;
     let owner = data(layout.owner(slot(key)));
     let migrated = || {
         let target = data(layout.migration.filter(|migration| migration.contains(key))?.to);

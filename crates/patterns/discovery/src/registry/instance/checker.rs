@@ -12,7 +12,7 @@ use crate::registry::message::{Msg, Request, Timer, Told, first_nonce, serial};
 use crate::registry::name::{Occupant, Service};
 use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Span, SpanRange};
+use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::sync::Arc;
 
 /// What a checker knows about an address.
@@ -54,6 +54,9 @@ pub struct Checker {
     /// What the registry has not confirmed, by the number of the message.
     reports: OrderedMap<NodeId, (u32, u64, Occupant, Service, bool)>,
     finding: Option<Finding>,
+    /// How often it has asked a registry who is listed, and when it may do so again.
+    lookups: usize,
+    next_lookup: LocalTime,
 }
 
 impl Target {
@@ -83,6 +86,8 @@ impl Checker {
             changes: 0,
             reports: OrderedMap::new(),
             finding: None,
+            lookups: 0,
+            next_lookup: LocalTime::default(),
         }
     }
 
@@ -126,8 +131,8 @@ impl Checker {
         }
     }
 
-    /// An instance was restarted. The probe that is under way was meant for the one before.
-    fn on_restarted(&mut self, occupant: Occupant, service: Service) {
+    /// An instance was restarted, or is listed. If it is a new one, the probe that is under way was meant for the one before.
+    fn hear_of(&mut self, occupant: Occupant, service: Service) {
         if let Some(target) = self.targets.get_mut(&occupant.address)
             && target.seen.is_none_or(|(seen, _)| seen.boot < occupant.boot)
         {
@@ -143,8 +148,7 @@ impl Checker {
         let bug = self.config.bug;
         let Some(target) = self.targets.get_mut(&address) else { return };
         let Some((_, lives, ready)) = target.probe.take() else { return };
-        // A report names an instance, and none has answered at this address yet.
-        let Some((occupant, service)) = target.seen else { return };
+        let Some((occupant, service)) = target.seen else { return self.look_up_instances(ctx) };
         let changed = target.ready.observe(ready, rise, fall, bug);
         let healthy = target.ready.healthy;
         let count = self.finding.map_or(0, |finding| finding.count) + 1;
@@ -160,6 +164,23 @@ impl Checker {
                 ctx.count(HEALTH_CHANGES, 1);
             }
             self.report(occupant, service, healthy, ctx);
+        }
+        if !healthy && !lives {
+            self.look_up_instances(ctx);
+        }
+    }
+
+    /// A report names an instance. One that has never answered in time is known only to the registry, so the checker asks there who lives
+    /// at a silent address: at most once in an interval, and each registry in turn.
+    fn look_up_instances(&mut self, ctx: &mut Context<Msg>) {
+        if ctx.steady() < self.next_lookup {
+            return;
+        }
+        self.next_lookup = ctx.steady() + self.checks.every;
+        self.lookups += 1;
+        let registry = self.registries[self.lookups % self.registries.len()];
+        for service in 0..self.config.services {
+            ctx.send(registry, Msg::List { query: service, service: Service(service) });
         }
     }
 
@@ -242,7 +263,10 @@ impl Actor<Msg> for Checker {
     fn on_message(&mut self, _: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
             Msg::Probed { nonce, occupant, service, ready } => self.on_probed(nonce, occupant, service, ready, ctx),
-            Msg::Restarted { occupant, service } => self.on_restarted(occupant, service),
+            Msg::Restarted { occupant, service } => self.hear_of(occupant, service),
+            Msg::Listed { query, list, .. } => {
+                list.iter().for_each(|(occupant, _)| self.hear_of(*occupant, Service(query)));
+            }
             Msg::Told { nonce, answer } => self.on_told(nonce, answer, ctx),
             // Meant for others: a stray.
             _ => {}
