@@ -58,10 +58,86 @@ fn a_lying_disk_changes_nothing_without_a_crash() {
 
 #[test]
 fn a_wiped_broker_loses_the_events_that_it_has_not_delivered() {
-    let more = "fault = [{ at = '500ms', for = '600ms', pause = 'bank1' }, { at = '1s', for = '10ms', crash = 'broker', wipe = true }]";
+    let more = "fault = [{ at = '500ms', for = '600ms', drop = { kind = 'deliver' } }, { at = '1s', for = '10ms', crash = 'broker', wipe = true }]";
     let file = load("outbox", "3s", more);
     assert_eq!(blamed(&*file, "no-event-is-lost"), ["wipe = true"]);
     assert!(file.run(&RunOptions::default()).stats.warnings().any(|warning| warning.starts_with("broker lost")));
+}
+
+#[test]
+fn a_server_that_stays_down_loses_what_it_would_lose_in_a_restart() {
+    let store = "config.persistence = 'none'\nworkload.relies_on = ['no-write-is-lost']";
+    for (pattern, more, property, setting) in [
+        ("failover", store, "no-write-is-lost", "persistence = \"none\""),
+        ("shards", store, "no-write-is-lost", "persistence = \"none\""),
+        ("log", "config.flush_every = '10s'", "no-acknowledged-record-is-lost", "flush_every = \"10s\""),
+    ] {
+        let file = load(pattern, "2s", &format!("{more}\nfault = [{{ at = '1s', crash = 'all' }}]"));
+        assert_eq!(blamed(&*file, property), [setting]);
+    }
+}
+
+#[test]
+fn a_checker_reports_an_instance_that_has_never_answered_in_time() {
+    let more = "config.checks = { every = '200ms', timeout = '100ms', fall = 3 }\n\
+        fault = [{ at = '0s', degrade = { from = 'h1', latency = '150ms' } }]";
+    assert_eq!(load("registry", "5s", more).run(&RunOptions::default()).stats.note("health_changes"), 5);
+}
+
+#[test]
+fn a_participant_that_is_paused_until_the_end_cannot_release_its_locks() {
+    let file = load("two_phase_commit", "10s", "config.phases = 'three'\nfault = [{ at = '1s', pause = 'bank2' }]");
+    assert!(file.run(&RunOptions::default()).violations().all(|(name, _)| name != "nobody-stays-blocked"));
+}
+
+#[test]
+fn a_setting_without_a_cure_is_blamed_beside_a_harmless_one() {
+    let more = "config = { give_up = '600ms', numbering = 'clock', timeout = '100ms' }\n\
+        clock = [{ node = 'c1', offset = '-2s' }]\nfault = [{ at = '1s', for = '1s', pause = 'server' }]";
+    assert_eq!(blamed(&*load("echo", "3s", more), "every-request-is-answered"), ["give_up = \"600ms\""]);
+}
+
+#[test]
+fn a_healthy_beginning_does_not_vouch_for_calls_that_fail_until_the_end() {
+    let more = "config = { cert_lifetime = '1h', root_lifetime = '4h', rotation = 'never' }\n\
+        workload.pace.think = '5m'\nfault = [{ at = '1h', crash = 'p6' }]";
+    assert!(load("trust", "8h", more).run(&RunOptions::default()).why_untested("permitted-calls-succeed").is_some());
+}
+
+#[test]
+#[ignore = "long"]
+fn a_cure_that_only_changes_the_timing_convicts_nothing() {
+    let more = "seed = 6\nconfig = { wait = 0, persistence = 'everysec' }\nfault = [{ at = '1s', crash = 'n1' }]\n\
+        workload = { mix.insert = 1, relies_on = ['no-write-is-lost'], pace = { rate = '300/s', arrivals = 'poisson' }, clients = 20 }\n\
+        network.link = [{ from = 'n1', to = 'n4', latency = '5ms..25ms' }]";
+    assert_eq!(blamed(&*load("shards", "3s", more), "no-write-is-lost"), ["wait = 0, replicas = 1"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn retries_that_never_happen_are_not_blamed() {
+    let more = "config.services = { a = { calls = ['b'], workers = 200 }, b = { workers = 1, time = '10ms', queue = 1000 } }\n\
+        config.calls = { retries = 2, retry_on = ['refused'], timeout = '500ms' }\nworkload.pace.rate = '85/s'\n\
+        fault = [{ at = '10s', for = '10s', slow = { who = 'b', work = 10 } }]";
+    assert_eq!(blamed(&*load("services", "60s", more), "it-recovers"), [""; 0]);
+}
+
+#[test]
+fn an_outage_that_no_property_judges_gives_a_warning() {
+    let deep = "config.checks = { every = '200ms', timeout = '100ms', fall = 2, deep = 'readiness' }\nfault = [{ at = '1s', crash = 'db' }]";
+    let bad = "config = { validate = false, keep_last_good = false }\noperation = [{ at = '1s', client = 'c1', ask = 'Publish(Malformed)' }]";
+    for (pattern, more, part) in [("registry", deep, "not ready"), ("configuration", bad, "out of service")] {
+        let report = load(pattern, "3s", more).run(&RunOptions::default());
+        assert!(report.stats.warnings().any(|warning| warning.contains(part)), "{pattern}");
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn a_reading_that_is_on_its_way_when_the_broker_crashes_is_not_lost() {
+    let more = "config = { persistence = 'off', qos = 2 }\nnetwork.latency = '50ms..100ms'\n\
+        fault = [{ at = '5s', for = '100ms', crash = 'broker', every = '3s' }]";
+    assert_eq!(load("twin", "30s", more).run(&RunOptions::default()).violations().next(), None);
 }
 
 #[test]

@@ -68,7 +68,7 @@ pub use pattern::settings::{
     MAX_CLIENTS, MAX_SERVERS, Mistake, NoSettings, SettingInfo, SettingProblem, SettingTable, Settings, settings_of,
 };
 pub use pattern::system::{System, SystemPattern};
-pub use pattern::tradeoff::{Hazard, Tradeoff};
+pub use pattern::tradeoff::{Harmless, Hazard, Tradeoff};
 pub use pattern::{Bug, Counter, Pattern, Tolerance, study};
 pub use plans::order::Orders;
 #[doc(hidden)]

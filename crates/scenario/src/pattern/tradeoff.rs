@@ -1,6 +1,8 @@
 //! Settings that give up a guarantee, as a pattern declares them.
 
+use faultlab_check::Findings;
 use faultlab_core::engine::Span;
+use faultlab_core::sim::Attachment;
 
 /// A setting that gives up some properties, usually for speed or availability. A violation of these needs no bug.
 ///
@@ -41,6 +43,19 @@ pub enum Hazard {
     RunLongerThan(Span),
     /// The same, and it has faults, losses, or settings of its own for the network, the machines or the load.
     TroubledRunLongerThan(Span),
+}
+
+/// The key of a setting that a monitor has seen to do no harm in a run. A replay alone may convict it, because a cure that changes the
+/// timing can make a violation with another cause go away.
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct Harmless(pub(crate) &'static str);
+
+impl Harmless {
+    /// Clears a setting at the end of a run. A pattern can clear only one.
+    pub fn note(key: &'static str, findings: &mut Findings) {
+        findings.attach(Attachment::new(Self(key)));
+    }
 }
 
 impl Tradeoff {

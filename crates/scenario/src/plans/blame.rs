@@ -6,6 +6,7 @@
 use super::cured::Cured;
 use super::explicit::explicit;
 use crate::file::own::Common;
+use crate::pattern::tradeoff::Harmless;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{self, RunOptions, RunReport, Status};
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
@@ -113,8 +114,12 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
         false => past.schedule.is_some() || report.stats.writes_lost > 0,
     };
     let mut suspects = weak::settings(&past, &*scenario.settings);
+    let harmless = report.stats.attached::<Harmless>();
     suspects.retain(|(weak, weakness)| {
         let needs_crash = match weakness {
+            Weakness::Tradeoff(tradeoff) if harmless.is_some_and(|Harmless(key)| tradeoff.keys == [*key]) => {
+                return false;
+            }
             Weakness::Tradeoff(tradeoff) => tradeoff.needs_crash,
             // Monitors notice at once that an answer has overtaken its write, or that a message is wrong.
             Weakness::Assumption(Assumption::Barrier | Assumption::IntactMessages) => false,

@@ -7,7 +7,7 @@ use crate::pattern::tradeoff::{Hazard, Tradeoff};
 use crate::running::configured::AnyConfigured;
 use crate::running::weak::{self, Assumption, Weakness};
 use crate::tables::machines::OnCrashSetting;
-use faultlab_core::engine::Time;
+use faultlab_core::engine::{Span, Time};
 use std::sync::Arc;
 use toml::Table;
 
@@ -69,6 +69,11 @@ impl Cured {
         }
         for key in tradeoff.keys {
             remove(&mut config, key);
+            choices.push(config.clone());
+        }
+        // Other settings may make no sense without these, as `retry_on` without `retries`.
+        for mistake in self.settings.with_config(&config).iter().flat_map(|settings| settings.mistakes(Span::ZERO)) {
+            remove(&mut config, mistake.path.join(".").trim_start_matches("config."));
             choices.push(config.clone());
         }
         // Postponed faults, and the names of properties that other settings do not have, would count as mistakes.

@@ -99,7 +99,7 @@ impl Answers {
             Answer::Added if !written => {
                 findings.violated(
                     &TOLD,
-                    format!("{client} reports its addition under token {token}, and nothing was written"),
+                    format!("{client} reports its addition under token {token}, and nothing is on disk"),
                 );
             }
             Answer::NotAdded if written => {
@@ -207,7 +207,13 @@ impl Monitor<Msg> for Exclusion {
                 LOCK => {
                     let granted = world.confirmed(LOCK).granted;
                     if granted < self.granted {
-                        let text = format!("token {granted} was granted after token {}", self.granted);
+                        let text = match world.is_up(LOCK) {
+                            true => format!("token {granted} was granted after token {}", self.granted),
+                            false => format!(
+                                "the lock service has forgotten token {} in a crash, and goes on after {granted}",
+                                self.granted
+                            ),
+                        };
                         findings.violated(&ASCENDING, text);
                     }
                     self.granted = granted;

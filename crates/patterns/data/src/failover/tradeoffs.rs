@@ -12,7 +12,7 @@ const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.persistence.is_lossy(), &["persistence"])
-            .gives_up(LOST, "a server that restarts loses what it has not saved, and may stay or become the primary")
+            .gives_up(LOST, "a server that crashes loses what it has not saved, and may stay or become the primary")
             .cure("persistence = \"always\"")
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])

@@ -34,6 +34,7 @@ const FRESH: Property = Property::always(
 #[non_exhaustive]
 pub enum Guarantee {
     /// The store keeps every acknowledged write.
+    #[serde(alias = "no-update-is-lost")]
     NoWriteIsLost,
     /// A read sees the writes that were acknowledged before it began.
     NoReadIsStale,

@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use super::config::Config;
+use faultlab_check::intern;
 use faultlab_scenario::Tradeoff;
 
 /// What a lost write breaks.
@@ -12,12 +13,12 @@ const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.persistence.is_lossy(), &["persistence"])
-            .gives_up(LOST, "a server that restarts loses what it has not saved, and may stay or become the primary")
+            .gives_up(LOST, "a server that crashes loses what it has not saved, and may stay or become the primary")
             .cure("persistence = \"always\"")
             .after_a_crash(),
         Tradeoff::when(config.wait < config.replicas, &["wait", "replicas"])
             .gives_up(LOST, "a replica that lacks an acknowledged write can be promoted")
-            .cure("as many in `wait` as in `replicas`"),
+            .cure(intern(&format!("wait = {}; that is as many as there are replicas", config.replicas))),
         Tradeoff::when(config.replicas > 0, &["replicas"])
             .gives_up(STALE, "a replaced primary answers reads until it hears of the failover")
             .cure("replicas = 0, or the pattern `raft`"),

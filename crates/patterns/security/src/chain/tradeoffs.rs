@@ -25,9 +25,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["accepted-payments-stay"],
                 "a chain that the merchant does not see yet may have the rival payment",
             )
-            .cure(match config.pause_if_slower {
-                None => "more confirmations, and against partitions pause_if_slower = 2",
-                Some(_) => "more confirmations than the merchant's side can mine while it is cut off, because `pause_if_slower` notices only a large loss of hash power",
-            }),
+            .cure("more confirmations than the merchant's side can mine while it is cut off; pause_if_slower = 2 helps if that side has far less than half of the hash power"),
     ]
 }

@@ -45,7 +45,7 @@ pub(super) const LOOKS: Property = Property::always(
 );
 pub(super) const BLOCKED: Property = Property::at_end(
     "nobody-stays-blocked",
-    "When the run ends, no participant has held locks for longer than two `vote_timeout`, one `idle_timeout`, 15 `inquire` and the \
+    "When the run ends, no running participant has held locks for longer than two `vote_timeout`, one `idle_timeout`, 15 `inquire` and the \
      delays of its messages, counted from when a fault last began or ended",
     "Two-phase commit does not guarantee this: participants in doubt wait as long as the coordinator is away.",
 );

@@ -22,8 +22,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("phases = \"two\""),
         Tradeoff::when(config.phases == Phases::Two, &["phases"])
-            .gives_up(&["nobody-stays-blocked"], "participants in doubt wait for as long as their coordinator is away")
-            .cure("bring the coordinator back; phases = \"three\" gives up atomicity in its place")
+            .gives_up(
+                &["nobody-stays-blocked"],
+                "participants in doubt wait for as long as they cannot reach their coordinator",
+            )
+            .cure("let them reach their coordinator again; phases = \"three\" gives up atomicity in its place")
             .only_with(Hazard::LastingFault),
         Tradeoff::when(
             config.phases == Phases::Two && config.termination == Termination::Coordinator,

@@ -27,6 +27,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_scenario::Harmless;
 use ledger::Ledger;
 pub(super) use liveness::unfinished;
 use std::sync::Arc;
@@ -153,5 +154,8 @@ impl Monitor<Msg> for Audit {
         }
         findings.remark(self.records.remark());
         consumed.into_iter().for_each(|remark| findings.remark(remark));
+        if world.stats().writes_lost == 0 {
+            Harmless::note("flush_every", findings);
+        }
     }
 }

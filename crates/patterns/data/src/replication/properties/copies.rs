@@ -2,6 +2,7 @@
 
 use super::Promises;
 use super::attempts::{ANSWER, Attempts, PERSIST};
+use super::prevailing;
 use super::succession::{COMPLETE, Succession};
 use crate::keyspace::Op;
 use crate::replication::Replicated;
@@ -13,6 +14,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
+use faultlab_scenario::Harmless;
 
 const MATCH: Property = Property::always(
     "replicas-match",
@@ -47,6 +49,7 @@ struct Writes {
 pub(super) struct Copies {
     wait: usize,
     restarts_lose_data: bool,
+    groups: Vec<Vec<NodeId>>,
     attempts: Attempts,
     /// Each group with its primaries; empty if a failover may lose writes.
     successions: Vec<(Vec<NodeId>, Succession)>,
@@ -59,6 +62,13 @@ pub(super) struct Copies {
     incomplete: bool,
 }
 
+/// Whether no server of a group has restarted, and one that runs has come as far as any.
+fn misses_nothing_unsaved<P: Replicated>(world: &World<P>, group: &[NodeId]) -> bool {
+    let end = prevailing(world, group.iter().copied()).position();
+    group.iter().all(|server| world.incarnation(*server) == u32::from(!world.is_up(*server)))
+        && group.iter().any(|server| world.is_up(*server) && P::log(world.confirmed(*server)).position() == end)
+}
+
 impl Copies {
     pub(super) fn new(promises: &Promises) -> Self {
         let positions = promises.groups.iter().flatten().map(|server| (*server, Position::default())).collect();
@@ -67,6 +77,7 @@ impl Copies {
         Self {
             wait: promises.wait as usize,
             restarts_lose_data: promises.restarts_lose_data,
+            groups: promises.groups.clone(),
             attempts: Attempts::new(promises),
             successions,
             positions,
@@ -179,6 +190,9 @@ impl<P: Replicated> Monitor<P> for Copies {
     }
 
     fn end(&mut self, world: &World<P>, findings: &mut Findings) {
+        if self.groups.iter().all(|group| misses_nothing_unsaved(world, group)) {
+            Harmless::note("persistence", findings);
+        }
         let mut first = OrderedMap::new();
         for (server, position) in &self.positions {
             let other = *first.entry(*position).or_insert(*server);

@@ -7,7 +7,7 @@ use crate::registry::layout::Layout;
 use crate::registry::message::{Answer, Msg};
 use crate::registry::name::Occupant;
 use crate::registry::server::Server;
-use faultlab_check::{Findings, Kind, Property, Service as Answers};
+use faultlab_check::{Findings, Kind, Property, Remark, Service as Answers};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -20,7 +20,7 @@ const SERVED: &str = "a-call-is-served";
 pub(super) const CLAIMS: &[Property] = &[
     Property {
         name: NEVER_OUT,
-        claim: "Once a client has known an instance of its service, its list is never empty while an instance is running",
+        claim: "Once a client has known an instance of its service, its list is never empty while an instance is running. Instances that are not ready count too",
         why: "An empty list is an outage of the whole service, and almost always an error.",
         kind: Kind::Always,
     },
@@ -80,11 +80,13 @@ pub struct Calls {
     /// The start of each client, and how many instances it knew then.
     knew: OrderedMap<NodeId, (u32, usize)>,
     has_known_any: bool,
+    /// Whether a call has failed because no instance on its client's list was ready.
+    has_lacked_ready: bool,
 }
 
 impl Calls {
     pub(super) fn new(layout: Layout) -> Self {
-        Self { layout, knew: OrderedMap::new(), has_known_any: false }
+        Self { layout, knew: OrderedMap::new(), has_known_any: false, has_lacked_ready: false }
     }
 
     pub(super) fn look_at(&mut self, world: &World<Msg>, node: NodeId, client: &Client, findings: &mut Findings) {
@@ -110,10 +112,20 @@ impl Calls {
         if !self.has_known_any {
             findings.untested(NEVER_OUT, "no client knew an instance");
         }
+        if self.has_lacked_ready {
+            findings.untested(NEVER_OUT, "a client had only instances that were not ready");
+            let warning = "calls failed because health checks had marked all instances of a service as not ready. With `fail_open`, clients call them anyway.";
+            findings.remark(Remark::warning(&[warning.to_owned()]));
+        }
     }
 
-    pub(super) fn look_at_answers(&self, world: &World<Msg>, findings: &mut Findings) {
+    pub(super) fn look_at_answers(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
+            if let HistoryEvent::Return { client, ret: Some(Answer::NobodyKnown), .. } = event {
+                let cache = world.actor::<Client>(*client).map(Client::cache);
+                self.has_lacked_ready |=
+                    cache.is_some_and(|cache| !cache.is_empty() && cache.list().all(|(_, ready)| !ready));
+            }
             let HistoryEvent::Return { client, ret: Some(Answer::Served { by, service, .. }), .. } = event else {
                 continue;
             };

@@ -140,15 +140,19 @@ impl Aggregation {
                 continue;
             }
             let slack = rounding + 1e-9 * (1.0 + size);
-            let what = || format!("round {round} changes weight {weight} by {step:.4}");
+            let what = |digits: usize| format!("round {round} changes weight {weight} by {step:.digits$}");
             if !self.is_aggregate(&votes, weight, step, slack) {
-                let what = format!("{}, which is not the aggregate of its {} updates", what(), votes.len());
+                let what = format!("{}, which is not the aggregate of its {} updates", what(4), votes.len());
                 return findings.violated(&AGGREGATE, what);
             }
             let honest = || votes.iter().filter(|vote| vote.is_honest).map(|vote| vote.change[weight]);
             let (low, high) = (honest().fold(f64::INFINITY, f64::min), honest().fold(f64::NEG_INFINITY, f64::max));
             if liars <= tolerated && !(low - slack..=high + slack).contains(&step) {
-                let what = format!("{}, but the honest clients ask for {low:.4} to {high:.4}", what());
+                // Enough digits to show that the step lies outside.
+                let gap = (low - step).max(step - high);
+                let digits = (4..12).find(|digits| gap * 10_u64.pow(*digits) as f64 >= 2.0).unwrap_or(12) as usize;
+                let what =
+                    format!("{}, but the honest clients ask for {low:.digits$} to {high:.digits$}", what(digits));
                 return findings.violated(&OUTVOTED, what);
             }
         }

@@ -6,7 +6,7 @@ use crate::twin::mqtt::Change;
 use crate::twin::{DELIVERED, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY, READINGS};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::printable;
+use faultlab_core::engine::{Time, printable};
 use faultlab_core::sim::World;
 
 const ARRIVE: Property = Property::always(
@@ -21,6 +21,9 @@ const AT_MOST_ONCE: Property = Property::always(
     "Subscribers pay two round trips for QoS 2 so that they need not look for duplicates.",
 );
 
+/// How many delays of messages, inboxes and disks it takes until the twin has stored a reading that is on its way.
+const STEPS: u64 = 4;
+
 pub(in crate::twin) struct Readings {
     qos: u32,
     /// Stored by the gateway, and neither delivered nor evicted.
@@ -28,11 +31,20 @@ pub(in crate::twin) struct Readings {
     delivered: OrderedSet<ReadingId>,
     duplicates: u64,
     broker_restarts: u32,
+    /// When what the broker had sent before its crash has been stored.
+    audit_at: Time,
 }
 
 impl Readings {
     pub(in crate::twin) fn new(qos: u32) -> Self {
-        Self { qos, owed: OrderedSet::new(), delivered: OrderedSet::new(), duplicates: 0, broker_restarts: 0 }
+        Self {
+            qos,
+            owed: OrderedSet::new(),
+            delivered: OrderedSet::new(),
+            duplicates: 0,
+            broker_restarts: 0,
+            audit_at: Time::MAX,
+        }
     }
 
     /// Returns how many readings are owed that no node has. The broker's counter must explain them.
@@ -77,6 +89,10 @@ impl Monitor<Msg> for Readings {
         }
         if world.incarnation(BROKER) != self.broker_restarts {
             self.broker_restarts = world.incarnation(BROKER);
+            self.audit_at = world.now() + world.slowest_ever().times(STEPS);
+        }
+        if world.now() >= self.audit_at {
+            self.audit_at = Time::MAX;
             self.audit(world, findings);
         }
     }

@@ -15,11 +15,12 @@ mod servers;
 mod traffic;
 
 use crate::configuration::config::Config;
+use crate::configuration::instance::Instance;
 use crate::configuration::message::{FIRST, Msg};
 use crate::configuration::release::Version;
 use account::Account;
 use answers::Answers;
-use faultlab_check::{Findings, Monitor, Property};
+use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -195,6 +196,12 @@ impl Monitor<Msg> for Watchman {
         }
         if !config.stages.is_empty() && !account.has_published() {
             findings.untested(IN_TURN.name, "no new values were released");
+        }
+        // The operations of a run are those of its operators, so their success says nothing about the service.
+        let is_stopped = |instance: &Instance| instance.running().is_some() && !instance.serves();
+        if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_stopped)) {
+            let warning = "at the end, instances were out of service because a bad value had stopped them.";
+            findings.remark(Remark::warning(&[warning.to_owned()]));
         }
     }
 }
