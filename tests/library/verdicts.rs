@@ -141,6 +141,38 @@ fn a_reading_that_is_on_its_way_when_the_broker_crashes_is_not_lost() {
 }
 
 #[test]
+fn a_lost_disk_is_blamed_with_the_setting_that_left_it_the_only_copy() {
+    let faults = "fault = [{ at = '500ms', partition = ['n1', 'rest'] }, { at = '1500ms', crash = 'n1', wipe = true }]";
+    assert_eq!(blamed(&*load("crdt", "2s", faults), "no-update-is-lost"), ["wipe = true", "copies = 1"]);
+    let more = format!(
+        "config = {{ w = 1, r = 3 }}\nworkload = {{ mix.insert = 1, relies_on = ['no-write-is-lost'] }}\n{faults}"
+    );
+    assert_eq!(blamed(&*load("quorum", "2s", &more), "no-write-is-lost"), ["wipe = true", "w = 1"]);
+}
+
+#[test]
+fn commits_that_overtake_their_syncs_keep_the_money() {
+    let file = load("two_phase_commit", "1s", "disk = { barrier = false, sync = '20ms' }");
+    assert_eq!(file.run(&RunOptions::default()).violations().next(), None);
+}
+
+#[test]
+fn a_single_registry_may_wait_for_renewals_after_its_restart() {
+    let more = "config = { registry = 'single', registries = 1, lease = '60s', instances = 2 }\n\
+        workload.pace.think = '1s'\nfault = [{ at = '21s', for = '1s', crash = 'r1' }]";
+    assert_eq!(load("registry", "45s", more).run(&RunOptions::default()).violations().next(), None);
+}
+
+#[test]
+#[ignore = "long"]
+fn the_retries_of_one_call_are_blamed() {
+    let more = "config.services.web = { workers = 200, calls = [{ to = 'db', retries = 4, timeout = '200ms' }] }\n\
+        config.services.db = { time = '30ms', workers = 4, queue = 1000 }\nworkload.pace.rate = '100/s'\n\
+        fault = [{ at = '10s', for = '3s', pause = 'db' }]";
+    assert_eq!(blamed(&*load("services", "40s", more), "it-recovers"), ["services.web.calls.retries = 4"]);
+}
+
+#[test]
 fn a_setting_is_named_by_the_service_that_has_it() {
     let more = "config.services.a = { calls = ['b'], release = '100ms' }\nconfig.services.b.release = { at = '1s', errors = '90%' }";
     let weak = load("services", "2s", more).weak_settings();

@@ -1,9 +1,12 @@
 //! The settings that give up a guarantee, and their cures.
 
-use crate::config::Config;
-use crate::config::Service;
+use crate::config::calls::{Call, Stage};
+use crate::config::{Config, Service};
 use crate::context::Propagation;
 use faultlab_scenario::Tradeoff;
+
+const LIMIT_RETRIES: &str =
+    "a `budget` for retries; a service near its limit may also need `drop_late = true`, or callers that do not retry";
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let calls = &config.calls;
@@ -13,6 +16,18 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let services = || config.services.values();
     let deletes_in_use =
         services().any(|service| service.directory.as_ref().is_some_and(|directory| !directory.0.spare));
+    let retries_freely = |call: &Call| {
+        let all = call.settings().or(calls);
+        call.retries > Some(0) && all.profile.is_none() && all.budget.is_none()
+    };
+    let retrying = || services().flat_map(Service::all_calls).filter(|call| retries_freely(call));
+    let direct =
+        services().flat_map(|service| &service.calls).flat_map(Stage::calls).filter(|call| retries_freely(call));
+    let retry_keys: &[&str] = match direct.count() {
+        0 => &["services.*.endpoints.*.calls.retries"],
+        count if count == retrying().count() => &["services.*.calls.retries"],
+        _ => &["services.*.calls.retries", "services.*.endpoints.*.calls.retries"],
+    };
     vec![
         Tradeoff::when(deletes_in_use, &["services.*.directory.spare"])
             .gives_up(&["some-instance-is-asked", "it-recovers"], "the clean-up may delete the plan that is in use")
@@ -22,7 +37,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             &["calls.retries", "calls.budget"],
         )
         .gives_up(&["it-recovers"], "retries multiply the load, which can keep a service overloaded after the fault")
-        .cure("a `budget` for retries; a service near its limit may also need `drop_late = true`, or callers that do not retry"),
+        .cure(LIMIT_RETRIES),
+        Tradeoff::when(retrying().next().is_some(), retry_keys)
+            .gives_up(
+                &["it-recovers"],
+                "the retries of a call multiply the load, which can keep its target overloaded after the fault",
+            )
+            .cure(LIMIT_RETRIES),
         Tradeoff::when(calls.profile.is_none() && calls.eject.is_some(), &["calls.eject"])
             .gives_up(&["it-recovers"], "an instance that works again stays ejected, which may outlast the run")
             .cure("a longer `duration`, or a shorter `cooldown`"),

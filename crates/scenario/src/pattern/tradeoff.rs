@@ -43,6 +43,8 @@ pub enum Hazard {
     RunLongerThan(Span),
     /// The same, and it has faults, losses, or settings of its own for the network, the machines or the load.
     TroubledRunLongerThan(Span),
+    /// A crash wipes a disk.
+    LostDisk,
 }
 
 /// The key of a setting that a monitor has seen to do no harm in a run. A replay alone may convict it, because a cure that changes the
@@ -60,7 +62,7 @@ impl Harmless {
 
 impl Tradeoff {
     /// A tradeoff of the settings with these keys in `[config]` or `[workload]`, if it applies to their values. A key within a table has
-    /// dots, and `*` stands for any name: `calls.retries`, `services.*.breaks`.
+    /// dots, and `*` stands for any name: `calls.retries`, `services.*.breaks`. A key of a list means that key in each entry.
     pub const fn when(applies: bool, keys: &'static [&'static str]) -> Self {
         Self { applies, keys, properties: &[], reason: "", cure: "", hazard: None, needs_crash: false }
     }

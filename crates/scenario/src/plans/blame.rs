@@ -6,13 +6,14 @@
 use super::cured::Cured;
 use super::explicit::explicit;
 use crate::file::own::Common;
+use crate::pattern::premises::UNSOUND_DISK;
 use crate::pattern::tradeoff::Harmless;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{self, RunOptions, RunReport, Status};
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
 use faultlab_check::PropertyStatus;
-use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use std::sync::Arc;
 
@@ -93,7 +94,9 @@ impl Replay {
 fn replay(scenario: &Cured) -> Replay {
     let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
     let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
-    Replay { violations: violations(&report), untested: report.untested().collect(), judged_until }
+    // A check that may miss what a lost disk does has seen the violation all the same.
+    let untested = report.untested().filter(|name| report.why_untested(name) != Some(UNSOUND_DISK)).collect();
+    Replay { violations: violations(&report), untested, judged_until }
 }
 
 fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
@@ -106,7 +109,8 @@ fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
 fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -> Vec<Suspect> {
     let mut past = scenario.file.clone();
     let length = past.duration.min(time.since(Time::ZERO));
-    past.duration = length;
+    // A timeout that ends at the very moment of the violation has ended.
+    past.duration = past.duration.min(length + Span::from_nanos(1));
     past.fault.retain(|fault| fault.at <= length);
     let has_crash = match scenario.file.fault.iter().any(|fault| fault.crash.is_some()) {
         true => past.fault.iter().any(|fault| fault.crash.is_some()),

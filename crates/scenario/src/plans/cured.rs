@@ -9,7 +9,7 @@ use crate::running::weak::{self, Assumption, Weakness};
 use crate::tables::machines::OnCrashSetting;
 use faultlab_core::engine::{Span, Time};
 use std::sync::Arc;
-use toml::Table;
+use toml::{Table, Value};
 
 /// A scenario for a replay.
 #[derive(Clone)]
@@ -73,7 +73,8 @@ impl Cured {
         }
         // Other settings may make no sense without these, as `retry_on` without `retries`.
         for mistake in self.settings.with_config(&config).iter().flat_map(|settings| settings.mistakes(Span::ZERO)) {
-            remove(&mut config, mistake.path.join(".").trim_start_matches("config."));
+            let names = mistake.path.into_iter().skip(1).filter(|name| name.parse::<usize>().is_err());
+            remove(&mut config, &Vec::from_iter(names).join("."));
             choices.push(config.clone());
         }
         // Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
@@ -101,5 +102,14 @@ fn postpone(file: &mut Common, is_meant: impl Fn(&FaultTable) -> bool) {
 fn remove(table: &mut Table, key: &str) {
     let Some((first, rest)) = key.split_once('.') else { return drop(table.remove(key)) };
     let inner = table.iter_mut().filter(|(name, _)| first == "*" || *name == first);
-    inner.filter_map(|(_, value)| value.as_table_mut()).for_each(|table| remove(table, rest));
+    inner.for_each(|(_, value)| remove_within(value, rest));
+}
+
+/// The same in a table, or in each entry of a list.
+fn remove_within(value: &mut Value, key: &str) {
+    match value {
+        Value::Table(table) => remove(table, key),
+        Value::Array(entries) => entries.iter_mut().for_each(|entry| remove_within(entry, key)),
+        _ => {}
+    }
 }

@@ -124,7 +124,7 @@ impl Assumption {
             Self::DiskStays => [
                 "wipe = true",
                 "a node loses its disk, and with it what it has promised",
-                "keep the disk, or let the node join as a new one",
+                "keep the disk. Data survives its loss only on other nodes, and a node that has voted must rejoin as a new one",
             ],
             Self::IntactMessages => {
                 ["corrupt_silently", "nodes trust what they receive", "use checksums, as the fault `corrupt` does"]
@@ -162,6 +162,7 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
             let lasts = |fault: &FaultTable| fault.lasts.is_none_or(|lasts| fault.at + lasts >= file.duration);
             file.fault.iter().filter(stops).any(lasts)
         }
+        Hazard::LostDisk => file.fault.iter().any(|fault| fault.wipe),
         Hazard::RunLongerThan(length) => file.duration > length,
         Hazard::TroubledRunLongerThan(length) => {
             let has_faults = !file.fault.is_empty() || file.nemesis.is_some() || file.schedule.is_some();
@@ -229,7 +230,15 @@ fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String
 fn value<'t>(table: &'t Table, key: &str) -> Option<(String, &'t Value)> {
     let Some((first, rest)) = key.split_once('.') else { return Some((key.to_owned(), table.get(key)?)) };
     table.iter().filter(|(name, _)| first == "*" || *name == first).find_map(|(name, inner)| {
-        let (key, value) = value(inner.as_table()?, rest)?;
+        let (key, value) = value_within(inner, rest)?;
         Some((format!("{name}.{key}"), value))
     })
+}
+
+/// The same in a table, or in the entries of a list.
+fn value_within<'t>(inner: &'t Value, key: &str) -> Option<(String, &'t Value)> {
+    match inner {
+        Value::Array(entries) => entries.iter().find_map(|entry| value_within(entry, key)),
+        _ => value(inner.as_table()?, key),
+    }
 }

@@ -25,7 +25,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .only_with(Hazard::WrongClocks),
         Tradeoff::when(config.delivery != Delivery::AtMostOnce, &["give_up"])
             .gives_up(&["every-request-is-answered"], "a client gives up if faults, losses or delays last longer")
-            .cure("a `give_up` that outlasts them")
+            .cure("a `give_up` that outlasts them, if they end")
             .only_with(hazard),
     ]
 }

@@ -2,7 +2,7 @@
 
 use super::Data;
 use super::config::Config;
-use faultlab_scenario::Tradeoff;
+use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
@@ -13,6 +13,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("durable = true; more `copies` make it rarer")
             .after_a_crash(),
+        Tradeoff::when(config.copies == 1, &["copies"])
+            .gives_up(
+                &["no-update-is-lost", "no-write-is-lost"],
+                "an update is acknowledged when it is on only one disk",
+            )
+            .cure("copies = 2; more if several disks may be lost")
+            .only_with(Hazard::LostDisk),
         Tradeoff::when(config.data == Data::Map, &["relies_on"])
             .gives_up(
                 &["no-write-is-lost"],

@@ -20,6 +20,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "replicas confirm a write before it is on disk, and a crash loses it")
             .cure("sync_every = \"0s\"; a larger `w` makes it rarer")
             .after_a_crash(),
+        Tradeoff::when(config.w == 1, &["w"])
+            .gives_up(LOST, "a write is acknowledged when it is on only one disk")
+            .cure("w = 2; more if several disks may be lost")
+            .only_with(Hazard::LostDisk),
         Tradeoff::when(config.tombstone_grace.is_some(), &["tombstone_grace"])
             .gives_up(
                 LOST,

@@ -2,6 +2,7 @@
 
 use super::config::{Load, Rule, Scale, Secure};
 use super::{Config, masks};
+use faultlab_check::intern;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 /// A column of the data may decide the number of `clients`.
@@ -41,7 +42,10 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
                 &["model-does-not-diverge"],
                 "a round can end at its deadline with too few honest updates to outvote the liars",
             )
-            .cure("a larger `min_updates`")
+            .cure(match (config.min_updates..=updates).find(|least| !are_too_many(*least)) {
+                Some(enough) => intern(&format!("min_updates = {enough}")),
+                None => "a larger `min_updates`, and more honest updates in each round",
+            })
             .only_with(Hazard::RunLongerThan(config.deadline)),
         Tradeoff::when(config.liars > 0 && config.buffer.is_some(), &["liars", "buffer"])
             .gives_up(&["model-does-not-diverge"], "a liar that is faster than the others can fill the buffer")
@@ -59,8 +63,15 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
             rate > 1.0 || rate * config.proximal.get() > 1.0,
             if rate > 1.0 { &["learning_rate"] } else { &["proximal", "learning_rate"] },
         )
-        .gives_up(&["model-does-not-diverge"], "steps that are too long overshoot the minimum")
-        .cure("a smaller `learning_rate`"),
+        .gives_up(
+            &["model-does-not-diverge"],
+            "long steps overshoot the minimum, and magnify whatever is wrong with an update",
+        )
+        .cure(if config.liars > 0 {
+            "a smaller `learning_rate`; that only slows liars down"
+        } else {
+            "a smaller `learning_rate`"
+        }),
         Tradeoff::when(load.scale == Scale::Off, &["scale"])
             .gives_up(&["model-does-not-diverge"], "features with large values make the steps too long")
             .cure("scale = \"standard\", or a smaller `learning_rate`"),

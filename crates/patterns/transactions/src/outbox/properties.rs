@@ -121,8 +121,10 @@ impl Promises {
                 }
                 Entry::Marked(id) if self.seen(id.0).owed & bit(*id) != 0 => {
                     let name = &self.names[node.index()];
-                    let text =
-                        format!("{name} has marked event {} as published, but the broker does not have it", Id(*id));
+                    let text = format!(
+                        "{name} has marked event {} as published, but the broker does not have it on disk",
+                        Id(*id)
+                    );
                     findings.violated(&LOST, text);
                 }
                 Entry::Marked(_) => {}

@@ -50,6 +50,8 @@ struct Place {
     ever: Option<Decision>,
     /// Whether it voted yes there and was then aborted, as three phases allow after a timeout.
     has_withdrawn: bool,
+    /// Whether its commit is on the disk there. Without a barrier that can be long after the transaction is over.
+    is_entered: bool,
     /// Since when it has held or wanted locks there, if it does.
     since: Option<Time>,
 }
@@ -138,6 +140,7 @@ impl Promises {
                     effect,
                     ever: None,
                     has_withdrawn: false,
+                    is_entered: false,
                     since: None,
                 });
                 seen.branches.len() - 1
@@ -303,13 +306,17 @@ impl Promises {
         }
         *known = mark;
         let open = |place: &Place| place.since.is_some() || place.state.is_some_and(State::in_doubt);
+        let is_syncing = |place: &Place| {
+            place.ever == Some(Decision::Commit) && !place.is_entered && world.unconfirmed(NodeId(place.party)) > 0
+        };
         let durable =
             |txn, place: &Place| world.confirmed(NodeId(place.party)).branches.get(txn).map(|branch| branch.state);
         let again = |txn, place: &Place| durable(txn, place).is_some_and(State::in_doubt);
         // The answer to its client may still be on its way.
         let is_split = |seen: &Seen| seen.decided && seen.branches.iter().any(|place| place.has_withdrawn);
-        let goes =
-            |txn, seen: &Seen| !is_split(seen) && !seen.branches.iter().any(|place| open(place) || again(txn, place));
+        let goes = |txn, seen: &Seen| {
+            !is_split(seen) && !seen.branches.iter().any(|place| open(place) || is_syncing(place) || again(txn, place))
+        };
         self.txns.remove_if(Txn::first(place, 0), mark, goes);
     }
 
@@ -319,8 +326,9 @@ impl Promises {
         for write in world.became_confirmed(node) {
             match write {
                 Write::Committed(txn) => {
-                    let deal = self.txns.get(*txn).and_then(|seen| seen.deal);
-                    deal.into_iter().for_each(|deal| self.receipts.entered(party, deal, false));
+                    let Some(seen) = self.txns.get_mut(*txn) else { continue };
+                    seen.branches.iter_mut().for_each(|place| place.is_entered |= place.party == party.0);
+                    seen.deal.into_iter().for_each(|deal| self.receipts.entered(party, deal, false));
                 }
                 Write::Local { client, serial, .. } => {
                     let deal = number(*client, *serial);

@@ -1,7 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use crate::log::{Acks, Config};
-use faultlab_scenario::Tradeoff;
+use faultlab_scenario::{Hazard, Tradeoff};
 
 /// What breaks when committed records vanish. Sequence numbers and the ends of transactions are records too.
 const LOST: &[&str] = &[
@@ -35,6 +35,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "a producer does not wait until the followers have its record",
             )
             .cure("acks = \"all\""),
+        Tradeoff::when(config.min_isr() == 1, if config.copies() == 1 { &["replication_factor"] } else { &["min_insync_replicas"] })
+            .gives_up(LOST, "a record can be committed when it is on only one disk")
+            .cure("min_insync_replicas = 2; that needs a `replication_factor` of 3 if writes must go on while a broker is down")
+            .only_with(Hazard::LostDisk),
         Tradeoff::when(config.unclean_election, &["unclean_election"])
             .gives_up(LOST, "a replica that lacks committed records may lead")
             .cure("unclean_election = false"),

@@ -42,6 +42,7 @@ pub struct Arrivals {
     layout: Layout,
     registry: Registry,
     request_timeout: Span,
+    renew_every: Span,
     /// How long a registry may take; `None` if leases are too short to be renewed in time.
     registries: Option<Span>,
     /// How long a client may take; `None` if it keeps no list of the registry's.
@@ -71,6 +72,7 @@ impl Arrivals {
             layout,
             registry: config.registry,
             request_timeout: config.request_timeout,
+            renew_every: config.renew_every(),
             registries: in_time.then(|| copies.times(ROUNDS) + slack),
             clients: way
                 .filter(|_| in_time && config.automation.is_none())
@@ -93,7 +95,11 @@ impl Arrivals {
             return;
         }
         let wrong = self.look(world);
-        let longest = world.on_slowest_clock(self.clients.unwrap_or(most));
+        // A single registry starts empty, and hears of each instance only at its next renewal.
+        let has_forgotten =
+            self.registry == Registry::Single && self.layout.registries().any(|node| world.incarnation(node) > 0);
+        let relearning = if has_forgotten { self.renew_every } else { Span::ZERO };
+        let longest = world.on_slowest_clock(self.clients.unwrap_or(most) + relearning);
         self.has_judged |= wrong.is_empty() || fault_free.known() > fault_free.since() + longest;
         self.wrong.retain(|what, _| wrong.contains(what));
         for what in wrong {
@@ -101,7 +107,7 @@ impl Arrivals {
             let (observer, occupant, too_many) = what;
             let is_registry = world.actor::<Server>(observer).is_some();
             let most = if is_registry { most } else { self.clients.unwrap_or(most) };
-            if fault_free.known() <= since.max(fault_free.since()) + world.on_slowest_clock(most) {
+            if fault_free.known() <= since.max(fault_free.since()) + world.on_slowest_clock(most + relearning) {
                 continue;
             }
             let (name, wrong_for) = (&world.info(observer).name, now.since(since));

@@ -42,7 +42,7 @@ const WHOLE: Property = Property::always(
 );
 const KEPT: Property = Property::always(
     "settings-are-kept",
-    "An instance that has settings goes on to have some",
+    "An instance that has settings goes on to have some, until it restarts",
     "That a server knows no settings does not mean that there are none.",
 );
 const FILES: Property = Property::always(
