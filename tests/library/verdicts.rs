@@ -173,6 +173,13 @@ fn the_retries_of_one_call_are_blamed() {
 }
 
 #[test]
+fn a_group_skips_the_records_that_replace_those_it_has_read() {
+    let more = "config = { unclean_election = true, min_insync_replicas = 1 }\n\
+        fault = [{ at = '1s', for = '2s', crash = ['b2', 'b3'] }, { at = '2500ms', crash = 'b1' }]";
+    assert_eq!(blamed(&*load("log", "6s", more), "consumers-read-the-log"), ["unclean_election = true"]);
+}
+
+#[test]
 fn a_setting_is_named_by_the_service_that_has_it() {
     let more = "config.services.a = { calls = ['b'], release = '100ms' }\nconfig.services.b.release = { at = '1s', errors = '90%' }";
     let weak = load("services", "2s", more).weak_settings();

@@ -17,7 +17,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(LOST, "the primary acknowledges a write that no replica has yet")
-            .cure("wait = 1 or more, with fencing = true"),
+            .cure("wait = 1 or more, with fencing = true; a read can still be stale after a failover"),
         Tradeoff::when(config.wait > 0 && !config.fencing, &["fencing"])
             .gives_up(
                 LOST,

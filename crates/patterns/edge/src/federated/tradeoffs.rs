@@ -61,7 +61,7 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
             .cure("more `levels`, or a smaller `clip`"),
         Tradeoff::when(
             rate > 1.0 || rate * config.proximal.get() > 1.0,
-            if rate > 1.0 { &["learning_rate"] } else { &["proximal", "learning_rate"] },
+            if rate * config.proximal.get() > 1.0 { &["proximal", "learning_rate"] } else { &["learning_rate"] },
         )
         .gives_up(
             &["model-does-not-diverge"],
@@ -72,6 +72,9 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
         } else {
             "a smaller `learning_rate`"
         }),
+        Tradeoff::when(config.deadline < config.compute.distribution().draw(0), &["deadline", "compute"])
+            .gives_up(&["a-model-is-trained"], "every round ends before any client has trained")
+            .cure("a longer `deadline`"),
         Tradeoff::when(load.scale == Scale::Off, &["scale"])
             .gives_up(&["model-does-not-diverge"], "features with large values make the steps too long")
             .cure("scale = \"standard\", or a smaller `learning_rate`"),

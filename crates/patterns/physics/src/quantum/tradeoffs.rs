@@ -15,7 +15,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure(match config.purify {
                 true => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, or fewer `repeaters`",
-                false => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, fewer `repeaters`, or `purify = true`",
+                false => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, or fewer `repeaters`; `purify = true` helps only if pairs can wait for each other",
             }),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(

@@ -31,5 +31,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         )
         .gives_up(&["a-block-is-committed"], "a third of the voting power or more is silent, so the rest is no quorum")
         .cure("more validators, or fewer silent ones"),
+        Tradeoff::when(config.timeout_delta.is_zero(), &["timeout_delta"])
+            .gives_up(&["a-block-is-committed"], "timeouts never grow, so every round fails if messages take longer")
+            .cure("timeout_delta = \"500ms\"; or longer timeouts"),
     ]
 }

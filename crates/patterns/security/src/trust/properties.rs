@@ -15,7 +15,7 @@ const AUTHENTIC: Property = Property::always(
 );
 const WITHDRAWN: Property = Property::always(
     "withdrawn-permissions-end",
-    "While nothing goes wrong, a withdrawn permission ends within the time of a push, on open connections too",
+    "While nothing goes wrong, a withdrawn permission ends within the time of a push and one `retry`, on open connections too",
     "A connection can stay open for days. A policy that applies only to new ones does not stop an intruder.",
 );
 const SERVED: Property = Property::always(
@@ -186,7 +186,9 @@ impl Monitor<Msg> for Mesh {
         if !self.has_opened {
             findings.untested(AUTHENTIC.name, "no connection was opened");
         }
-        if self.withdrawn.is_none() {
+        if self.withdrawn.is_none() && self.config.withdraw_at.is_some() {
+            findings.untested(WITHDRAWN.name, "the run ended before the control plane withdrew the permission");
+        } else if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
         } else if !self.had_to_deny && healthy_since(world).is_none() {
             findings.untested(WITHDRAWN.name, "at the end, a fault, a missing server or long delays had suspended it");

@@ -20,6 +20,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_scenario::Harmless;
 
 /// How often a participant in doubt may ask in vain on a network that loses messages.
 const INQUIRIES: u64 = 15;
@@ -432,6 +433,9 @@ impl Monitor<Msg> for Promises {
         }
         self.receipts.end(findings);
         self.audit.end(findings);
+        if self.phases == Phases::Three && world.stats().note(super::CONCLUDED.name) == 0 {
+            Harmless::note("phases", findings);
+        }
         let too_long = world.on_slowest_clock(self.patience) + world.slowest_ever().times(STEPS);
         // A fault that has ended only just now excuses the locks that it has held up.
         let has_settled = world.last_fault_change().is_none_or(|changed| world.now().since(changed) > too_long);

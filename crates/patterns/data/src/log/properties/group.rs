@@ -51,6 +51,7 @@ struct Progress {
     processed: Offset,
     by: Tenure,
     committed: Offset,
+    was_truncated: bool,
 }
 
 impl Group {
@@ -146,6 +147,27 @@ impl Group {
         self.repeated += processed.min(*next).saturating_sub(*from);
         if *next > processed {
             (self.partitions[index].processed, self.partitions[index].by) = (*next, tenure);
+        }
+    }
+
+    /// A log has lost the entries from an offset on. What the group has read there says nothing about those that take their place.
+    pub(super) fn roll_back(&mut self, partition: Partition, offset: Offset) {
+        let progress = &mut self.partitions[partition as usize];
+        progress.was_truncated |= offset < progress.processed;
+        progress.processed = offset.min(progress.processed);
+    }
+
+    /// The run is over. A group whose committed offset lies beyond what it has read will never read what is between.
+    pub(super) fn end(&self, ledgers: &[Ledger], findings: &mut Findings) {
+        for (ledger, Progress { processed, committed, was_truncated, .. }) in ledgers.iter().zip(&self.partitions) {
+            let next = ledger.watermark().min(*committed);
+            if *was_truncated && *processed < next {
+                let partition = ledger.partition;
+                let text = format!(
+                    "the group skips offsets {processed}..{next} of t-{partition}: it had read further before the log was truncated"
+                );
+                findings.violated(&READ, text);
+            }
         }
     }
 

@@ -73,8 +73,9 @@ impl Audit {
             Vec::new()
         };
         ledger.check_leader(world, leader, findings);
-        if !dropped.is_empty() {
+        if let Some(first) = dropped.first() {
             self.records.roll_back(ledger, &dropped);
+            self.group.roll_back(partition, first.offset);
             self.transactions.roll_back(partition, &dropped);
         }
         for entry in log.iter().skip(ledger.entries.len()) {
@@ -143,6 +144,7 @@ impl Monitor<Msg> for Audit {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        self.group.end(&self.ledgers, findings);
         let consumed = (self.config.consumers > 0).then(|| self.group.remark(&self.ledgers));
         for ledger in &mut self.ledgers {
             let dropped = ledger.close(world);

@@ -32,7 +32,7 @@ pub(super) const CLAIMS: &[Property] = &[
     },
     Property {
         name: FRESH,
-        claim: "A list that a client uses without marking it as outdated is at most `stale_after` old",
+        claim: "A list that a client uses without marking it as outdated is at most `stale_after` old, plus the `response_cache` of its registry, which a client cannot see",
         why: "An old list is better than no list, but only if the client knows that it is old.",
         kind: Kind::Always,
     },
