@@ -91,10 +91,13 @@ fn a_participant_that_is_paused_until_the_end_cannot_release_its_locks() {
 }
 
 #[test]
-fn a_setting_without_a_cure_is_blamed_beside_a_harmless_one() {
+fn a_timeout_is_blamed_whatever_the_clocks_do() {
     let more = "config = { give_up = '600ms', numbering = 'clock', timeout = '100ms' }\n\
         clock = [{ node = 'c1', offset = '-2s' }]\nfault = [{ at = '1s', for = '1s', pause = 'server' }]";
-    assert_eq!(blamed(&*load("echo", "3s", more), "every-request-is-answered"), ["give_up = \"600ms\""]);
+    let fast = "config.give_up = '600ms'\nclock = [{ node = 'c2', drift = '30%' }]\nfault = [{ at = '0s', for = '1s', pause = 'server' }]";
+    for more in [more, fast] {
+        assert_eq!(blamed(&*load("echo", "3s", more), "every-request-is-answered"), ["give_up = \"600ms\""]);
+    }
 }
 
 #[test]
@@ -137,7 +140,11 @@ fn an_outage_that_no_property_judges_gives_a_warning() {
 fn a_reading_that_is_on_its_way_when_the_broker_crashes_is_not_lost() {
     let more = "config = { persistence = 'off', qos = 2 }\nnetwork.latency = '50ms..100ms'\n\
         fault = [{ at = '5s', for = '100ms', crash = 'broker', every = '3s' }]";
-    assert_eq!(load("twin", "30s", more).run(&RunOptions::default()).violations().next(), None);
+    let stalled = "config.persistence = 'off'\n\
+        fault = [{ at = '5s', for = '2500ms', stall = 'shadow' }, { at = '6900ms', for = '200ms', crash = 'broker' }]";
+    for more in [more, stalled] {
+        assert_eq!(load("twin", "30s", more).run(&RunOptions::default()).violations().next(), None);
+    }
 }
 
 #[test]
@@ -177,6 +184,26 @@ fn a_group_skips_the_records_that_replace_those_it_has_read() {
     let more = "config = { unclean_election = true, min_insync_replicas = 1 }\n\
         fault = [{ at = '1s', for = '2s', crash = ['b2', 'b3'] }, { at = '2500ms', crash = 'b1' }]";
     assert_eq!(blamed(&*load("log", "6s", more), "consumers-read-the-log"), ["unclean_election = true"]);
+}
+
+#[test]
+fn a_later_write_of_its_author_does_not_excuse_a_dropped_sibling() {
+    let more = "config.conflicts = 'newest-sibling'\nworkload.relies_on = ['no-write-is-lost']\nnetwork.latency = '5ms'\n\
+        operation = [{ at = '100ms', client = 'c1', ask = 'put k0=1' }, { at = '102ms', client = 'c2', ask = 'put k0=2' }, \
+        { at = '1s', client = 'c1', ask = 'put k0=3' }]";
+    let file = load("quorum", "2s", more);
+    assert_eq!(blamed(&*file, "no-write-is-overwritten-unseen"), ["conflicts = \"newest-sibling\""]);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_cause_names_the_breaker_that_outlasts_it() {
+    let more = "config.calls.breaker = { failures = 3, cooldown = '30s' }\nconfig.services = { shop.calls = ['db'], db = {} }\n\
+        fault = [{ at = '5s', for = '1s', errors.who = 'db' }]";
+
+    let report = load("services", "20s", more).run(&RunOptions { trace: true, ..RunOptions::default() });
+    let cause = &report.graph().unwrap().causes[0].text;
+    assert!(cause.contains("Afterwards a breaker"), "{cause}");
 }
 
 #[test]

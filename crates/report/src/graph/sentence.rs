@@ -23,7 +23,17 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String 
         Effect::None if is_unexplained => "and it is not clear whether that is why requests failed".to_owned(),
         Effect::None => "but no request of users failed because of it".to_owned(),
     };
-    format!("{} {}, {effect}.", service.name, phases.join(" and "))
+    format!("{} {}, {effect}.{}", service.name, phases.join(" and "), aftermath(graph, cause).unwrap_or_default())
+}
+
+/// A breaker that opens for a short trouble can cost far more than the trouble.
+fn aftermath(graph: &CallGraph, cause: &Cause) -> Option<String> {
+    let end = cause.phases.iter().map(|phase| phase.slices.end).max()?;
+    let failed = Numbers::over(&graph.users().slices[..end]).errors.sum();
+    let services = cause.path.iter().filter(|node| **node != USERS).map(|node| &graph.nodes[*node]);
+    let (held_back, name) = services.map(|node| (Numbers::over(&node.slices[end..]).held_back, &node.name)).max()?;
+    let is_worse = cause.effect == Effect::Failed && held_back > 4 * failed.max(1);
+    is_worse.then(|| format!(" Afterwards a breaker or a limit held back {} to {name}.", count(held_back, "request")))
 }
 
 /// Whether its callers did without the answers that failed, so that at most it has made them wait.

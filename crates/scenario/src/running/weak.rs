@@ -11,7 +11,7 @@ use crate::tables::machines::{ClockTable, OnCrashSetting};
 use crate::tables::select::Selector;
 use faultlab_check::{Kind, NO_PANIC};
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::engine::{Drift, Share};
+use faultlab_core::engine::{Drift, Share, Span};
 use serde::Serialize;
 use toml::{Table, Value};
 
@@ -163,16 +163,23 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
             file.fault.iter().filter(stops).any(lasts)
         }
         Hazard::LostDisk => file.fault.iter().any(|fault| fault.wipe),
-        Hazard::RunLongerThan(length) => file.duration > length,
+        Hazard::RunLongerThan(length) => outlasts(file, settings, length),
         Hazard::TroubledRunLongerThan(length) => {
             let has_faults = !file.fault.is_empty() || file.nemesis.is_some() || file.schedule.is_some();
             let has_own = file
                 .written
                 .iter()
                 .any(|(table, _)| ["network", "disk", "nodes", "workload"].contains(&table.as_str()));
-            file.duration > length && (has_faults || has_own || file.network.loss != Share::NEVER)
+            outlasts(file, settings, length) && (has_faults || has_own || file.network.loss != Share::NEVER)
         }
     }
+}
+
+/// Whether the run is longer than this on the fastest of its clocks.
+fn outlasts(file: &Common, settings: &dyn AnyConfigured, length: Span) -> bool {
+    let has_drift = !file.clock.is_empty() || file.fault.iter().any(|fault| fault.clock_drift.is_some());
+    let drift = if has_drift { largest_drift(file, settings.nodes()) } else { 0 };
+    file.duration + (file.duration / 1_000_000).times(drift.into()) > length
 }
 
 /// How wrong the rate of some clock can be, in parts per million. A fault adds to the drift that a clock has already, so it may also

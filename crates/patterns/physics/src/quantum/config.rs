@@ -141,6 +141,11 @@ impl Config {
         werner::fidelity(libm::pow(link, f64::from(self.links())))
     }
 
+    /// The fidelity of a delivered pair if no link waits, and none is purified.
+    pub(super) fn fresh_fidelity(&self) -> f64 {
+        werner::fidelity(libm::pow(werner::parameter(probability(self.fidelity)), f64::from(self.links())))
+    }
+
     /// The settings that physics rules out.
     pub(super) fn impossible(&self) -> Vec<SettingProblem> {
         let mut problems = Vec::new();

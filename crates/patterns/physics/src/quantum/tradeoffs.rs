@@ -7,16 +7,23 @@ use faultlab_scenario::{Hazard, Tradeoff};
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let is_chain = config.mode == Mode::Chain;
     let may_be_too_noisy = is_chain && config.worst_fidelity() < probability(config.min_fidelity);
+    let is_too_noisy = may_be_too_noisy && config.fresh_fidelity() < probability(config.min_fidelity);
     vec![
-        Tradeoff::when(may_be_too_noisy, &["cutoff", "repeaters", "fidelity", "coherence", "min_fidelity"])
+        Tradeoff::when(is_too_noisy, &["repeaters", "fidelity", "min_fidelity"])
             .gives_up(
                 &["fidelity-is-reached"],
-                "the noise of links, swaps and waiting adds up to a pair below `min_fidelity`",
+                "even without waiting, the noise of the links adds up to a pair below `min_fidelity`",
             )
-            .cure(match config.purify {
-                true => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, or fewer `repeaters`",
-                false => "links of a higher `fidelity`, a longer `coherence`, a shorter `cutoff`, or fewer `repeaters`; `purify = true` helps only if pairs can wait for each other",
-            }),
+            .cure("links of a higher `fidelity`, or fewer `repeaters`"),
+        Tradeoff::when(
+            may_be_too_noisy && !is_too_noisy,
+            &["cutoff", "coherence", "repeaters", "fidelity", "min_fidelity"],
+        )
+        .gives_up(
+            &["fidelity-is-reached"],
+            "the noise of links, swaps and waiting adds up to a pair below `min_fidelity`",
+        )
+        .cure("a shorter `cutoff`, a longer `coherence`, or fewer `repeaters`"),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(
                 &["pairs-are-fresh", "fidelity-is-reached"],

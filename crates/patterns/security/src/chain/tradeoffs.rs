@@ -19,7 +19,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["accepted-payments-stay"],
                 "a secret chain overtakes any number of confirmations with some probability",
             )
-            .cure("more confirmations; `faultlab reproduce chain-double-spend` gives the probability"),
+            .cure("more confirmations; `faultlab reproduce chain-double-spend` gives the probability. No number helps while so many miners are away that the attacker has half of the remaining power"),
         Tradeoff::when(config.attack == Some(Attack::Race), &["attack", "confirmations"])
             .gives_up(
                 &["accepted-payments-stay"],

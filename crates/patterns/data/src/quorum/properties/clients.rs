@@ -1,7 +1,7 @@
 //! What clients send and what they are told, compared with the disks.
 
 use super::repairs::{Mechanism, crashes};
-use super::{Broken, COMPLETE, Observer, PLACED, SEEN, Write, includes, outcome};
+use super::{Broken, COMPLETE, Observer, PLACED, SEEN, Write, covers, includes, outcome};
 use crate::keyspace::{Answer, Key};
 use crate::quorum::client::Client;
 use crate::quorum::message::Msg;
@@ -10,6 +10,7 @@ use crate::quorum::server::Server;
 use crate::quorum::{ReadRepair, Timestamps};
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
 
@@ -63,6 +64,8 @@ impl Observer {
             self.forgettable.insert(key);
         }
         let own = self.writes_until(key, version.dot).next().map(|write| write.version.dot);
+        // A client knows its own last write. But if its read covers that and does not show it, the write was gone already.
+        let own = own.filter(|dot| !covers(&client.read.clock, *dot));
         for dot in client.read.versions.iter().map(|shown| shown.dot).chain(own) {
             self.writes.entry((key, dot)).and_modify(|write| write.seen = true);
         }
@@ -122,7 +125,7 @@ impl Observer {
         let unseen = self.writes.iter().filter(|(_, write)| write.acknowledged && !write.seen);
         let values = unseen.filter_map(|(&(key, dot), write)| Some((key, dot, write.version.value?)));
         let gone: Vec<_> = values.filter(|(key, dot, _)| !is_readable(*key, *dot)).collect();
-        let text = format!("{} acknowledged writes gone before a later writer saw them", gone.len());
+        let text = format!("{} gone before a later writer saw them", count(gone.len() as u64, "acknowledged write"));
         if let Some((key, dot, value)) = gone.first().filter(|_| self.judges_unseen) {
             findings.violated(&SEEN, format!("{text}, such as `put {key}={value}` of c{}", dot.client));
         }

@@ -183,6 +183,11 @@ impl Pattern for Registry {
         run.need_success(&["nobody-else-answers", "served-when-healthy"]);
         run.need(&["nobody-else-answers"], config.services > 1, "there is only one service");
         run.need(
+            &["nobody-else-answers"],
+            config.reuse && run.stats.note("registrations") > config.instances.into(),
+            "no address passed to another service",
+        );
+        run.need(
             &[
                 "election-safety",
                 "leader-append-only",

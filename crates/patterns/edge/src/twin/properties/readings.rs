@@ -53,7 +53,9 @@ impl Readings {
         // A broker that has just restarted may not have read its disk yet.
         let stores = [&world.confirmed(GATEWAY).store, &world.confirmed(BROKER).store].into_iter().chain(running);
         let held: OrderedSet<ReadingId> = stores.flat_map(|store| store.held()).collect();
-        let missing = self.owed.difference(&held).count() as u64;
+        // Each input that waits at the twin, and each write that waits for its disk, may be one of them.
+        let arriving = world.waiting(SHADOW) as u64 + world.unconfirmed(SHADOW);
+        let missing = (self.owed.difference(&held).count() as u64).saturating_sub(arriving);
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
         if missing > dropped {
             let what = format!("{missing} acknowledged readings are gone, and the broker counted {dropped} as dropped");
@@ -71,7 +73,12 @@ impl Monitor<Msg> for Readings {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for write in world.became_confirmed(GATEWAY) {
             match write {
-                Write::Session(Change::Receive { reading, queue: true, .. }) => _ = self.owed.insert(reading.id()),
+                Write::Session(Change::Receive { reading, queue: true, .. }) => {
+                    // Without a barrier a reading can reach the twin before the gateway's own disk.
+                    if !self.delivered.contains(&reading.id()) {
+                        self.owed.insert(reading.id());
+                    }
+                }
                 Write::Session(Change::Evict(id)) => _ = self.owed.remove(id),
                 _ => {}
             }
