@@ -207,6 +207,29 @@ fn a_cause_names_the_breaker_that_outlasts_it() {
 }
 
 #[test]
+fn waiting_is_blamed_only_if_pairs_would_be_good_enough_without_it() {
+    let weak = |more: &str| {
+        let config = format!("config = {{ fidelity = '90%', repeaters = 1, min_fidelity = '85%', {more} }}");
+        load("quantum", "1s", &config).weak_settings()[0].setting.clone()
+    };
+    assert!(weak("purify = true").starts_with("cutoff"));
+    assert!(weak("purify = false").starts_with("repeaters"));
+}
+
+#[test]
+#[ignore = "long"]
+fn clients_that_never_look_for_the_new_primary_are_not_said_to_succeed() {
+    let file = load("shards", "20s", "config.refresh_on_timeout = false\nfault = [{ at = '5s', crash = 'n1' }]");
+    assert!(file.run(&RunOptions::default()).why_untested("operations-succeed-when-healthy").is_some());
+}
+
+#[test]
+fn a_stale_read_has_a_cure_in_copies_on_all_replicas() {
+    let more = "workload = { keys = 2, relies_on = ['no-read-is-stale'] }\nfault = [{ at = '500ms', partition = ['n1', 'rest'] }]";
+    assert_eq!(blamed(&*load("crdt", "2s", more), "no-read-is-stale"), ["copies = 1"]);
+}
+
+#[test]
 fn a_setting_is_named_by_the_service_that_has_it() {
     let more = "config.services.a = { calls = ['b'], release = '100ms' }\nconfig.services.b.release = { at = '1s', errors = '90%' }";
     let weak = load("services", "2s", more).weak_settings();

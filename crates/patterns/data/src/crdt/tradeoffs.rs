@@ -2,6 +2,7 @@
 
 use super::Data;
 use super::config::Config;
+use faultlab_check::intern;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -27,8 +28,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                  or a put with an earlier timestamp",
             )
             .cure("no setting prevents it; `no-update-is-lost` is what replicas promise"),
+        Tradeoff::when(config.copies < config.nodes, &["copies"])
+            .gives_up(&["no-read-is-stale"], "an update is acknowledged before every replica has it")
+            .cure(intern(&format!("copies = {}; updates then wait while a replica is away", config.nodes))),
         Tradeoff::when(true, &["relies_on"])
             .gives_up(&["no-read-is-stale", "linearizable"], "a replica answers reads without asking the others")
-            .cure("no setting prevents it; the pattern `raft` has fresh reads"),
+            .cure("no setting rules it out under all faults; the pattern `raft` has fresh reads"),
     ]
 }

@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use super::config::Config;
+use faultlab_check::intern;
 use faultlab_scenario::Tradeoff;
 
 /// What a lost write breaks.
@@ -27,8 +28,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(2 * config.votes_needed() <= config.monitors, &["quorum"])
             .gives_up(LOST, "both sides of a partition can promote a primary")
             .cure("a `quorum` of more than half of the monitors"),
+        Tradeoff::when(config.wait + 1 < config.servers, &["wait", "servers"])
+            .gives_up(STALE, "a new primary acknowledges writes while the replaced one still answers reads")
+            .cure(intern(&format!("wait = {}; writes then stop while a server is away", config.servers - 1))),
         Tradeoff::when(true, &["relies_on"])
             .gives_up(STALE, "a replaced primary answers reads until it hears of the failover")
-            .cure("no setting prevents it; the pattern `raft` has fresh reads"),
+            .cure("no setting rules it out under all faults; the pattern `raft` has fresh reads"),
     ]
 }

@@ -133,17 +133,17 @@ impl Config {
 
     /// The fidelity of a delivered pair if every link has waited for the whole cut-off.
     pub fn worst_fidelity(&self) -> f64 {
+        self.fidelity_after(self.cutoff)
+    }
+
+    /// The same if every link has waited for so long.
+    pub(super) fn fidelity_after(&self, wait: Span) -> f64 {
         let fresh = werner::parameter(probability(self.fidelity));
-        let old = werner::decayed(fresh, self.cutoff, self.coherence);
+        let old = werner::decayed(fresh, wait, self.coherence);
         // The gain of a purification is least at one of the two extremes of age.
         let gain = |w: f64| (2.0 + 4.0 * w) / (3.0 + 3.0 * w * w);
         let link = if self.purify { old * gain(fresh).min(gain(old)) } else { old };
         werner::fidelity(libm::pow(link, f64::from(self.links())))
-    }
-
-    /// The fidelity of a delivered pair if no link waits, and none is purified.
-    pub(super) fn fresh_fidelity(&self) -> f64 {
-        werner::fidelity(libm::pow(werner::parameter(probability(self.fidelity)), f64::from(self.links())))
     }
 
     /// The settings that physics rules out.

@@ -185,9 +185,10 @@ impl Monitor<Msg> for Safety {
         let last_wait = if self.fork.is_some() { Span::ZERO } else { world.now().since(self.last_commit) };
         let stall_ms = self.longest_stall.max(last_wait).as_nanos() / 1_000_000;
         let stall = Span::from_millis(stall_ms);
-        let text = match self.chain.is_empty() {
-            true => format!("no block was committed in {stall}"),
-            false => format!(
+        let text = match self.fork {
+            Some(_) => format!("height {blocks} before the fork, after {}", count(failed, "failed round")),
+            None if self.chain.is_empty() => format!("no block was committed in {stall}"),
+            None => format!(
                 "height {blocks}, after {}; the longest time without a block was {stall}",
                 count(failed, "failed round")
             ),

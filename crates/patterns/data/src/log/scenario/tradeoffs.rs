@@ -35,9 +35,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "a producer does not wait until the followers have its record",
             )
             .cure("acks = \"all\""),
-        Tradeoff::when(config.min_isr() == 1, if config.copies() == 1 { &["replication_factor"] } else { &["min_insync_replicas"] })
+        Tradeoff::when(config.copies() == 1, &["replication_factor"])
+            .gives_up(LOST, "a partition is on only one disk")
+            .cure("replication_factor = 3; that needs three `brokers`")
+            .only_with(Hazard::LostDisk),
+        Tradeoff::when(config.copies() > 1 && config.min_isr() == 1, &["min_insync_replicas"])
             .gives_up(LOST, "a record can be committed when it is on only one disk")
-            .cure("min_insync_replicas = 2; that needs a `replication_factor` of 3 if writes must go on while a broker is down")
+            .cure("min_insync_replicas = 2")
             .only_with(Hazard::LostDisk),
         Tradeoff::when(config.unclean_election, &["unclean_election"])
             .gives_up(LOST, "a replica that lacks committed records may lead")

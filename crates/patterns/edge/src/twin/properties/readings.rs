@@ -58,7 +58,10 @@ impl Readings {
         let missing = (self.owed.difference(&held).count() as u64).saturating_sub(arriving);
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
         if missing > dropped {
-            let what = format!("{missing} acknowledged readings are gone, and the broker counted {dropped} as dropped");
+            let what = match world.rollbacks(GATEWAY) {
+                0 => format!("{missing} acknowledged readings are gone, and the broker counted {dropped} as dropped"),
+                _ => format!("{missing} readings are gone that the gateway had stored, and it has lost writes"),
+            };
             findings.violated(&ARRIVE, what);
         }
         missing
