@@ -227,6 +227,24 @@ fn clients_that_never_look_for_the_new_primary_are_not_said_to_succeed() {
 fn a_stale_read_has_a_cure_in_copies_on_all_replicas() {
     let more = "workload = { keys = 2, relies_on = ['no-read-is-stale'] }\nfault = [{ at = '500ms', partition = ['n1', 'rest'] }]";
     assert_eq!(blamed(&*load("crdt", "2s", more), "no-read-is-stale"), ["copies = 1"]);
+    let more = "config = { copies = 3, durable = false }\nfault = [{ at = '1s', for = '100ms', crash = 'all' }]\n\
+        workload.relies_on = ['no-read-is-stale']";
+    assert_eq!(blamed(&*load("crdt", "2s", more), "no-read-is-stale"), ["durable = false"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn an_outcome_that_is_open_at_the_end_does_not_hold() {
+    let missed = "config.ping_every = '24h'\nfault = [{ at = '19s', for = '3s', drop.kind = 'news' }]\n\
+        operation = [{ at = '10s', client = 'c1', ask = 'Publish(Good)' }, { at = '20s', client = 'c1', ask = 'Publish(Good)' }]";
+    let split = "config = { miners = 5, peers = 2, attack = 'race', attacker_power = '0%' }\n\
+        fault = [{ at = '3h', partition = [['m1', 'merchant'], ['m2', 'm3', 'm4', 'm5']] }]";
+    for (file, property) in [
+        (load("configuration", "1h", missed), "changes-arrive"),
+        (load("chain", "20h", split), "accepted-payments-stay"),
+    ] {
+        assert!(file.run(&RunOptions::default()).why_untested(property).is_some(), "{property}");
+    }
 }
 
 #[test]

@@ -28,6 +28,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                  or a put with an earlier timestamp",
             )
             .cure("no setting prevents it; `no-update-is-lost` is what replicas promise"),
+        Tradeoff::when(!config.durable, &["durable"])
+            .gives_up(&["no-read-is-stale"], "a replica that restarts answers reads before it has its state back")
+            .cure("durable = true")
+            .after_a_crash(),
         Tradeoff::when(config.copies < config.nodes, &["copies"])
             .gives_up(&["no-read-is-stale"], "an update is acknowledged before every replica has it")
             .cure(intern(&format!("copies = {}; updates then wait while a replica is away", config.nodes))),

@@ -208,6 +208,9 @@ impl Monitor<Msg> for Chains {
         }
         let running = world.ids().filter_map(|id| honest_node(world, id));
         let Some(tree) = running.map(|node| &node.tree).max_by_key(|tree| tree.tip().chain_work) else { return };
+        if honest_node(world, self.merchant).is_some_and(|merchant| !tree.is_active(merchant.tree.tip().id)) {
+            findings.untested(FINAL.name, "the run ended while the merchant had not seen the chain with the most work");
+        }
         let blocks = u64::from(tree.tip().id.height);
         let stale = self.ledger.ids().filter(|id| !tree.is_active(*id)).count() as u64;
         let reorg = self.deepest_reorg as u64;

@@ -25,6 +25,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["accepted-payments-stay"],
                 "a chain that the merchant does not see yet may have the rival payment",
             )
-            .cure("more confirmations; in a partition, more than the merchant's side can mine meanwhile, or pause_if_slower = 2 if that side has far less than half of the hash power"),
+            .cure("more confirmations; in a partition, more than the merchant's side can mine meanwhile. With many confirmations, `pause_if_slower` makes it rarer"),
     ]
 }

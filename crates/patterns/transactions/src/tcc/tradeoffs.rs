@@ -34,7 +34,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 ],
                 "a call that arrives later than this looks like a new one",
             )
-            .cure("a `keep` that outlasts `retry_interval`, the time between scans, and every outage or delay")
+            .cure("a `keep` of more than twice the longest outage, plus `retry_interval` and the scans, because each retry waits twice as long as the last")
             .only_with(Hazard::RunLongerThan(config.keep)),
     ]
 }

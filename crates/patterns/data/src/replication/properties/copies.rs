@@ -142,10 +142,13 @@ impl Copies {
         if self.writes[&op].executed.iter().rev().any(|at| copies(at) > self.wait) {
             return;
         }
-        let replicas = if self.wait == 0 { String::new() } else { format!(" and {} of the replicas", self.wait) };
-        match self.incomplete {
-            true => findings.unknown(COPIED.name, "one sync had more writes than the backlog holds"),
-            false => findings.violated(&COPIED, format!("`{op}` was acknowledged before its primary{replicas} had it")),
+        match (self.incomplete, self.wait) {
+            (true, _) => findings.unknown(COPIED.name, "one sync had more writes than the backlog holds"),
+            (false, 0) => findings.violated(&COPIED, format!("`{op}` was acknowledged before its primary had it")),
+            (false, wait) => findings.violated(
+                &COPIED,
+                format!("`{op}` was acknowledged before its primary and {wait} of the replicas had it"),
+            ),
         }
     }
 }

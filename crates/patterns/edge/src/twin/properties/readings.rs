@@ -76,11 +76,11 @@ impl Monitor<Msg> for Readings {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for write in world.became_confirmed(GATEWAY) {
             match write {
-                Write::Session(Change::Receive { reading, queue: true, .. }) => {
-                    // Without a barrier a reading can reach the twin before the gateway's own disk.
-                    if !self.delivered.contains(&reading.id()) {
-                        self.owed.insert(reading.id());
-                    }
+                // Without a barrier a reading can reach the twin before the gateway's own disk.
+                Write::Session(Change::Receive { reading, queue: true, .. })
+                    if !self.delivered.contains(&reading.id()) =>
+                {
+                    self.owed.insert(reading.id());
                 }
                 Write::Session(Change::Evict(id)) => _ = self.owed.remove(id),
                 _ => {}

@@ -11,7 +11,7 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
 /// How many delays of messages and disks lie between a decision and the last instance, at most.
-const STEPS: u64 = 12;
+pub(super) const STEPS: u64 = 12;
 
 /// Whether the copy of an old question may come at any time, and take the place of the present one. The instance then waits for its timeout.
 fn is_repeated(world: &World<Msg>) -> bool {

@@ -178,12 +178,19 @@ impl Monitor<Msg> for Watchman {
         let is_withdrawn = |version: Version| account.find(version).is_some_and(|it| it.withdrawn.is_some());
         let running = || config.all_instances().zip(&self.seen).filter(|(node, _)| world.is_up(*node));
         let meant = |node| account.stand(world.now()).map(|stand| stand.meant(node, config));
+        // An instance that has followed earlier changes may still have missed one, and wait for a ping that comes after the end.
+        let usual = at_most(config.known_within(), world) + world.slowest().times(liveness::STEPS);
+        let overdue = account.stand(Time::ZERO + (world.now().since(Time::ZERO) - usual));
+        let has_missed = |node| {
+            let instance = world.actor::<Instance>(node).zip(overdue);
+            instance.is_some_and(|(instance, stand)| instance.newest() < stand.meant(node, config))
+        };
 
         if !self.seen.iter().any(|seen| seen.has_followed) {
             for property in [ARRIVE, FORWARD, WHOLE] {
                 findings.untested(property.name, "no running instance took a change over");
             }
-        } else if running().any(|(node, seen)| !seen.has_followed && seen.running < meant(node)) {
+        } else if running().any(|(node, seen)| has_missed(node) || !seen.has_followed && seen.running < meant(node)) {
             findings.untested(ARRIVE.name, "the run ended while an instance still waited for a change");
         }
         if !self.applied.iter().copied().any(is_withdrawn) {
