@@ -146,6 +146,13 @@ fn of_property(name: &str, book: &Book, json: bool) -> Option<String> {
         };
         found = claims().filter(is_meant).collect();
     }
+    // Some properties exist only under other settings than the defaults.
+    if found.is_empty() && name.contains('-') {
+        for pattern in catalogue::all().iter() {
+            let claim = pattern.drawn_claims().into_iter().find(|claim| claim.name == name);
+            found.extend(claim.map(|claim| (pattern.name(), claim)));
+        }
+    }
     match (found.is_empty(), json) {
         (true, _) => None,
         (false, true) => Some(property_json(&found)),

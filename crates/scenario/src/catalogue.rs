@@ -54,6 +54,11 @@ pub trait AnyPattern: Sync {
     }
     /// The properties that its runs are judged by under default settings.
     fn claims(&self) -> Vec<Property>;
+    /// The same under some of the settings that sweeps draw, with repetitions.
+    #[doc(hidden)]
+    fn drawn_claims(&self) -> Vec<Property> {
+        Vec::new()
+    }
     /// [`Pattern::FORMER_PROPERTIES`](super::Pattern::FORMER_PROPERTIES).
     fn former_properties(&self) -> &'static [(&'static str, &'static str)] {
         &[]
@@ -124,7 +129,7 @@ impl AnyPattern for &dyn AnyPattern {
         name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str], kinds: Vec<&'static str>,
         claims: Vec<Property>, bugs: &'static [Bug], studies: &'static [Study], models: &'static [Model], counters: &'static [Counter],
         gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>,
-        tables: Vec<SettingTable>, profiles: Vec<ProfileInfo>,
+        tables: Vec<SettingTable>, profiles: Vec<ProfileInfo>, drawn_claims: Vec<Property>,
         schema: schemars::Schema, former_properties: &'static [(&'static str, &'static str)],
         self_checks: &'static [&'static str], headlines: &'static [Headline], mix: &'static [(Class, u32)]
     }

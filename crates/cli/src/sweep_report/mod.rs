@@ -67,6 +67,8 @@ struct Cause<'a> {
     setting: &'a str,
     reason: &'a str,
     cure: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replay: Option<&'a str>,
 }
 
 impl Shown<'_> {
@@ -75,8 +77,14 @@ impl Shown<'_> {
             Summary { version: self.version.into(), verdict: self.verdict(), ..self.tally.summary(self.subject) };
         let mut weak_settings = Vec::new();
         for card in &self.explanation.cards {
-            for WeakSetting { setting, reason, cure, .. } in &card.weak {
-                weak_settings.push(Cause { property: &card.property, setting, reason, cure });
+            for WeakSetting { setting, reason, cure, replay, .. } in &card.weak {
+                weak_settings.push(Cause {
+                    property: &card.property,
+                    setting,
+                    reason,
+                    cure,
+                    replay: replay.as_deref(),
+                });
             }
         }
         Json {

@@ -24,10 +24,11 @@ use crate::running::weak::{self, WeakSetting};
 use crate::schema;
 use crate::validate;
 use faultlab_check::exhaustive::{Options, Progress};
-use faultlab_check::{Property, Remark, Verdict, properties_of};
+use faultlab_check::{Kind, Property, Remark, Verdict, properties_of};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::trace::{NodeInfo, RecordId};
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
@@ -177,7 +178,10 @@ impl AnyScenario for Loaded {
     }
 
     fn blamed_settings(&self, property: &str) -> Vec<WeakSetting> {
-        if !self.weak_settings().iter().any(|weak| weak.explains(property)) {
+        let must_happen = |claim: &Property| claim.name == property && claim.kind == Kind::Sometimes;
+        if !self.weak_settings().iter().any(|weak| weak.explains(property))
+            && !self.settings.properties().iter().any(must_happen)
+        {
             return Vec::new();
         }
         let blamed = self.blamed.get_or_init(|| {
@@ -264,6 +268,19 @@ impl<T: Pattern> AnyPattern for T {
     fn claims(&self) -> Vec<Property> {
         let monitors = T::monitors(&T::Config::default(), &T::Load::default());
         properties_of(&monitors)
+    }
+
+    fn drawn_claims(&self) -> Vec<Property> {
+        let load = T::Load::default();
+        let mut claims = Vec::new();
+        for seed in 0..32 {
+            let mut config = T::Config::default();
+            T::vary(&mut config, Class::Swarm, &mut Stream::new(seed, Domain::Plan, 0));
+            if T::problems(&config, &load).is_empty() {
+                claims.extend(properties_of(&T::monitors(&config, &load)));
+            }
+        }
+        claims
     }
 
     fn former_properties(&self) -> &'static [(&'static str, &'static str)] {

@@ -25,8 +25,17 @@ pub struct Tradeoff {
     pub(crate) properties: &'static [&'static str],
     pub(crate) reason: &'static str,
     pub(crate) cure: &'static str,
+    pub(crate) example: Option<&'static str>,
     pub(crate) hazard: Option<Hazard>,
-    pub(crate) needs_crash: bool,
+    pub(crate) needs: Needs,
+}
+
+/// What must have happened in a run before a weak setting can be blamed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Needs {
+    Nothing,
+    Crash,
+    LostWrites,
 }
 
 /// Something in the rest of a scenario without which a [`Tradeoff`] does no harm.
@@ -64,7 +73,16 @@ impl Tradeoff {
     /// A tradeoff of the settings with these keys in `[config]` or `[workload]`, if it applies to their values. A key within a table has
     /// dots, and `*` stands for any name: `calls.retries`, `services.*.breaks`. A key of a list means that key in each entry.
     pub const fn when(applies: bool, keys: &'static [&'static str]) -> Self {
-        Self { applies, keys, properties: &[], reason: "", cure: "", hazard: None, needs_crash: false }
+        Self {
+            applies,
+            keys,
+            properties: &[],
+            reason: "",
+            cure: "",
+            example: None,
+            hazard: None,
+            needs: Needs::Nothing,
+        }
     }
 
     /// The properties that may break, and how. The reason is a sentence without its capital and its full stop.
@@ -72,9 +90,16 @@ impl Tradeoff {
         Self { properties, reason, ..self }
     }
 
-    /// What to write, or to do, to get the properties back. If its text up to a semicolon is a line of `[config]`, replays use it.
+    /// What to write, or to do, to get the properties back. If its text up to a semicolon sets keys of `[config]`, as
+    /// `r = 2, w = 2` does, replays use it.
     pub const fn cure(self, cure: &'static str) -> Self {
         Self { cure, ..self }
+    }
+
+    /// Keys of `[config]` with values that follow a cure in words, and may not be enough: `confirmations = 12`. The summary says what a
+    /// replay with them shows, but that is no evidence for the blame.
+    pub const fn for_example(self, example: &'static str) -> Self {
+        Self { example: Some(example), ..self }
     }
 
     /// It applies only to scenarios with this hazard.
@@ -84,6 +109,11 @@ impl Tradeoff {
 
     /// It is blamed only if a node has crashed before the violation.
     pub const fn after_a_crash(self) -> Self {
-        Self { needs_crash: true, ..self }
+        Self { needs: Needs::Crash, ..self }
+    }
+
+    /// The same, if a crash has also taken back writes that were not synced.
+    pub const fn after_lost_writes(self) -> Self {
+        Self { needs: Needs::LostWrites, ..self }
     }
 }

@@ -3,31 +3,47 @@
 //! That a setting *can* break a property does not show that it has. So a setting is blamed only if the run had what makes it harmful,
 //! such as a crash or a wrong clock, before the violation, and if replays of the same seed show that the violation depends on it.
 
+use super::absence;
 use super::cured::Cured;
 use super::explicit::explicit;
+use super::trial::{self, Replay, Violation};
 use crate::file::own::Common;
-use crate::pattern::premises::UNSOUND_DISK;
-use crate::pattern::tradeoff::Harmless;
+use crate::pattern::tradeoff::{Harmless, Needs};
 use crate::running::configured::AnyConfigured;
-use crate::running::run::{self, RunOptions, RunReport, Status};
+use crate::running::run::RunReport;
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
-use faultlab_check::PropertyStatus;
-use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use std::sync::Arc;
-
-/// A property, and when it was violated.
-type Violation = (&'static str, Time);
 
 type Suspect = (WeakSetting, Weakness);
 
 /// The settings that are to blame, each with the properties that it has cost this run, the earliest first.
 pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
-    let mut violations = violations(report);
+    let mut blamed = weak_settings(file, settings, report);
+    for (property, time) in trial::violations(report) {
+        let is_known = file.expect.violates.iter().any(|name| name == property)
+            || blamed.iter().any(|weak| weak.explains(property));
+        if time == Time::MAX && !is_known && can_replay(file, &**settings) && without_bug(&**settings).is_none() {
+            blamed.extend(absence::causes(file, settings, report, property));
+        }
+    }
+    blamed
+}
+
+/// A schedule names the events of one run, and real programs take too long.
+fn can_replay(file: &Common, settings: &dyn AnyConfigured) -> bool {
+    file.schedule.is_none() && !settings.about().runs_programs
+}
+
+/// Those among the settings that are known to give up a property.
+fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
+    let mut violations = trial::violations(report);
     if violations.is_empty() {
         return Vec::new();
     }
+    let violated: Vec<&str> = violations.iter().map(|(property, _)| *property).collect();
     let weak = weak::settings(file, &**settings);
     violations.retain(|(property, _)| weak.iter().any(|(weak, _)| weak.explains(property)));
     if violations.is_empty() {
@@ -35,68 +51,40 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
     }
     let mut file = file.clone();
     file.seed = report.seed;
-    // A schedule names the events of one run, and real programs take too long.
-    let can_replay = file.schedule.is_none() && !settings.about().runs_programs;
-    let mut original =
-        Cured { file: explicit(&file, &**settings, &[]), settings: settings.clone(), removed: Vec::new() };
+    let can_replay = can_replay(&file, &**settings);
+    let mut original = Cured::new(explicit(&file, &**settings, &[]), settings.clone());
     // A cure may need more events to get as far. The replays of a run that was stopped would use up all that they get.
     let factor = if report.end == End::EventLimit { 2 } else { 10 };
     original.file.limits.events = file.limits.events.max(report.stats.events.saturating_mul(factor));
     // What the correct code does not do just the same is the work of the planted bug.
     if let Some(correct) = without_bug(&**settings) {
         original.settings = correct;
-        let remaining = if can_replay { replay(&original).violations } else { Vec::new() };
+        let remaining = if can_replay { Replay::of(&original).violations } else { Vec::new() };
         violations.retain(|violation| remaining.contains(violation));
     }
     let first = Replay { violations: violations.clone(), untested: Vec::new(), judged_until: Time::MAX };
-    let mut replays = Replays([((Vec::new(), original.postponed()), first)].into_iter().collect());
-    let mut blamed: Vec<WeakSetting> = Vec::new();
+    let known = [((Vec::new(), original.postponed()), first)].into_iter().collect();
+    let mut replays = Replays { original: original.settings.clone(), known };
+    let mut blamed: Vec<Suspect> = Vec::new();
     for violation in violations {
         let suspects = suspects(&original, violation, report);
         let guilty = if can_replay { replays.guilty(&original, suspects, violation) } else { suspects };
-        for (weak, _) in guilty {
-            match blamed.iter_mut().find(|known| known.reason == weak.reason) {
-                Some(known) => known.gives_up.push(violation.0),
-                None => blamed.push(WeakSetting { gives_up: vec![violation.0], ..weak }),
+        for (weak, weakness) in guilty {
+            match blamed.iter_mut().find(|(known, _)| known.reason == weak.reason) {
+                Some((known, _)) => known.gives_up.push(violation.0),
+                None => blamed.push((WeakSetting { gives_up: vec![violation.0], ..weak }, weakness)),
             }
         }
     }
-    blamed
-}
-
-fn violations(report: &RunReport) -> Vec<Violation> {
-    let judged = report.properties.iter().filter(|property| property.status != Status::Ignored);
-    let violations = judged.filter_map(|property| match &property.judged.standing {
-        PropertyStatus::Broken(violation) => Some((property.judged.claim.name, violation.time)),
-        PropertyStatus::NeverHappened => Some((property.judged.claim.name, Time::MAX)),
-        _ => None,
-    });
-    let mut violations: Vec<Violation> = violations.collect();
-    violations.order_by_key(|(_, time)| *time);
-    violations
-}
-
-/// What a replay has shown.
-struct Replay {
-    violations: Vec<Violation>,
-    /// The properties that had nothing to judge.
-    untested: Vec<&'static str>,
-    /// When it reached its limit of events.
-    judged_until: Time,
-}
-
-impl Replay {
-    fn violates(&self, property: &str) -> bool {
-        self.violations.iter().any(|(violated, _)| *violated == property)
-    }
-}
-
-fn replay(scenario: &Cured) -> Replay {
-    let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
-    let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
-    // A check that may miss what a lost disk does has seen the violation all the same.
-    let untested = report.untested().filter(|name| report.why_untested(name) != Some(UNSOUND_DISK)).collect();
-    Replay { violations: violations(&report), untested, judged_until }
+    let with_replay = |suspect: &Suspect| {
+        let tried = can_replay.then(|| replays.best_cure(&original, suspect, &blamed)).flatten();
+        let replay = match tried {
+            Some(cured) => replays.of(&cured).sentence(&suspect.0, &cured.changes(&**settings), &violated),
+            None => "No replay has tried this cure.".into(),
+        };
+        WeakSetting { replay: Some(replay), ..suspect.0.clone() }
+    };
+    blamed.iter().map(with_replay).collect()
 }
 
 fn without_bug(settings: &dyn AnyConfigured) -> Option<Arc<dyn AnyConfigured>> {
@@ -120,16 +108,24 @@ fn suspects(scenario: &Cured, (property, time): Violation, report: &RunReport) -
     let mut suspects = weak::settings(&past, &*scenario.settings);
     let harmless = report.stats.attached::<Harmless>();
     suspects.retain(|(weak, weakness)| {
-        let needs_crash = match weakness {
+        let needs = match weakness {
             Weakness::Tradeoff(tradeoff) if harmless.is_some_and(|Harmless(key)| tradeoff.keys == [*key]) => {
                 return false;
             }
-            Weakness::Tradeoff(tradeoff) => tradeoff.needs_crash,
+            Weakness::Tradeoff(tradeoff) => tradeoff.needs,
             // Monitors notice at once that an answer has overtaken its write, or that a message is wrong.
-            Weakness::Assumption(Assumption::Barrier | Assumption::IntactMessages) => false,
-            Weakness::Assumption(Assumption::HonestSync | Assumption::OrderedLoss | Assumption::DiskStays) => true,
+            Weakness::Assumption(Assumption::Barrier | Assumption::IntactMessages) => Needs::Nothing,
+            Weakness::Assumption(Assumption::HonestSync | Assumption::OrderedLoss | Assumption::DiskStays) => {
+                Needs::Crash
+            }
         };
-        weak.explains(property) && (!needs_crash || has_crash || report.stats.disk_failures > 0)
+        let has_stopped = has_crash || report.stats.disk_failures > 0;
+        let has_happened = match needs {
+            Needs::Nothing => true,
+            Needs::Crash => has_stopped,
+            Needs::LostWrites => has_stopped && report.stats.writes_lost > 0,
+        };
+        weak.explains(property) && has_happened
     });
     suspects
 }
@@ -144,24 +140,41 @@ enum Evidence {
     Open,
 }
 
-/// The replays so far, by the weak settings and the number of faults that were removed from them.
-struct Replays(OrderedMap<(Vec<&'static str>, usize), Replay>);
+/// The replays so far, by their changes and the number of faults that were removed from them.
+struct Replays {
+    original: Arc<dyn AnyConfigured>,
+    known: OrderedMap<(Vec<String>, usize), Replay>,
+}
 
 impl Replays {
     fn of(&mut self, scenario: &Cured) -> &Replay {
-        self.0.entry((scenario.removed.clone(), scenario.postponed())).or_insert_with(|| replay(scenario))
+        self.known
+            .entry((scenario.changes(&*self.original), scenario.postponed()))
+            .or_insert_with(|| Replay::of(scenario))
     }
 
-    /// The suspects on which a violation depends. If replays convict none, these are the suspects that they cannot clear.
+    /// The suspects on which a violation depends. Unless it goes with all of these, they include those that replays cannot clear.
     fn guilty(&mut self, original: &Cured, suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
         let evidence: Vec<_> = suspects.iter().map(|suspect| self.examine(original, suspect, violation)).collect();
-        let wanted = if evidence.contains(&Evidence::Guilty) { Evidence::Guilty } else { Evidence::Open };
-        suspects
-            .into_iter()
-            .zip(evidence)
-            .filter(|(_, evidence)| *evidence == wanted)
-            .map(|(suspect, _)| suspect)
-            .collect()
+        let with = |wanted: fn(Evidence) -> bool| -> Vec<Suspect> {
+            let found = suspects.iter().zip(&evidence).filter(|(_, evidence)| wanted(**evidence));
+            found
+                .map(|((weak, weakness), _)| (WeakSetting { gives_up: vec![violation.0], ..weak.clone() }, *weakness))
+                .collect()
+        };
+        let convicted = with(|evidence| evidence == Evidence::Guilty);
+        let is_explained = !convicted.is_empty()
+            && (!evidence.contains(&Evidence::Open)
+                || !self.of(&cure_all(original, &convicted, cure)).violates(violation.0));
+        if is_explained { convicted } else { with(|evidence| evidence != Evidence::Innocent) }
+    }
+
+    /// The scenario with the cure of a blamed setting, and with those of all blamed settings if that is not enough.
+    fn best_cure(&mut self, original: &Cured, suspect: &Suspect, blamed: &[Suspect]) -> Option<Cured> {
+        let alone = advised(original, suspect, suspect.0.gives_up[0])?;
+        let replay = self.of(&alone);
+        let is_enough = !suspect.0.gives_up.iter().any(|property| replay.violates(property));
+        Some(if is_enough { alone } else { cure_all(&alone, blamed, advised) })
     }
 
     fn examine(&mut self, original: &Cured, suspect: &Suspect, violation: Violation) -> Evidence {
@@ -170,9 +183,9 @@ impl Replays {
         }
         // Other settings may do the same harm, and hide what this one does.
         let least = self.without_others(original, suspect, violation);
-        let is_alone = others(&least, suspect, violation.0).all(|other| cure(&least, &other, violation.0).is_none());
+        let is_alone = || others(&least, suspect, violation.0).all(|other| cure(&least, &other, violation.0).is_none());
         match self.try_cure(&least, suspect, violation) {
-            Evidence::Open if is_alone => Evidence::Guilty,
+            Evidence::Open if is_alone() => Evidence::Guilty,
             evidence => evidence,
         }
     }
@@ -235,4 +248,19 @@ fn cure(scenario: &Cured, (weak, weakness): &Suspect, property: &str) -> Option<
             None => return Some(cured),
         }
     }
+}
+
+/// The same as a reader would do it, who takes the example of a cure.
+fn advised(scenario: &Cured, suspect: &Suspect, property: &str) -> Option<Cured> {
+    scenario.with_example(suspect.1).or_else(|| cure(scenario, suspect, property))
+}
+
+/// A scenario without all of these suspects that it still has, as far as they have a cure.
+fn cure_all(scenario: &Cured, suspects: &[Suspect], with: fn(&Cured, &Suspect, &str) -> Option<Cured>) -> Cured {
+    suspects.iter().fold(scenario.clone(), |cured, (weak, _)| {
+        // An earlier cure may have removed it, or changed the value that its own cure needs.
+        let property = weak.gives_up[0];
+        let left = remaining(&cured, property).into_iter().find(|(left, _)| left.reason == weak.reason);
+        left.and_then(|suspect| with(&cured, &suspect, property)).unwrap_or(cured)
+    })
 }

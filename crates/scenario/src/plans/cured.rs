@@ -18,32 +18,68 @@ pub(super) struct Cured {
     pub(super) settings: Arc<dyn AnyConfigured>,
     /// The reasons of the weak settings that are gone.
     pub(super) removed: Vec<&'static str>,
+    /// What has changed outside `[config]`, in words that can follow "with".
+    pub(super) outside: Vec<&'static str>,
 }
 
 impl Cured {
+    pub(super) fn new(file: Common, settings: Arc<dyn AnyConfigured>) -> Self {
+        Self { file, settings, removed: Vec::new(), outside: Vec::new() }
+    }
+
     /// The same without a weakness; `None` if no setting takes it away.
     pub(super) fn without(&self, reason: &'static str, weakness: Weakness) -> Option<Self> {
         let mut cured = self.clone();
         cured.removed.push(reason);
         let file = &mut cured.file;
-        match weakness {
-            Weakness::Assumption(Assumption::Barrier) => file.disk.barrier = true,
+        let change = match weakness {
+            Weakness::Assumption(Assumption::Barrier) => {
+                file.disk.barrier = true;
+                "barrier = true in [disk]"
+            }
             Weakness::Assumption(Assumption::HonestSync) => {
                 file.disk.lying_sync = None;
                 postpone(file, |fault| fault.lying_sync.is_some());
+                "no lying_sync"
             }
-            Weakness::Assumption(Assumption::OrderedLoss) => file.disk.on_crash = OnCrashSetting::Prefix,
-            Weakness::Assumption(Assumption::DiskStays) => file.fault.iter_mut().for_each(|fault| fault.wipe = false),
+            Weakness::Assumption(Assumption::OrderedLoss) => {
+                file.disk.on_crash = OnCrashSetting::Prefix;
+                "on_crash = \"prefix\""
+            }
+            Weakness::Assumption(Assumption::DiskStays) => {
+                file.fault.iter_mut().for_each(|fault| fault.wipe = false);
+                "wipe = false"
+            }
             Weakness::Assumption(Assumption::IntactMessages) => {
-                postpone(file, |fault| fault.corrupt_silently.is_some())
+                postpone(file, |fault| fault.corrupt_silently.is_some());
+                "no corrupt_silently"
             }
             Weakness::Tradeoff(Tradeoff { hazard: Some(Hazard::DriftingClocks | Hazard::WrongClocks), .. }) => {
                 file.clock.clear();
                 postpone(file, |fault| fault.clock_drift.is_some() || fault.clock_step.is_some());
+                "right clocks"
             }
-            Weakness::Tradeoff(tradeoff) => cured.settings = self.settings_without(tradeoff)?,
-        }
+            Weakness::Tradeoff(tradeoff) => return Some(Self { settings: self.settings_without(tradeoff)?, ..cured }),
+        };
+        cured.outside.push(change);
         Some(cured)
+    }
+
+    /// The same with the example of a tradeoff, if that has one which is valid here.
+    pub(super) fn with_example(&self, weakness: Weakness) -> Option<Self> {
+        let Weakness::Tradeoff(tradeoff) = weakness else { return None };
+        let settings = self.settings.with_config(&changed(&config(&*self.settings), tradeoff.example?)?)?;
+        let mut cured = Self { settings, ..self.clone() };
+        cured.removed.push(tradeoff.reason);
+        is_sensible(&self.file_to_validate(), &*cured.settings).then_some(cured)
+    }
+
+    /// How it differs from a scenario with these settings: `r = 2`, `no join`, `right clocks`.
+    pub(super) fn changes(&self, before: &dyn AnyConfigured) -> Vec<String> {
+        let mut changes = Vec::new();
+        differences("", &config(before), &config(&*self.settings), &mut changes);
+        changes.extend(self.outside.iter().map(|change| (*change).to_owned()));
+        changes
     }
 
     /// The same without the faults that begin after a moment.
@@ -58,15 +94,17 @@ impl Cured {
         self.file.fault.iter().filter(|fault| fault.at > self.file.duration).count()
     }
 
-    /// The first valid settings that do not have a tradeoff: those with its cure, or with the defaults of more and more of its keys.
+    /// The first valid settings that do not have a tradeoff: those with its cure, with a time limit that outlasts the run, or with
+    /// the defaults of more and more of its keys.
     fn settings_without(&self, tradeoff: Tradeoff) -> Option<Arc<dyn AnyConfigured>> {
-        let [mut config, _] = self.settings.whole_tables();
-        // All values of the profile are in the table. Without its name, a missing key has the pattern's own default.
-        config.remove("profile");
-        let mut choices = Vec::new();
-        if let Ok(cure) = tradeoff.cure.split(';').next()?.parse::<Table>() {
-            choices.push(config.clone().into_iter().chain(cure).collect());
+        let mut config = config(&*self.settings);
+        let mut cures = vec![tradeoff.cure.split(';').next()?.to_owned()];
+        if let (Some(Hazard::RunLongerThan(_) | Hazard::TroubledRunLongerThan(_)), [key]) =
+            (tradeoff.hazard, tradeoff.keys)
+        {
+            cures.push(format!("{key} = '{}'", self.file.duration.times(2)));
         }
+        let mut choices: Vec<Table> = cures.iter().filter_map(|cure| changed(&config, cure)).collect();
         for key in tradeoff.keys {
             remove(&mut config, key);
             choices.push(config.clone());
@@ -77,19 +115,67 @@ impl Cured {
             remove(&mut config, &Vec::from_iter(names).join("."));
             choices.push(config.clone());
         }
-        // Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
-        let mut file = self.file.clone();
-        file.fault.retain(|fault| fault.at <= self.file.duration);
-        file.expect = Default::default();
         // The cures of two tradeoffs can undo each other.
         let is_unwanted = |left: &Tradeoff| {
             left.reason == tradeoff.reason || left.hazard.is_none() && self.removed.contains(&left.reason)
         };
         let mut choices = choices.iter().filter_map(|config| self.settings.with_config(config));
+        let file = self.file_to_validate();
         choices.find(|settings| {
             is_sensible(&file, &**settings) && !weak::tradeoffs(&file, &**settings).iter().any(is_unwanted)
         })
     }
+
+    /// Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
+    fn file_to_validate(&self) -> Common {
+        let mut file = self.file.clone();
+        file.fault.retain(|fault| fault.at <= self.file.duration);
+        file.expect = Default::default();
+        file
+    }
+}
+
+/// All values of a profile are in the table. Without its name, a missing key has the pattern's own default.
+pub(super) fn config(settings: &dyn AnyConfigured) -> Table {
+    let [mut config, _] = settings.whole_tables();
+    config.remove("profile");
+    config
+}
+
+/// A table with changes such as `r = 2, calls.budget = "10%"`; `None` if they are other words.
+fn changed(table: &Table, changes: &str) -> Option<Table> {
+    let changes = format!("{{ {changes} }}").parse::<Value>().ok()?.try_into().ok()?;
+    Some(merged(table.clone(), changes))
+}
+
+fn merged(mut table: Table, changes: Table) -> Table {
+    for (key, change) in changes {
+        let value = match (table.remove(&key), change) {
+            (Some(Value::Table(inner)), Value::Table(changes)) => merged(inner, changes).into(),
+            (_, change) => change,
+        };
+        table.insert(key, value);
+    }
+    table
+}
+
+/// Lists the keys whose values differ, as `--set` names them.
+fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<String>) {
+    let numbered =
+        |list: &[Value]| list.iter().enumerate().map(|(at, entry)| (at.to_string(), entry.clone())).collect();
+    for (key, new) in after.iter().filter(|(key, new)| before.get(*key) != Some(new)) {
+        let inner = format!("{prefix}{key}.");
+        match (before.get(key), new) {
+            (Some(Value::Table(old)), Value::Table(new)) => differences(&inner, old, new, found),
+            (Some(Value::Array(old)), Value::Array(new))
+                if old.len() == new.len() && old.iter().any(Value::is_table) =>
+            {
+                differences(&inner, &numbered(old), &numbered(new), found);
+            }
+            _ => found.push(format!("{prefix}{key} = {new}")),
+        }
+    }
+    found.extend(before.keys().filter(|key| !after.contains_key(*key)).map(|key| format!("no {prefix}{key}")));
 }
 
 /// Moves faults beyond the end. They stay in the list, so that the others keep their numbers, and with them their random targets.

@@ -9,7 +9,7 @@ use faultlab_core::engine::{ByteRate, Span, SpanRange};
 use toml::{Table, Value};
 
 /// The round trip by the defaults of scenario files: 10 ms each way, and a sync of 2 ms.
-const USUAL: Span = Span::from_millis(22);
+pub(super) const USUAL: Span = Span::from_millis(22);
 
 /// The size of a small message, in bytes.
 const MESSAGE: u64 = 100;
@@ -73,7 +73,7 @@ impl Timeouts {
         }
     }
 
-    fn stretch(&self, key: &str, value: &mut Value) {
+    pub(super) fn stretch(&self, key: &str, value: &mut Value) {
         match value {
             Value::String(text) if self.keys.contains(&key) => {
                 if let Ok(range) = text.parse::<SpanRange>() {

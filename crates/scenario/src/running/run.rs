@@ -266,6 +266,9 @@ fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
         Premises { stats: &ran.stats, length, properties, on_unsound_disks, had_healthy_period, are_all_up, untested };
     settings.premises(&mut premises);
     premises.need_healthy_period(&when_healthy);
+    // A healthy beginning does not show that the system works again after its last fault.
+    let has_healthy_end = ran.healed.is_some_and(|healed| ran.ended.since(healed) >= needed);
+    premises.need(&when_healthy, has_healthy_end, "the run ended during a fault, or too soon after one");
     premises.need_all_servers(&["work-ends-when-healthy"]);
     let untested = premises.untested;
     if let Some(node) = ran.rolled_back.as_ref().filter(|_| untested.0.iter().any(|(_, why)| *why == UNSOUND_DISK)) {

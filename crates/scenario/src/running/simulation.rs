@@ -43,6 +43,8 @@ pub(crate) struct Ran {
     pub(crate) fault_effects: Vec<FaultEffect>,
     pub(super) last_record: RecordId,
     pub(super) longest_fault_free: Span,
+    /// When the last fault began or ended; `None` if one still lasts.
+    pub(super) healed: Option<Time>,
     /// Whether all servers run at the end.
     pub(super) are_all_up: bool,
     /// The first node that has lost writes which syncs had confirmed.
@@ -194,6 +196,7 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         fault_effects: world.fault_effects().collect(),
         last_record: world.last_record(),
         longest_fault_free: world.longest_fault_free(),
+        healed: world.fault_free_since().map(|_| world.last_fault_change().unwrap_or(Time::ZERO)),
         are_all_up: world.ids().all(|id| world.info(id).client || world.is_up(id)),
         rolled_back: world.ids().find(|id| world.rollbacks(*id) > 0).map(|id| world.info(id).name.clone()),
         kept,

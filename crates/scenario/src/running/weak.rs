@@ -27,6 +27,9 @@ pub struct WeakSetting {
     pub reason: &'static str,
     /// What gets them back.
     pub cure: &'static str,
+    /// For a setting that is blamed: a sentence about what a replay of the same seed without it has shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replay: Option<String>,
 }
 
 impl WeakSetting {
@@ -35,10 +38,11 @@ impl WeakSetting {
         self.gives_up.contains(&property)
     }
 
-    /// Two sentences: why it gives up the property that `name` stands for, and the cure.
+    /// Why it gives up the property that `name` stands for, the cure, and what a replay has shown.
     pub fn sentences(&self, name: &str) -> String {
         let Self { setting, reason, cure, .. } = self;
-        format!("{setting} gives up {name}: {reason}. Cure: {cure}.")
+        let replay = self.replay.as_ref().map(|replay| format!(" {replay}")).unwrap_or_default();
+        format!("{setting} gives up {name}: {reason}. Cure: {cure}.{replay}")
     }
 }
 
@@ -69,7 +73,8 @@ pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(Weak
         let [setting, reason, cure] = assumption.words();
         let gives_up = judged.iter().filter(|property| property.kind != Kind::Sometimes);
         let gives_up = gives_up.map(|property| property.name).collect();
-        all.push((WeakSetting { setting: setting.into(), gives_up, reason, cure }, Weakness::Assumption(assumption)));
+        let weak = WeakSetting { setting: setting.into(), gives_up, reason, cure, replay: None };
+        all.push((weak, Weakness::Assumption(assumption)));
     }
     for tradeoff in tradeoffs(file, settings) {
         let Tradeoff { keys, properties, reason, cure, .. } = tradeoff;
@@ -77,7 +82,7 @@ pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(Weak
         gives_up.retain(|name| judged.iter().any(|property| property.name == *name));
         if !gives_up.is_empty() {
             let setting = written(keys, file, settings);
-            all.push((WeakSetting { setting, gives_up, reason, cure }, Weakness::Tradeoff(tradeoff)));
+            all.push((WeakSetting { setting, gives_up, reason, cure, replay: None }, Weakness::Tradeoff(tradeoff)));
         }
     }
     all
@@ -96,7 +101,7 @@ fn broken_assumptions(file: &Common, settings: &dyn AnyConfigured) -> impl Itera
         (Assumption::Barrier, !file.disk.barrier),
         (Assumption::HonestSync, file.disk.lying_sync.is_some() || any_fault(|fault| fault.lying_sync.is_some())),
         (Assumption::OrderedLoss, file.disk.on_crash == OnCrashSetting::Subset && !settings.tolerance().any_write_lost),
-        (Assumption::DiskStays, any_fault(|fault| fault.wipe)),
+        (Assumption::DiskStays, has(file, settings, Hazard::LostDisk)),
         (Assumption::IntactMessages, any_fault(|fault| fault.corrupt_silently.is_some())),
     ];
     all.into_iter().filter_map(|(assumption, is_broken)| is_broken.then_some(assumption))
@@ -141,7 +146,8 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
     };
     match hazard {
         Hazard::DriftingClocks => {
-            draws(Random::ClockDrift) || largest_drift(file, settings.nodes()) > settings.tolerance().drift.as_ppm()
+            let tolerated = i64::from(settings.tolerance().drift.as_ppm());
+            draws(Random::ClockDrift) || drifts(file, settings.nodes()).iter().any(|drift| drift.abs() > tolerated)
         }
         Hazard::WrongClocks => {
             let nodes = settings.nodes();
@@ -157,7 +163,9 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
         }
         Hazard::LastingFault => {
             let stops = |fault: &&FaultTable| {
-                fault.crash.is_some() || fault.pause.is_some() || fault.partition.is_some() || fault.one_way.is_some()
+                let loses = fault.drop.is_some() || fault.degrade.as_ref().is_some_and(|link| link.loss.is_some());
+                let cuts = fault.partition.is_some() || fault.one_way.is_some();
+                fault.crash.is_some() || fault.pause.is_some() || cuts || loses
             };
             let lasts = |fault: &FaultTable| fault.lasts.is_none_or(|lasts| fault.at + lasts >= file.duration);
             file.fault.iter().filter(stops).any(lasts)
@@ -178,19 +186,19 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
 /// Whether the run is longer than this on the fastest of its clocks.
 fn outlasts(file: &Common, settings: &dyn AnyConfigured, length: Span) -> bool {
     let has_drift = !file.clock.is_empty() || file.fault.iter().any(|fault| fault.clock_drift.is_some());
-    let drift = if has_drift { largest_drift(file, settings.nodes()) } else { 0 };
-    file.duration + (file.duration / 1_000_000).times(drift.into()) > length
+    let fastest = if has_drift { drifts(file, settings.nodes()).into_iter().max().unwrap_or(0) } else { 0 };
+    file.duration + (file.duration / 1_000_000).times(fastest.max(0).unsigned_abs()) > length
 }
 
-/// How wrong the rate of some clock can be, in parts per million. A fault adds to the drift that a clock has already, so it may also
+/// The drifts that clocks can have, in parts per million. A fault adds to the drift that a clock has already, so it may also
 /// take some away: a sweep makes a clock 40 % fast, and then slows it down by 80 %.
-fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
+fn drifts(file: &Common, mut nodes: Vec<NodeInfo>) -> Vec<i64> {
     place_in_regions(&mut nodes, &file.regions);
     let end = |fault: &FaultTable| {
         let last = begin_times(fault, file.duration).last().unwrap_or(fault.at);
         fault.lasts.map_or(file.duration, |lasts| last + longest_wait(fault, file.duration) + lasts)
     };
-    let mut largest = 0;
+    let mut drifts = Vec::new();
     for (index, node) in nodes.iter().enumerate() {
         // Who has a role is not known before the run, so it may be any server.
         let may_select = |who: &Selector| who.fixed_nodes(&nodes).map_or(!node.client, |named| named.contains(&index));
@@ -201,19 +209,19 @@ fn largest_drift(file: &Common, mut nodes: Vec<NodeInfo>) -> u32 {
             Some((fault.at..end(fault), i64::from(drift.by.as_ppm())))
         });
         let faults: Vec<_> = faults.collect();
-        largest = largest.max(own.abs());
+        drifts.push(own);
         for (window, by) in &faults {
             let together = faults
                 .iter()
                 .filter(|(other, by_other)| other.contains(&window.start) && by_other.signum() == by.signum());
-            largest = largest.max((own + together.map(|(_, by)| by).sum::<i64>()).abs());
+            drifts.push(own + together.map(|(_, by)| by).sum::<i64>());
         }
     }
-    u32::try_from(largest).unwrap_or(u32::MAX)
+    drifts
 }
 
 /// Settings with their values, and the profile if it is their origin.
-fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
+pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
     // Of several services, a `*` means one whose value is not the default.
     let one = |key: &&str| {

@@ -1,0 +1,78 @@
+//! A replay of a cured scenario, and what it shows.
+
+use super::cured::Cured;
+use crate::pattern::premises::UNSOUND_DISK;
+use crate::running::run::{self, RunOptions, RunReport, Status};
+use crate::running::weak::WeakSetting;
+use faultlab_check::PropertyStatus;
+use faultlab_core::engine::Time;
+use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::sim::End;
+
+/// A property, and when it was violated.
+pub(super) type Violation = (&'static str, Time);
+
+/// The violations of a run that its file does not ignore, the earliest first.
+pub(super) fn violations(report: &RunReport) -> Vec<Violation> {
+    let judged = report.properties.iter().filter(|property| property.status != Status::Ignored);
+    let violations = judged.filter_map(|property| match &property.judged.standing {
+        PropertyStatus::Broken(violation) => Some((property.judged.claim.name, violation.time)),
+        PropertyStatus::NeverHappened => Some((property.judged.claim.name, Time::MAX)),
+        _ => None,
+    });
+    let mut violations: Vec<Violation> = violations.collect();
+    violations.order_by_key(|(_, time)| *time);
+    violations
+}
+
+/// What a replay has shown.
+pub(super) struct Replay {
+    pub(super) violations: Vec<Violation>,
+    /// The properties that had nothing to judge, or stayed undecided.
+    pub(super) untested: Vec<&'static str>,
+    /// When it reached its limit of events.
+    pub(super) judged_until: Time,
+}
+
+impl Replay {
+    pub(super) fn of(scenario: &Cured) -> Self {
+        let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
+        let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
+        // A check that may miss what a lost disk does has seen the violation all the same.
+        let mut untested: Vec<_> =
+            report.untested().filter(|name| report.why_untested(name) != Some(UNSOUND_DISK)).collect();
+        let undecided =
+            report.properties.iter().filter(|it| it.status == Status::Unknown && report.end == End::Finished);
+        untested.extend(undecided.map(|property| property.judged.claim.name));
+        Self { violations: violations(&report), untested, judged_until }
+    }
+
+    pub(super) fn violates(&self, property: &str) -> bool {
+        self.violations.iter().any(|(violated, _)| *violated == property)
+    }
+
+    /// What it says about the cure of a blamed setting. `violated` has all properties that the original run has violated.
+    pub(super) fn sentence(&self, weak: &WeakSetting, changes: &[String], violated: &[&str]) -> String {
+        let changes = changes.join(", ");
+        let replay = match weak.cure.split(';').next() == Some(&changes) {
+            true => "A replay with this cure".to_owned(),
+            false => format!("A replay with {changes}"),
+        };
+        let in_replay = self.violations.iter().map(|(property, _)| *property);
+        let left: Vec<_> = in_replay.clone().filter(|property| weak.explains(property)).collect();
+        let new: Vec<_> = in_replay.filter(|property| !violated.contains(property)).collect();
+        let untested: Vec<_> = self.untested.iter().copied().filter(|property| weak.explains(property)).collect();
+        let shown = if !left.is_empty() {
+            format!("still violates {}, so that is not enough", left.join(", "))
+        } else if self.judged_until < Time::MAX {
+            "has no such violation as far as it gets before its limit of events".into()
+        } else if !new.is_empty() {
+            format!("has no such violation, but violates {}", new.join(", "))
+        } else if !untested.is_empty() {
+            format!("has no such violation, but does not put {} to the test", untested.join(", "))
+        } else {
+            "has no such violation".into()
+        };
+        format!("{replay} {shown}.")
+    }
+}
