@@ -246,7 +246,7 @@ impl Coordinator {
         if self.config.phases == Phases::Three {
             let changing = active.parts.iter().filter(|member| !member.left);
             let participants: Arc<[NodeId]> = changing.map(|member| member.node).collect();
-            let client = active.client;
+            let client = active.client_to_log();
             force(ctx, Write::PreCommitting { txn, participants, client });
             self.stage(txn, Stage::PreCommitting);
             return self.ask_again(txn, self.config.vote_timeout, ctx);
@@ -312,6 +312,12 @@ impl Active {
         };
         member.done = true;
         self.parts.iter().all(|member| member.done)
+    }
+
+    /// The client that is still answered after a restart. A look that is asked for again is carried out again: its answer is what was
+    /// seen, and that is not written down.
+    pub(super) fn client_to_log(&self) -> Option<(NodeId, Serial)> {
+        self.client.filter(|_| !self.looks)
     }
 
     /// What a look saw, account by account.

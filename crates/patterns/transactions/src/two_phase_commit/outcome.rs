@@ -27,7 +27,7 @@ impl Coordinator {
         self.stage(txn, Stage::Committing);
         let Some(active) = self.active.get(txn) else { return };
         let client = active.client;
-        let looks = active.looks;
+        let logged = active.client_to_log();
         let seen = active.seen();
         let participants = active.parts.iter().map(|member| member.node).collect();
         let answer = Answer::Committed { txn, seen };
@@ -37,9 +37,7 @@ impl Coordinator {
             self.tell(client, serial, answer.clone(), ctx);
         }
         if !self.config.has(Bug::DecisionNotLogged) {
-            // A look that is asked for again is carried out again: its answer is what was seen, and that is not written down.
-            let client = client.filter(|_| !looks);
-            force(ctx, Write::Decided { txn, participants, client });
+            force(ctx, Write::Decided { txn, participants, client: logged });
         }
         self.ask_again(txn, self.config.resend, ctx);
         if !self.config.has(Bug::ReplyBeforeDecision)
