@@ -276,7 +276,11 @@ impl Pattern for Services {
     }
 
     fn tradeoffs(config: &Config) -> Vec<Tradeoff> {
-        tradeoffs::of(config)
+        tradeoffs::of(config, &Load::default())
+    }
+
+    fn tradeoffs_under(config: &Config, load: &Load) -> Vec<Tradeoff> {
+        tradeoffs::of(config, load)
     }
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
@@ -292,10 +296,14 @@ impl Pattern for Services {
         monitors
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_success(&["an-answer-belongs-to-its-request"]);
         let has_bad = run.has_remarked("Traces", "failed") || run.has_remarked("Traces", "slow");
-        run.need(&["bad-requests-leave-traces"], has_bad, "no request failed or was slow");
+        run.need(&["bad-requests-leave-traces"], has_bad, "no request that ended had failed or was slow");
+        let mut releases = config.services.values().filter_map(|service| service.release.as_ref());
+        let fails_later = releases.any(|it| it.0.errors > Share::NEVER && it.0.at + it.0.errors_after >= run.length);
+        let is_judged = !fails_later || run.has_counted("rolled_back");
+        run.need(&["it-recovers"], is_judged, "the run ends before the new version begins to fail");
         run.need(&["some-instance-is-asked"], run.has_counted("calls"), "no call was made");
     }
 

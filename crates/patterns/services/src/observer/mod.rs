@@ -125,6 +125,7 @@ impl Observer {
         let name = |node: NodeId| names.get(node.index()).copied().filter(|name| !name.is_empty());
         let service_of = |node| if world.info(node).client { Some(USERS) } else { name(node).and_then(place) };
         let cores = |node| name(node).and_then(|name| config.services[name].cpu());
+        let room = |node| name(node).map_or(0, |name| config.services[name].queue);
         let slice = slice_of(world.until());
         Self {
             slice,
@@ -139,7 +140,7 @@ impl Observer {
                 .collect(),
             service_of: world.ids().map(service_of).collect(),
             callers: world.ids().map(|_| Caller::default()).collect(),
-            meters: world.ids().map(|node| Meter::new(cores(node))).collect(),
+            meters: world.ids().map(|node| Meter::new(cores(node), room(node))).collect(),
             faults_began: vec![None; world.faults().len()],
         }
     }

@@ -75,6 +75,8 @@ impl Usage {
 pub(super) struct Meter {
     /// In thousandths.
     cores: u32,
+    /// How many requests its queue holds.
+    room: u64,
     /// Whether its own work on the request in each place is done, and for how many that is so.
     is_worked: Vec<bool>,
     worked: usize,
@@ -86,8 +88,8 @@ pub(super) struct Meter {
 }
 
 impl Meter {
-    pub(super) fn new(cores: Option<Cores>) -> Self {
-        Self { cores: cores.map_or(0, |cores| cores.thousandths()), ..Self::default() }
+    pub(super) fn new(cores: Option<Cores>, room: u32) -> Self {
+        Self { cores: cores.map_or(0, |cores| cores.thousandths()), room: room.into(), ..Self::default() }
     }
 
     /// How many requests wait just now.
@@ -129,6 +131,8 @@ impl Meter {
         self.is_present = instance.phase() != Phase::Absent;
         self.levels.queue = (instance.queued() + world.waiting(node)) as u64;
         if world.is_paused(node) {
+            // It will refuse those in its inbox for which its queue has no room.
+            self.levels.queue = self.levels.queue.min(self.room).max(instance.queued() as u64);
             self.levels.paused = self.is_present.into();
             return;
         }

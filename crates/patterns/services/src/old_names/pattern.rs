@@ -93,6 +93,10 @@ impl Pattern for Services {
         Now::tradeoffs(&config.now())
     }
 
+    fn tradeoffs_under(config: &Config, load: &Load) -> Vec<Tradeoff> {
+        Now::tradeoffs_under(&config.now(), &load.now())
+    }
+
     fn graph_observer(config: &Config, load: &Load, world: &World<Msg>) -> Option<Box<dyn Observer<Msg, CallGraph>>> {
         Now::graph_observer(&config.now(), &load.now(), world)
     }

@@ -149,6 +149,7 @@ impl Monitor<Msg> for Nodes {
             findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
         }
         if let Some(remark) = releases::unfinished(world) {
+            findings.untested(RECOVERS.name, "the run ends before a release is done");
             findings.remark(remark);
         }
         self.recovery.judge(world, &self.tally.endpoints, pile.filter(|pile| pile.is_growing), findings);

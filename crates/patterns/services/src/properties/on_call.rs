@@ -306,9 +306,11 @@ impl Monitor<Msg> for OnCall {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        self.turn(world.now());
         let Some((at, seen)) = &self.incident else {
-            return findings
-                .remark(Remark::new("On call", "no incident: in each ten seconds, 95% of the requests were fine"));
+            findings.untested(FOUND.name, "no incident was noticed");
+            let text = "no incident: in each full ten seconds, 95% of the requests that ended were fine";
+            return findings.remark(Remark::new("On call", text));
         };
         let guilty = self.guilty(world, seen);
         let search = self.search(seen);

@@ -14,6 +14,7 @@ use crate::message::Msg;
 use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::distribution::log2;
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
@@ -98,8 +99,8 @@ pub(super) struct Recovery {
     breaks: bool,
     /// How long it takes at most until an instance that starts gets requests.
     startup: Span,
-    /// When each operation began, in the order of their numbers, and how many were open then.
-    began: Vec<(Time, u64)>,
+    /// When each operation began, in the order of their numbers, how many were open then, and which endpoint it asks.
+    began: Vec<(Time, u64, usize)>,
     /// Those that ended in the first tenth, before the first fault or release, and in the last tenth.
     first: Sample,
     baseline: Sample,
@@ -110,8 +111,11 @@ pub(super) struct Recovery {
     undisturbed: usize,
     /// The failures since the last success.
     in_a_row: u64,
-    /// The longest that a successful operation took in the baseline, and in the whole run.
+    /// The same for each endpoint.
+    endpoint_in_a_row: OrderedMap<usize, u64>,
+    /// The longest that a successful operation took in the baseline, in the last tenth, and in the whole run.
     usual: Span,
+    lately: Span,
     longest: Span,
 }
 
@@ -163,13 +167,14 @@ impl Recovery {
 
     /// When the first operation after a fault or a release began.
     pub(super) fn disturbed(&self) -> Option<Time> {
-        self.began.get(self.undisturbed).map(|(time, _)| *time)
+        self.began.get(self.undisturbed).map(|(time, ..)| *time)
     }
 
     /// Takes in what a client saw of an endpoint.
     pub(super) fn saw(&mut self, event: &HistoryEvent<Msg>, endpoint: usize, world: &World<Msg>) {
+        self.endpoints.resize(self.endpoints.len().max(endpoint + 1), Default::default());
         let HistoryEvent::Return { invoked, outcome, time, .. } = *event else {
-            self.began.push((world.now(), world.stats().open()));
+            self.began.push((world.now(), world.stats().open(), endpoint));
             if !self.is_disturbed(world) {
                 self.undisturbed = self.began.len();
             }
@@ -177,10 +182,11 @@ impl Recovery {
         };
         let succeeded = outcome == Outcome::Ok;
         self.in_a_row = if succeeded { 0 } else { self.in_a_row + 1 };
+        let in_a_row = self.endpoint_in_a_row.entry(endpoint).or_default();
+        *in_a_row = if succeeded { 0 } else { *in_a_row + 1 };
         if succeeded {
             self.longest = self.longest.max(time.since(invoked));
         }
-        self.endpoints.resize(self.endpoints.len().max(endpoint + 1), Default::default());
         if !self.is_disturbed(world) {
             self.baseline.add(succeeded);
             self.endpoints[endpoint][0].add(succeeded);
@@ -191,6 +197,9 @@ impl Recovery {
         }
         // An operation that usually takes long begins before the last tenth.
         let late = Time::ZERO + tenth(world).times(9);
+        if time >= late && succeeded {
+            self.lately = self.lately.max(time.since(invoked));
+        }
         if time >= late && invoked + self.usual >= late {
             self.last.add(succeeded);
             self.endpoints[endpoint][1].add(succeeded);
@@ -200,13 +209,41 @@ impl Recovery {
     /// How long each open operation has waited.
     fn waits<'a>(&'a self, world: &'a World<Msg>) -> impl Iterator<Item = Span> + 'a {
         let began = world.open_ops().filter_map(|(_, op)| self.began.get(op.0 as usize - 1));
-        began.map(|(time, _)| world.now().since(*time))
+        began.map(|(time, ..)| world.now().since(*time))
+    }
+
+    /// The baseline and the last tenth of each endpoint, if an open operation has failed once it has waited so long.
+    /// Successes end at once and timeouts much later, so the operations that have ended look better than they all are.
+    fn endpoints_within(&self, patience: Span, world: &World<Msg>) -> Vec<[Sample; 2]> {
+        let mut endpoints = self.endpoints.clone();
+        for (time, _, endpoint) in world.open_ops().filter_map(|(_, op)| self.began.get(op.0 as usize - 1)) {
+            if (patience..patience + tenth(world)).contains(&world.now().since(*time)) {
+                endpoints[*endpoint][1].add(false);
+            }
+        }
+        endpoints
+    }
+
+    /// The end looks good. That shows nothing if it may be turning bad, or if an endpoint may be doing badly.
+    fn note_open_outcome(&self, world: &World<Msg>, findings: &mut Findings) {
+        let late = Time::ZERO + tenth(world).times(9);
+        let may_be_worse = |[baseline, last]: &[Sample; 2]| {
+            last.is_below(if baseline.all > 0 { *baseline } else { Sample { all: 1, failed: 0 } })
+        };
+        // A rare endpoint may have no operation in the last tenth.
+        let may_be_dead = |(endpoint, failures): (&usize, &u64)| *failures > 0 && self.endpoints[*endpoint][1].all == 0;
+        let endpoints = self.endpoints_within(self.usual, world);
+        if endpoints.iter().any(|[_, last]| last.failed > 0) && world.last_fault_change() > Some(late) {
+            findings.untested(RECOVERS.name, "the run ends too soon after the last fault");
+        } else if endpoints.iter().any(may_be_worse) || self.endpoint_in_a_row.iter().any(may_be_dead) {
+            findings.untested(RECOVERS.name, "some operations fail or wait at the end, and only a longer run can tell");
+        }
     }
 
     /// Whether operations piled up before anything had happened: their number grew by half in the second half of the baseline. In a short
     /// baseline it is enough that it grew, and that more are open than have ended, or a tenth have failed.
     fn was_overloaded(&self) -> bool {
-        let open = |place: usize| self.began.get(place).map_or(0, |(_, open)| *open);
+        let open = |place: usize| self.began.get(place).map_or(0, |(_, open, _)| *open);
         let halfway = open(self.undisturbed / 2);
         let last = open(self.undisturbed.saturating_sub(1));
         let is_failing = self.baseline.failed * 10 > self.baseline.all && last * 4 > self.baseline.all;
@@ -217,7 +254,7 @@ impl Recovery {
 
     /// Whether no operation has begun for much longer than chance explains: all clients of a closed loop wait.
     fn has_come_to_a_halt(&self, world: &World<Msg>) -> bool {
-        let Some((latest, _)) = self.began.last() else { return false };
+        let Some((latest, ..)) = self.began.last() else { return false };
         let mean_gap = latest.since(Time::ZERO) / self.began.len() as u64;
         world.now().since(*latest) > mean_gap.max(self.longest).times(SURPRISE as u64)
     }
@@ -264,9 +301,11 @@ impl Recovery {
         let expected = if has_baseline { self.baseline } else { Sample { all: 1, failed: 0 } };
         let works = self.last.all > 0 && !last.is_below(expected);
         // A rare endpoint may be dead although most operations succeed.
-        let mut endpoints = names.iter().zip(&self.endpoints).filter(|_| works);
+        let samples = self.endpoints_within(self.usual.max(self.lately).times(2), world);
+        let mut endpoints = names.iter().zip(&samples).filter(|_| works);
         let broken = endpoints.find(|(_, [baseline, last])| last.is_clearly_below(*baseline));
         if works && broken.is_none() {
+            self.note_open_outcome(world, findings);
             return self.judge_backlog(world, pile, findings);
         }
         let hangs = self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);
