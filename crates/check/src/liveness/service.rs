@@ -39,6 +39,8 @@ pub struct Service<P: Protocol> {
     /// Whether an operation was answered while nothing went wrong, and whether one was not, because its client gave up too soon.
     has_served: bool,
     has_excused: bool,
+    /// Whether a client that may give up has got no answer from servers that could serve.
+    has_failed: bool,
 }
 
 /// The operations that wait.
@@ -88,6 +90,7 @@ impl<P: Protocol> Service<P> {
             prompt: None,
             has_served: false,
             has_excused: false,
+            has_failed: false,
         }
     }
 
@@ -147,6 +150,7 @@ impl<P: Protocol> Service<P> {
                     if ret.is_some() && healthy_since.is_some_and(|since| since <= *invoked) {
                         self.has_served |= answered;
                         self.has_excused |= hasty && !answered;
+                        self.has_failed |= !answered && self.give_up.is_some() && (self.order)(world).is_some();
                     }
                     self.queue.end(*id, answered || hasty, healthy_since.unwrap_or(now), now);
                     let late = self
@@ -236,6 +240,7 @@ impl<P: Protocol> Monitor<P> for Service<P> {
             ((self.order)(world).is_none(), "at the end, a fault, a missing server or long delays had suspended it"),
             (self.has_excused, "the timeouts are too short for the delays"),
             (!self.has_served, "no operation was answered in a healthy period"),
+            (self.has_failed, "operations failed in a healthy period, before its bound was reached"),
         ];
         if let Some((_, lack)) = lacks.into_iter().find(|(applies, _)| *applies && !self.queue.done) {
             findings.untested(SERVED.name, lack);

@@ -197,7 +197,8 @@ impl Pattern for Echo {
     }
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
-        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![Box::new(properties::Promises::new(NodeId(0)))];
+        let promises = properties::Promises::new(NodeId(0)).with_delivery(config.delivery);
+        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![Box::new(promises)];
         // Clients that never give up cannot break `every-request-is-answered`, so these properties take its place.
         if config.give_up >= NEVER && config.delivery != Delivery::AtMostOnce {
             monitors.push(Box::new(Service::new(config.timeout.times(4), STEPS)));
@@ -206,12 +207,17 @@ impl Pattern for Echo {
         monitors
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
-        let could_tell = run.stats.stuck() == 0 || run.stats.unknown + run.stats.failed > 0;
-        run.need(&["every-request-is-answered"], could_tell, "the run ended before waiting clients could give up");
+        run.need(&["every-request-is-answered"], run.stats.stuck() == 0, properties::STILL_WAITING);
         run.need_success(&["a-reply-echoes-its-request"]);
         run.need(&["no-request-is-executed-twice"], run.has_counted("executions"), "no request was executed");
+        let has_met_a_copy = run.stats.note(EXECUTIONS.name) > run.stats.invoked;
+        run.need(
+            &["no-request-is-executed-twice"],
+            config.delivery != Delivery::AtLeastOnce || has_met_a_copy,
+            "no request reached the server twice, and at-least-once would execute it again",
+        );
         run.need_sound_disks_except(&["every-request-is-answered", "a-reply-echoes-its-request"]);
     }
 

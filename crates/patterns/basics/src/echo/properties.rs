@@ -1,11 +1,12 @@
 //! What the three delivery guarantees promise.
 
+use super::Delivery;
 use super::message::{Answer, Echo, Msg, RequestId, Write};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
 const NO_REPEAT: Property = Property::always(
@@ -29,6 +30,8 @@ const HAPPENED: Property = Property::sometimes(
     "A server that does nothing would satisfy all other properties.",
 );
 
+pub(super) const STILL_WAITING: &str = "the run ended before waiting clients could give up";
+
 /// How many executions of each client are remembered: copies of a request that come later than that go unnoticed, and in
 /// exchange a long run needs no more memory than a short one.
 const REMEMBERED: usize = 1_000;
@@ -39,6 +42,7 @@ const REMEMBERED: usize = 1_000;
 #[derive(Clone, Hash)]
 pub struct Promises {
     server: NodeId,
+    asks_once: bool,
     executed: OrderedMap<NodeId, OrderedSet<RequestId>>,
     asked: OrderedMap<OpId, u64>,
 }
@@ -46,7 +50,11 @@ pub struct Promises {
 impl Promises {
     /// Watches this server and its clients.
     pub fn new(server: NodeId) -> Self {
-        Self { server, executed: OrderedMap::new(), asked: OrderedMap::new() }
+        Self { server, asks_once: false, executed: OrderedMap::new(), asked: OrderedMap::new() }
+    }
+
+    pub(super) fn with_delivery(self, delivery: Delivery) -> Self {
+        Self { asks_once: delivery == Delivery::AtMostOnce, ..self }
     }
 
     fn watch_server(&mut self, world: &World<Msg>, findings: &mut Findings) {
@@ -122,6 +130,18 @@ impl Monitor<Msg> for Promises {
         }
         if !world.history().is_empty() {
             self.watch_clients(world, findings);
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let server = self.server;
+        // Even without faults, the healthy period begins only after the first syncs of the clients.
+        let started = Time::ZERO + world.slowest_ever();
+        let may_be_lost = self.asks_once && world.fault_free_since().is_none_or(|since| since > started);
+        let is_away = !world.is_up(server) || world.is_paused(server);
+        let is_cut_off = |client| world.is_cut(client, server) || world.is_cut(server, client);
+        if world.open_ops().any(|(client, _)| may_be_lost || is_away || is_cut_off(client)) {
+            findings.untested(NO_LOSS.name, STILL_WAITING);
         }
     }
 }

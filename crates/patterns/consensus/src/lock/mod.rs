@@ -240,7 +240,7 @@ impl Pattern for Lock {
             run.stats.note(GRANTS.name) > 1,
             "the lock was not granted twice",
         );
-        run.need(&["no-addition-is-lost"], run.has_delivered("request"), "no request reached the storage");
+        run.need(&["served-when-healthy"], run.stats.stuck() == 0, "operations were stuck at the end");
         run.need_sound_disks_except(&["one-lease-at-a-time"]);
     }
 

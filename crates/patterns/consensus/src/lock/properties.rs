@@ -241,6 +241,9 @@ impl Monitor<Msg> for Exclusion {
         if self.clients.len() == 1 {
             findings.untested(ALONE.name, "there is only one client");
         }
+        if world.confirmed(STORAGE).writes < 2 {
+            findings.untested(NOTHING_LOST.name, "fewer than two additions were written");
+        }
         if world.actor::<LockService>(LOCK).is_some_and(|it| world.longest_fault_free() <= it.lease().times(2)) {
             findings.untested("work-ends-when-healthy", "no healthy period was longer than two leases");
         }

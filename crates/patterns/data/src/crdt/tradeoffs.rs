@@ -21,7 +21,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("copies = 2; more if several disks may be lost")
             .only_with(Hazard::LostDisk),
-        Tradeoff::when(config.data == Data::Map, &["relies_on"])
+        Tradeoff::when(config.data == Data::Map, &["data"])
             .gives_up(
                 &["no-write-is-lost"],
                 "an older value that a replica has not seen yet survives a deletion there, \
@@ -35,7 +35,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.copies < config.nodes, &["copies"])
             .gives_up(&["no-read-is-stale"], "an update is acknowledged before every replica has it")
             .cure(intern(&format!("copies = {}; updates then wait while a replica is away", config.nodes))),
-        Tradeoff::when(true, &["relies_on"])
+        Tradeoff::when(true, &["nodes"])
             .gives_up(&["no-read-is-stale", "linearizable"], "a replica answers reads without asking the others")
             .cure("no setting rules it out under all faults; the pattern `raft` has fresh reads"),
     ]

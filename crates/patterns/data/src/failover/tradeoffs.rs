@@ -18,7 +18,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(LOST, "the primary acknowledges a write that no replica has yet")
-            .cure("wait = 1 or more, with fencing = true; a read can still be stale after a failover"),
+            .cure("wait = 1, fencing = true; a read can still be stale after a failover"),
         Tradeoff::when(config.wait > 0 && !config.fencing, &["fencing"])
             .gives_up(
                 LOST,
@@ -27,12 +27,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("fencing = true"),
         Tradeoff::when(2 * config.votes_needed() <= config.monitors, &["quorum"])
             .gives_up(LOST, "both sides of a partition can promote a primary")
-            .cure("a `quorum` of more than half of the monitors"),
-        Tradeoff::when(config.wait + 1 < config.servers, &["wait", "servers"])
+            .cure(intern(&format!("quorum = {}; that is more than half of the monitors", config.monitors / 2 + 1))),
+        Tradeoff::when(config.wait > 0 && config.wait + 1 < config.servers, &["wait", "servers"])
             .gives_up(STALE, "a new primary acknowledges writes while the replaced one still answers reads")
             .cure(intern(&format!("wait = {}; writes then stop while a server is away", config.servers - 1))),
-        Tradeoff::when(true, &["relies_on"])
-            .gives_up(STALE, "a replaced primary answers reads until it hears of the failover")
+        Tradeoff::when(true, &["servers"])
+            .gives_up(STALE, "a primary answers reads even if it has been replaced, or no replica has the value yet")
             .cure("no setting rules it out under all faults; the pattern `raft` has fresh reads"),
     ]
 }

@@ -62,6 +62,8 @@ pub struct Audit<P: Protocol> {
     ledger: Ledger,
     /// What the summary says of lost writes.
     loss: &'static str,
+    /// The first read that returned several values, in words.
+    siblings: Option<String>,
 }
 
 impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
@@ -80,6 +82,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
             ledger: Ledger::default(),
             conditional: None,
             loss: "lost",
+            siblings: None,
         }
     }
 
@@ -166,6 +169,10 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
                 HistoryEvent::Return { id, client, ret, outcome, time, .. } => {
                     let Some(place) = self.places.remove(id) else { continue };
                     let ret: Option<Answer> = ret.clone().and_then(|ret| ret.try_into().ok());
+                    if let Some(answer) = ret.as_ref().filter(|it| it.values().len() > 1 && self.siblings.is_none()) {
+                        let name = &world.info(*client).name;
+                        self.siblings = Some(format!("{name} read the siblings {answer} at {time}"));
+                    }
                     let anomaly = self.ledger.end(place, *outcome, ret.as_ref().map_or(&[], Answer::values), *time);
                     if let Some((claim, text)) = anomaly.and_then(|anomaly| self.violation(anomaly, world)) {
                         findings.violated(&claim, format!("{} {text}", world.info(*client).name));
@@ -185,7 +192,11 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
             findings.violated(&claim, text);
         }
         if self.judges(Guarantee::Linearizable) {
-            self.recorder.end(world, findings);
+            // The general check would take siblings for one value that nobody wrote.
+            match &self.siblings {
+                Some(read) => findings.broken(LINEARIZABLE, format!("{read}, and a single object has only one value")),
+                None => self.recorder.end(world, findings),
+            }
         }
         let tally = &self.ledger.tally;
         let (writes, lost, reads, stale) =

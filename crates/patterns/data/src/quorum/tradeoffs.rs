@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use super::{Config, Conflicts, ReadRepair, Timestamps};
+use faultlab_check::intern;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 /// What a lost write breaks.
@@ -15,11 +16,13 @@ const STALE: &[&str] = &["no-read-is-stale", "linearizable"];
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let by_time = config.conflicts != Conflicts::Siblings;
     let is_blocking = config.read_repair == ReadRepair::Blocking;
+    let majority = config.r.max(config.n / 2 + 1);
+    let overlapping = config.w.max((config.n + 1).saturating_sub(majority));
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
             .gives_up(LOST, "replicas confirm a write before it is on disk, and a crash loses it")
             .cure("sync_every = \"0s\"; a larger `w` makes it rarer")
-            .after_a_crash(),
+            .after_lost_writes(),
         Tradeoff::when(config.w == 1, &["w"])
             .gives_up(LOST, "a write is acknowledged when it is on only one disk")
             .cure("w = 2; more if several disks may be lost")
@@ -35,9 +38,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a hint or a late write brings a deleted value back")
             .cure("reap_after = \"24h\"; it must outlast every outage")
             .only_with(Hazard::RunLongerThan(config.reap_after.unwrap_or_default())),
-        Tradeoff::when(config.join.iter().any(|join| !join.bootstrap), &["join"])
+        Tradeoff::when(config.join.iter().any(|join| !join.bootstrap), &["join.bootstrap"])
             .gives_up(LOST, "a server replaces a replica without having its keys")
-            .cure("bootstrap = true"),
+            .cure("bootstrap = true in each `join`"),
         Tradeoff::when(config.sloppy && !config.join.is_empty(), &["sloppy", "join"])
             .gives_up(LOST, "a hint can reach the old replica after the new one has copied its keys")
             .cure("sloppy = false"),
@@ -60,7 +63,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("conflicts = \"siblings\""),
         Tradeoff::when(config.r + config.w <= config.n, &["r", "w", "n"])
             .gives_up(STALE, "a read can miss all replicas that have the last write")
-            .cure("`r` + `w` above `n`"),
+            .cure(intern(&format!("r = {majority}, w = {overlapping}; `r` + `w` must be above `n`"))),
         Tradeoff::when(config.sloppy, &["sloppy"])
             .gives_up(STALE, "fallback nodes count towards quorums, and hand their writes to the replicas only later")
             .cure("sloppy = false"),
@@ -69,11 +72,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             if is_blocking { &["r", "n"] } else { &["read_repair", "r"] },
         )
         .gives_up(&["linearizable"], "a read can return a write that the next read misses")
-        .cure(if is_blocking {
-            "a majority in `r`"
-        } else {
-            "read_repair = \"blocking\", and a majority in `r`"
-        }),
+        .cure(intern(&format!("r = {majority}, read_repair = \"blocking\"; `r` must be a majority"))),
         Tradeoff::when(config.has_vector_clocks(), &["conflicts"])
             .gives_up(&["linearizable"], "concurrent writes have no order")
             .cure("conflicts = \"timestamps\"; these must come from clients with right clocks"),

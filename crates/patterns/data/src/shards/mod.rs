@@ -166,11 +166,6 @@ impl Pattern for Shards {
         run.need(&["writes-are-replicated"], config.wait > 0, "with `wait = 0`, no write waits for a replica");
         // A timeout counts as an answer here.
         run.need_success(&["served-when-healthy"]);
-        run.need(
-            &["operations-succeed-when-healthy"],
-            config.refresh_on_timeout || !(run.has_counted("failovers") && run.has_counted("given_up")),
-            "with refresh_on_timeout = false, clients go on asking a primary that is gone",
-        );
         run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);
     }
 

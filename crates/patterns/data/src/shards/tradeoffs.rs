@@ -20,7 +20,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a replica that lacks an acknowledged write can be promoted")
             .cure(intern(&format!("wait = {}; that is as many as there are replicas", config.replicas))),
         Tradeoff::when(config.replicas > 0, &["replicas"])
-            .gives_up(STALE, "a replaced primary answers reads until it hears of the failover")
+            .gives_up(STALE, "a primary answers reads even if it has been replaced, or no replica has the value yet")
             .cure("replicas = 0, or the pattern `raft`"),
     ]
 }

@@ -15,10 +15,24 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
     let robust_rule = if are_too_many(updates) {
         "rule = \"median\", and more honest updates than false ones in each round"
     } else if config.secure != Secure::Off {
-        "rule = \"median\", which needs secure = \"off\""
+        "rule = \"median\", secure = \"off\"; a median needs the single updates"
     } else {
-        "rule = \"median\", or \"trimmed-mean\" with a `trim` that covers the liars"
+        "rule = \"median\"; or \"trimmed-mean\" with a `trim` that covers the liars"
     };
+    let is_trim_too_small = config.rule == Rule::TrimmedMean && 2 * config.liars < updates;
+    let enough = (1..=clients).find(|count| !are_too_many(*count));
+    let more_honest = match (enough, config.per_round, config.goal) {
+        _ if is_trim_too_small => "rule = \"median\"; or a larger `trim`",
+        (Some(enough), Some(selected), Some(_)) if selected < enough => {
+            intern(&format!("per_round = {enough}, goal = {enough}"))
+        }
+        (Some(enough), _, Some(_)) => intern(&format!("goal = {enough}")),
+        (Some(enough), Some(_), None) => intern(&format!("per_round = {enough}")),
+        _ => "more honest updates in each round",
+    };
+    let slowest = config.compute.distribution().draw(u64::MAX);
+    let is_stable = |rate: &f64| *rate * config.proximal.get() <= 1.0;
+    let stable_rate = [0.5, 0.1, 0.01].into_iter().find(is_stable).unwrap_or(0.001);
     vec![
         Tradeoff::when(config.liars > 0 && config.rule == Rule::Mean, &["liars", "rule"])
             .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "every false update moves a mean")
@@ -26,6 +40,7 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
         Tradeoff::when(
             liars_win(updates),
             match (config.goal, config.per_round) {
+                _ if is_trim_too_small => &["liars", "trim"],
                 (Some(_), _) => &["liars", "goal"],
                 (_, Some(_)) => &["liars", "per_round"],
                 _ if load.client.is_some() => &["liars", "client"],
@@ -36,18 +51,22 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
             &["model-does-not-diverge"],
             "liars win a round in which they send more updates than the rule cuts off",
         )
-        .cure("more honest updates in each round, or a larger `trim` for a trimmed mean"),
+        .cure(more_honest),
         Tradeoff::when(liars_win(config.min_updates), &["deadline", "min_updates"])
             .gives_up(
                 &["model-does-not-diverge"],
                 "a round can end at its deadline with too few honest updates to outvote the liars",
             )
-            .cure(match (config.min_updates..=updates).find(|least| !are_too_many(*least)) {
+            .cure(match enough.filter(|enough| *enough <= updates) {
+                // Within the old deadline, no round might get so many updates.
+                Some(enough) if config.deadline < slowest => {
+                    intern(&format!("min_updates = {enough}, deadline = \"{}\"", slowest.times(2)))
+                }
                 Some(enough) => intern(&format!("min_updates = {enough}")),
                 None => "a larger `min_updates`, and more honest updates in each round",
             })
             .only_with(Hazard::RunLongerThan(config.deadline)),
-        Tradeoff::when(config.liars > 0 && config.buffer.is_some(), &["liars", "buffer"])
+        Tradeoff::when(config.liars > 0 && config.buffer.is_some(), &["buffer", "liars"])
             .gives_up(&["model-does-not-diverge"], "a liar that is faster than the others can fill the buffer")
             .cure("no `buffer`, and rule = \"median\""),
         Tradeoff::when(config.secure == Secure::Masks, &["secure"])
@@ -68,13 +87,13 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
             "long steps overshoot the minimum, and magnify whatever is wrong with an update",
         )
         .cure(if config.liars > 0 {
-            "a smaller `learning_rate`; that only slows liars down"
+            intern(&format!("learning_rate = {stable_rate}; that only slows liars down"))
         } else {
-            "a smaller `learning_rate`"
+            intern(&format!("learning_rate = {stable_rate}"))
         }),
         Tradeoff::when(config.deadline < config.compute.distribution().draw(0), &["deadline", "compute"])
             .gives_up(&["a-model-is-trained"], "every round ends before any client has trained")
-            .cure("a longer `deadline`"),
+            .cure(intern(&format!("deadline = \"{}\"", slowest.times(2)))),
         Tradeoff::when(load.scale == Scale::Off, &["scale"])
             .gives_up(&["model-does-not-diverge"], "features with large values make the steps too long")
             .cure("scale = \"standard\", or a smaller `learning_rate`"),

@@ -194,7 +194,7 @@ impl Pattern for Twin {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         vec![
             Box::new(properties::Readings::new(config.qos)),
-            Box::new(properties::Setpoints::default()),
+            Box::new(properties::Setpoints::new(config.conditional)),
             Box::new(properties::Convergence::new(config)),
             Box::new(properties::Accuracy::new(config)),
         ]

@@ -202,6 +202,8 @@ impl Pattern for Configuration {
             !config.stages.is_empty(),
             "there are no `stages`",
         );
+        let has_later_stage = config.all_instances().any(|instance| config.stage_of(instance) > 0);
+        run.need(&["stages-take-their-time"], has_later_stage, "the first stage has all instances");
         run.need(&["stages-end-in-health"], config.check, "`check` is off");
         run.need_operations_except(&[
             "revisions-never-go-back",

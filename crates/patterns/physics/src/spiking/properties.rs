@@ -1,12 +1,12 @@
 //! What the machine promises. The monitor looks at each step that a core computes, also when it computes it again after a crash.
 
-use super::Config;
 use super::message::{Msg, Step};
 use super::processor::Core;
 use super::reference::{Reference, cores, lacking};
+use super::{Config, DROPPED, EARLY, LATE, Synchronisation};
 use faultlab_check::{Findings, Monitor, Property, Remark, Task};
-use faultlab_core::engine::Span;
-use faultlab_core::sim::World;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::{KindCounts, Stats, World};
 
 const ON_TIME: Property = Property::always(
     "spikes-apply-once",
@@ -36,6 +36,8 @@ struct Seen {
     /// The steps of this incarnation, and the most that any has reached.
     steps: Step,
     furthest: Step,
+    /// When it last computed a step.
+    stepped_at: Time,
 }
 
 /// Compares the cores with the reference.
@@ -125,6 +127,7 @@ impl Monitor<Msg> for Spikes {
             let step = core.step() - 1;
             let is_new = step >= seen.furthest;
             seen.steps = core.step();
+            seen.stepped_at = world.now();
             seen.furthest = seen.furthest.max(core.step());
             let name = &world.info(*id).name;
             self.has_applied |= !core.input().is_empty();
@@ -142,6 +145,7 @@ impl Monitor<Msg> for Spikes {
         let config = &self.config;
         let steps = self.cores.iter().map(|seen| seen.furthest).min().unwrap_or(0);
         let spikes: u64 = self.counts.iter().sum();
+        let length = world.now().since(Time::ZERO);
         if spikes > 0 {
             findings.reached(&FIRES);
         }
@@ -152,6 +156,10 @@ impl Monitor<Msg> for Spikes {
             findings.untested(EQUAL.name, "no neuron fired");
         } else if self.wrong == 0 && self.cores.len() == 1 {
             findings.untested(EQUAL.name, "the machine has only one core");
+        } else if self.cores.iter().any(|seen| world.now().since(seen.stepped_at) > length / 4) {
+            findings.untested(EQUAL.name, "a core computed nothing in the last quarter of the run");
+        } else if config.sync == Synchronisation::Free && has_lost_spikes(world.stats()) {
+            findings.untested(EQUAL.name, "spikes were lost, and the run ended before that changed any others");
         }
         if steps == 0 {
             return;
@@ -169,6 +177,14 @@ impl Monitor<Msg> for Spikes {
         let counts = [("steps", steps), ("spikes", spikes), ("wrong", self.wrong)];
         findings.remark(Remark::new("Network", text).with_counts(counts));
     }
+}
+
+/// Whether the network, a router or a core has dropped a spike.
+fn has_lost_spikes(stats: &Stats) -> bool {
+    let KindCounts { lost, cut, capped, dropped, picked, corrupted, overflowed, .. } =
+        stats.kinds().get("spikes").copied().unwrap_or_default();
+    lost + cut + capped + dropped + picked + corrupted + overflowed > 0
+        || [DROPPED, LATE, EARLY].iter().any(|counter| stats.note(counter.name) > 0)
 }
 
 /// The core that is furthest behind. All that it needs has been computed, so it must advance.

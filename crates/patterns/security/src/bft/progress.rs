@@ -121,7 +121,9 @@ impl Monitor<Msg> for Progress {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        match self.watch.map(|watch| watch.position.1) {
+        // With long timers, no event may have come since the last look.
+        let watch = self.watch.or_else(|| self.look(world, findings));
+        match watch.map(|watch| watch.position.1) {
             None => findings.untested(GROWS.name, "at the end there was a fault, or no quorum of correct validators"),
             Some(round @ 1..) if !self.timeouts_suffice(world, round) => {
                 findings.untested(GROWS.name, "the timeouts are too short for the delays")

@@ -183,6 +183,9 @@ impl Monitor<Msg> for Safety {
         let blocks = self.fork.map_or(self.chain.len(), |height| height as usize - 1);
         let failed: u64 = self.chain[..blocks].iter().map(|(certificate, _)| u64::from(certificate.round)).sum();
         let last_wait = if self.fork.is_some() { Span::ZERO } else { world.now().since(self.last_commit) };
+        if !self.chain.is_empty() && last_wait > self.longest_stall.max(self.config.timeout_commit).times(2) {
+            findings.untested("the-chain-grows", "the run ended while the chain was stalled");
+        }
         let stall_ms = self.longest_stall.max(last_wait).as_nanos() / 1_000_000;
         let stall = Span::from_millis(stall_ms);
         let text = match self.fork {

@@ -12,8 +12,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         set.power(validators) * 3 >= set.total()
     };
     let twins_fork = has_a_third(&[Conduct::Twins]);
+    let twins_keys: &[&str] = if config.powers.is_empty() { &["twins", "validators"] } else { &["twins", "powers"] };
     vec![
-        Tradeoff::when(twins_fork, &["twins", "validators"])
+        Tradeoff::when(twins_fork, twins_keys)
             .gives_up(
                 &["agreement"],
                 "with a third of the voting power, validators that vote twice can complete two quorums",

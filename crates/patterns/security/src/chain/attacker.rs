@@ -16,7 +16,7 @@ pub(super) struct Attacker {
     attack: Attack,
     payment_every: Span,
     /// The block on which it mines.
-    head: Arc<Block>,
+    pub(super) head: Arc<Block>,
     /// Its blocks that no other node knows, oldest first.
     pub(super) secret: Vec<Arc<Block>>,
     /// The payment that its secret chain is meant to undo.

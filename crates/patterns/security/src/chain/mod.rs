@@ -223,9 +223,12 @@ impl Pattern for Chain {
         vec![Box::new(properties::Chains::new(config)), Box::new(properties::Convergence::new(config))]
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need(&["accepted-payments-stay"], run.has_counted("accepted"), "no payment was accepted");
         run.need(&["accepted-payments-stay"], run.has_counted("attacks"), "no attacker tried to take a payment back");
+        let has_ended = run.has_counted("attacks_given_up") || run.has_counted("reversed");
+        let is_decided = has_ended || config.attack != Some(Attack::DoubleSpend);
+        run.need(&["accepted-payments-stay"], is_decided, "the run ended before the first attack did");
         run.need_healthy_period(&["nodes-converge"]);
         run.need_sound_disks_except(&[]);
     }

@@ -1,11 +1,12 @@
 //! What a proof-of-work chain promises for certain, and the one thing that it makes only probable.
 
+use super::attacker::Attacker;
 use super::ledger::Ledger;
 use super::merchant::Merchant;
 use super::message::{Block, BlockId, Msg, Payee, Record, Transaction, Work};
 use super::network::{Topology, honest_node};
 use super::tree::Tree;
-use super::{ACCEPTED, Config};
+use super::{ACCEPTED, ATTACKS, Config, REVERSED};
 use faultlab_check::{Findings, Interest, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::printable::count;
@@ -206,10 +207,18 @@ impl Monitor<Msg> for Chains {
         if !self.had_payment_to_list {
             findings.untested(WALLET.name, "no payment reached the merchant's chain");
         }
+        if honest_node(world, self.merchant).is_none() {
+            findings.untested(FINAL.name, "the merchant was down at the end");
+        }
         let running = world.ids().filter_map(|id| honest_node(world, id));
         let Some(tree) = running.map(|node| &node.tree).max_by_key(|tree| tree.tip().chain_work) else { return };
         if honest_node(world, self.merchant).is_some_and(|merchant| !tree.is_active(merchant.tree.tip().id)) {
             findings.untested(FINAL.name, "the run ended while the merchant had not seen the chain with the most work");
+        }
+        let attacker = world.ids().find_map(|id| world.actor::<Attacker>(id));
+        let is_ahead = attacker.is_some_and(|attacker| attacker.head.chain_work > tree.tip().chain_work);
+        if is_ahead && world.stats().note(ATTACKS.name) > 0 && world.stats().note(REVERSED.name) == 0 {
+            findings.untested(FINAL.name, "the run ended while the attacker's chain was ahead");
         }
         let blocks = u64::from(tree.tip().id.height);
         let stale = self.ledger.ids().filter(|id| !tree.is_active(*id)).count() as u64;
@@ -297,9 +306,15 @@ impl Monitor<Msg> for Convergence {
         }
     }
 
-    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let trees = || world.ids().filter_map(|id| honest_node(world, id)).map(|node| &node.tree);
+        let best = trees().map(Tree::tip).max_by_key(|tip| tip.chain_work);
+        // The newest block may still be on its way.
+        let is_split = best.is_some_and(|best| trees().any(|tree| tree.get(best.parent).is_none()));
         if !self.has_judged {
             findings.untested(CONVERGES.name, "no healthy period with all honest nodes up was long enough");
+        } else if is_split {
+            findings.untested(CONVERGES.name, "the run ended while a node lacked several blocks of the best chain");
         }
     }
 }

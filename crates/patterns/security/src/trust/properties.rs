@@ -2,6 +2,7 @@
 
 use super::Config;
 use super::message::{Answer, CONTROL, Certificate, Msg, Refusal};
+use super::proxy::Proxy;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
@@ -206,6 +207,14 @@ impl Monitor<Msg> for Mesh {
             findings.untested(SERVED.name, "calls failed, and none came after enough healthy time to recover");
         } else if !self.has_demanded && world.stats().invoked > 0 && world.stats().ok == 0 {
             findings.untested(SERVED.name, "no permitted call ended");
+        }
+        // Open connections hide this until they are replaced.
+        let has_expired = |node: NodeId| {
+            let certificate = world.actor::<Proxy>(node).and_then(|proxy| proxy.certificate);
+            world.is_up(node) && certificate.is_some_and(|it| it.not_after <= world.local_clock(node))
+        };
+        if world.ids().any(has_expired) {
+            findings.untested(SERVED.name, "the run ended while the certificate of a proxy was expired");
         }
     }
 }

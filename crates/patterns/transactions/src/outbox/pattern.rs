@@ -96,6 +96,10 @@ impl Pattern for Outbox {
         super::tradeoffs::of(config)
     }
 
+    fn tradeoffs_under(config: &Config, load: &Load) -> Vec<Tradeoff> {
+        [Self::tradeoffs(config), vec![super::tradeoffs::of_load(load)]].concat()
+    }
+
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         std::iter::once(promises).chain(liveness::monitors(config)).collect()

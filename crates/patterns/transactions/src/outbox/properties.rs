@@ -5,7 +5,7 @@
 
 use super::application::Application;
 use super::bank::FRESH;
-use super::config::{Config, Publishing};
+use super::config::{Config, Consuming, Publishing};
 use super::disk::{Entry, Mark};
 use super::message::{Answer, Event, EventId, Msg};
 use super::words::Id;
@@ -67,6 +67,8 @@ struct Seen {
 pub struct Promises {
     broker: NodeId,
     keeps: bool,
+    /// Whether consumers are naive, and no event has reached one twice.
+    is_spared: bool,
     publish_delay: Span,
     names: Vec<String>,
     /// How much of each journal has been read; the broker's is the last.
@@ -83,6 +85,7 @@ impl Promises {
         Self {
             broker: NodeId(parties),
             keeps: config.publishing == Publishing::Outbox,
+            is_spared: config.consuming == Consuming::Naive,
             publish_delay: config.publish_delay,
             names: (0..parties).map(|party| config.business.name(Party(party))).collect(),
             read: vec![0; parties as usize + 1],
@@ -144,6 +147,7 @@ impl Promises {
         let again = seen.consumed & bit != 0;
         seen.consumed |= bit;
         if again {
+            self.is_spared = false;
             let text = format!("{name} has credited {:?} for {:?} a second time", event.lines, event.deal);
             findings.violated(&ONCE, text);
             return;
@@ -190,8 +194,7 @@ impl Promises {
             return seen.owed;
         }
         let open = &world.confirmed(self.broker).queue.open;
-        let is_kept = |place: &u16| open.contains_key(&(deal, *place));
-        let kept = (0..u128::BITS as u16).filter(is_kept).fold(0, |kept, place| kept | bit((deal, place)));
+        let kept = open.range((deal, 0)..(deal, FRESH)).fold(0, |kept: u128, (id, _)| kept | bit(*id));
         (seen.owed | seen.accepted & !kept) & !seen.consumed
     }
 
@@ -259,6 +262,16 @@ impl Monitor<Msg> for Promises {
             if owed.is_empty() {
                 findings.untested(LOST.name, "no committed transfer had an event");
             }
+        }
+        if self.is_spared {
+            findings.untested(ONCE.name, "consumers are naive, and no event reached one twice");
+        }
+        let is_stalled = |seen: &Seen| {
+            let is_old = seen.committed.is_some_and(|(_, since)| since + under_way < world.now());
+            is_old && (seen.owed | seen.accepted) & !seen.consumed != 0
+        };
+        if self.deals.iter().any(|(_, seen)| is_stalled(seen)) {
+            findings.untested("work-ends-when-healthy", "an event had stalled on its way when the run ended");
         }
         let is_overdue = |(_, _, (_, since)): (DealId, u128, (NodeId, Time))| since + under_way < world.now();
         if self.deals.iter().all(|(_, seen)| seen.committed.is_none()) {

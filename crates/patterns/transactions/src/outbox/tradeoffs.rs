@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
-use super::config::{Config, Consuming, Publishing};
+use super::config::{Config, Consuming, Load, Publishing};
+use faultlab_core::engine::Share;
 use faultlab_scenario::Tradeoff;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -27,4 +28,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("consuming = \"idempotent\""),
     ]
+}
+
+pub(super) fn of_load(load: &Load) -> Tradeoff {
+    let has_one_bank = load.deals.spread == 1;
+    let keys: &'static [&'static str] = if has_one_bank { &["deals.spread"] } else { &["deals.local"] };
+    Tradeoff::when(has_one_bank || load.deals.local == Share::ALWAYS, keys)
+        .gives_up(&["an-event-takes-effect"], "a transfer within one bank has no event")
+        .cure("two or more banks, and deals = { spread = 2 } in [workload]")
 }

@@ -70,7 +70,7 @@ fn open(world: &World<Msg>, awaits: bool) -> Vec<Task> {
 }
 
 /// What the servers call again until it is answered.
-fn calls(world: &World<Msg>, node: NodeId) -> impl Iterator<Item = (DealId, Due)> {
+pub(super) fn calls(world: &World<Msg>, node: NodeId) -> impl Iterator<Item = (DealId, Due)> {
     let disk = world.node(node).disk();
     let sagas = disk.log.open.iter().map(|(deal, saga)| (deal, saga.due));
     sagas.chain(disk.hops.open.iter().map(|(deal, hop)| (*deal, hop.due)))

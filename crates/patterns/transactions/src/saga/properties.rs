@@ -5,7 +5,8 @@
 
 use super::application::Application;
 use super::config::{Config, Coordination};
-use super::disk::{Disk, Entry, Log, Mark};
+use super::disk::{Disk, Due, Entry, Log, Mark};
+use super::liveness::calls;
 use super::message::{Answer, Msg};
 use crate::barrier::Phase;
 use crate::business::receipts::TWICE;
@@ -13,8 +14,8 @@ use crate::business::{self, Audit, DealId, Party, Receipts, Totals};
 use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::Journal;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
 
 const RECORD: Property = Property::always(
@@ -68,6 +69,9 @@ const HAPPENED: Property = Property::sometimes(
     "An orchestrator that compensates every saga would satisfy all other properties.",
 );
 
+/// How many delays of messages and disks it takes until a call is answered.
+const STEPS: u64 = 12;
+
 /// What has been seen of a saga. Steps are bits by place.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct Seen {
@@ -85,6 +89,9 @@ pub struct Promises {
     orchestrator: Option<NodeId>,
     sequential: bool,
     locks: bool,
+    retry_interval: Span,
+    /// Whether there is no barrier, and no completed call has arrived again.
+    is_spared: bool,
     names: Vec<String>,
     /// How much of each party's journal of changes has been read.
     read: Vec<usize>,
@@ -104,6 +111,8 @@ impl Promises {
             orchestrator: orchestrated.then_some(NodeId(parties)),
             sequential: config.sequential(),
             locks: config.locks(),
+            retry_interval: config.retry_interval,
+            is_spared: !config.barrier,
             names: (0..parties).map(|party| config.business.name(Party(party))).collect(),
             read: vec![0; parties as usize],
             ends: vec![0; parties as usize + 1],
@@ -148,6 +157,7 @@ impl Promises {
         };
         let again = *set & bit != 0;
         *set |= bit;
+        self.is_spared &= !again;
         let totals = Totals::of(lines);
         match phase {
             _ if again => findings.violated(&ONCE, format!("{name} has {word} step {step} of {deal:?} a second time")),
@@ -243,6 +253,15 @@ impl Promises {
         }
     }
 
+    /// Whether a node has a call of an open saga that should have been answered by now.
+    fn has_stalled(&self, node: NodeId, world: &World<Msg>) -> bool {
+        let slack = world.slowest_ever().times(STEPS);
+        // A call is first due one interval after it was made.
+        let is_late = |due: Due| due.again > 0 || due.at + slack < world.local_clock(node) + self.retry_interval;
+        let is_open = |deal: DealId| self.sagas.get(deal).is_none_or(|seen| seen.ended.is_none());
+        calls(world, node).any(|(deal, due)| is_late(due) && is_open(deal))
+    }
+
     /// What an application was told.
     fn told(&self, answer: Answer, world: &World<Msg>, findings: &mut Findings) {
         let (deal, done) = match answer {
@@ -307,7 +326,7 @@ impl Monitor<Msg> for Promises {
         self.audit.end(findings);
         if self.sagas.iter().all(|(_, seen)| seen.taken == 0) {
             for property in
-                [ONCE.name, OUTLIVES.name, WHOLE.name, ORDER.name, "money-is-conserved", "nothing-is-overdrawn"]
+                [ONCE.name, OUTLIVES.name, WHOLE.name, PIVOT.name, "money-is-conserved", "nothing-is-overdrawn"]
             {
                 findings.untested(property, "no step was taken");
             }
@@ -316,6 +335,17 @@ impl Monitor<Msg> for Promises {
             for property in [OUTLIVES, WHOLE, TOLD] {
                 findings.untested(property.name, "no saga ended");
             }
+        }
+        if world.ids().any(|node| self.has_stalled(node, world)) {
+            for property in [WHOLE.name, "served-when-healthy", "work-ends-when-healthy"] {
+                findings.untested(property, "a saga had stalled when the run ended");
+            }
+        }
+        if self.is_spared {
+            findings.untested(ONCE.name, "there is no `barrier`, and no completed call arrived again");
+        }
+        if self.sagas.iter().all(|(_, seen)| seen.taken <= 1) {
+            findings.untested(ORDER.name, "no saga took a second step");
         }
         if self.sequential && self.sagas.iter().all(|(_, seen)| seen.compensated.count_ones() < 2) {
             findings.untested(REVERSE.name, "no saga compensated two steps");

@@ -102,7 +102,7 @@ impl Pattern for Tcc {
     }
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
-        let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(&config.business));
+        let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::of(config));
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 

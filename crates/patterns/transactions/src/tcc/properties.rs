@@ -4,7 +4,8 @@
 //! event, so it sees every change once, in order, and none that a crash takes back.
 
 use super::application::Application;
-use super::disk::{Entry, Log, Mark, Standing, Status};
+use super::config::Config;
+use super::disk::{Entry, Global, Log, Mark, Standing, Status};
 use super::manager::Manager;
 use super::message::{Answer, Msg};
 use crate::barrier::Phase;
@@ -13,7 +14,7 @@ use crate::business::{self, Audit, Business, DealId, Part, Party, Receipts, Tota
 use faultlab_check::{Findings, Kind, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
-use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 
 const EMPTY: Property = Property::always(
@@ -62,6 +63,9 @@ const HAPPENED: Property = Property::sometimes(
     "A manager that cancels every transaction would satisfy all other properties.",
 );
 
+/// How many delays of messages and disks it takes until a call is answered.
+const STEPS: u64 = 12;
+
 /// What has been seen of a transaction. Parties are bits.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 struct Seen {
@@ -83,6 +87,7 @@ pub struct Promises {
     audit: Audit,
     receipts: Receipts,
     scanned: Option<LocalTime>,
+    retry_interval: Span,
 }
 
 impl Promises {
@@ -97,7 +102,12 @@ impl Promises {
             audit: Audit::new(business),
             receipts: Receipts::new(business, &TOLD, &TOLD),
             scanned: None,
+            retry_interval: Config::default().retry_interval,
         }
+    }
+
+    pub(super) fn of(config: &Config) -> Self {
+        Self { retry_interval: config.retry_interval, ..Self::new(&config.business) }
     }
 
     /// What a party has changed since it was last looked at.
@@ -282,5 +292,19 @@ impl Monitor<Msg> for Promises {
         }
         self.receipts.end(findings);
         self.audit.end(findings);
+        if self.deals.iter().all(|(_, seen)| seen.tried.count_ones() < 2) {
+            findings.untested(ATOMIC.name, "no transaction reserved at two participants");
+        }
+        // A decision is first due one interval after it was made, and each repetition doubles the interval.
+        let first_due = world.local_clock(self.manager) + self.retry_interval;
+        let slack = world.slowest_ever().times(STEPS);
+        let is_late =
+            |global: &Global| global.interval > self.retry_interval.times(2) || global.due + slack < first_due;
+        let open = &world.confirmed(self.manager).log.open;
+        if open.iter().any(|(_, global)| global.status != Status::Trying && is_late(global)) {
+            for property in [ATOMIC.name, TOLD.name, "work-ends-when-healthy"] {
+                findings.untested(property, "a decided transaction had stalled when the run ended");
+            }
+        }
     }
 }

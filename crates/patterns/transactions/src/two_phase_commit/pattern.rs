@@ -147,6 +147,8 @@ impl Pattern for TwoPhaseCommit {
         run.need_success(&["acknowledged-commits-survive"]);
         run.need(
             &[
+                "atomicity",
+                "a-decision-never-changes",
                 "acknowledged-commits-survive",
                 "a-yes-vote-binds",
                 "locks-exclude",

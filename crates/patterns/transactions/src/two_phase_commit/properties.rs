@@ -433,16 +433,14 @@ impl Monitor<Msg> for Promises {
         }
         self.receipts.end(findings);
         self.audit.end(findings);
-        if self.phases == Phases::Three && world.stats().note(super::CONCLUDED.name) == 0 {
-            Harmless::note("phases", findings);
-        }
+        let mut is_blocked = false;
         let too_long = world.on_slowest_clock(self.patience) + world.slowest_ever().times(STEPS);
         // A fault that has ended only just now excuses the locks that it has held up.
         let has_settled = world.last_fault_change().is_none_or(|changed| world.now().since(changed) > too_long);
         let can_be_late = has_settled && world.now().since(Time::ZERO) > too_long;
         let is_running = |node: &NodeId| world.is_up(*node) && !world.is_paused(*node);
         if !(0..self.parties).map(NodeId).any(|node| is_running(&node)) {
-            findings.untested(BLOCKED.name, "all participants were down at the end");
+            findings.untested(BLOCKED.name, "all participants were down or paused at the end");
         }
         for node in (0..self.parties).map(NodeId).filter(is_running) {
             let Some(participant) = world.actor::<Participant>(node) else { continue };
@@ -456,6 +454,7 @@ impl Monitor<Msg> for Promises {
                             .violated(&BLOCKED, format!("{name} has forgotten {txn}, but still locks {item} for it"));
                     }
                     Some(age) if age > too_long && has_settled => {
+                        is_blocked = true;
                         findings.violated(&BLOCKED, format!("{name} has locked {item} for {txn} for {age}"));
                     }
                     Some(age) if !can_be_late && age > world.slowest_ever().times(STEPS) => {
@@ -467,6 +466,9 @@ impl Monitor<Msg> for Promises {
                     _ => {}
                 }
             }
+        }
+        if self.phases == Phases::Three && world.stats().note(super::CONCLUDED.name) == 0 && !is_blocked {
+            Harmless::note("phases", findings);
         }
     }
 }

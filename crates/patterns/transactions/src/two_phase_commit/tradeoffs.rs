@@ -35,5 +35,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         .gives_up(&["nobody-stays-blocked"], "a participant in doubt does not ask others that know the outcome")
         .cure("termination = \"cooperative\"")
         .only_with(Hazard::LastingFault),
+        Tradeoff::when(config.phases == Phases::Three, &["phases"])
+            .gives_up(&["nobody-stays-blocked"], "a participant that restarts in doubt may not decide by itself")
+            .cure("let it reach a node that knows the outcome; two phases block as well")
+            .only_with(Hazard::LastingFault)
+            .after_a_crash(),
     ]
 }

@@ -12,7 +12,7 @@ use super::replay::Replay;
 use super::tail::Tail;
 use super::watch::{Look, Watcher};
 use crate::raft::disk::{Index, RaftDisk};
-use crate::raft::{Answer, Command, Core, Key, Msg, Op, Output, Store, Value};
+use crate::raft::{Answer, Command, Core, Key, Msg, Op, Output, Reads, Store, Value};
 use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
@@ -52,6 +52,8 @@ pub struct Answers {
     applied: Vec<Index>,
     /// When to look next for what can be forgotten.
     forget_at: Index,
+    /// Local reads may miss entries that change nothing. With other reads, any older revision shows a stale leader.
+    has_local_reads: bool,
 }
 
 /// The key that a command changes.
@@ -74,11 +76,16 @@ impl Default for Answers {
             acknowledged: 0,
             applied: Vec::new(),
             forget_at: 2 * REMEMBERED,
+            has_local_reads: false,
         }
     }
 }
 
 impl Answers {
+    pub(super) fn new(reads: Reads) -> Self {
+        Self { has_local_reads: reads == Reads::Local, ..Self::default() }
+    }
+
     /// Replays what a server has applied beyond what is known.
     fn replay(&mut self, core: &Core<Store>, disk: &RaftDisk<Store>) {
         while self.effects.end() < core.applied() {
@@ -180,7 +187,8 @@ impl Answers {
                         format!("{id} read {output:?} from {key} at revision {revision}; the value was {expected:?}");
                     findings.broken(RIGHT, text);
                 }
-                if revision < floor {
+                let is_harmless = |index| self.has_local_reads && self.effects.get(index) == Some(&None);
+                if !(revision + 1..=floor).all(is_harmless) {
                     let text = format!(
                         "{id} read {key} as of revision {revision}, after revision {floor} had been seen by a client"
                     );

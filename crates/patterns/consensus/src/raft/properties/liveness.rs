@@ -28,7 +28,9 @@ pub(crate) fn monitors(config: &Config, clients: u32) -> Vec<Box<dyn Monitor<Msg
     // No timer fires before the next tick.
     let heartbeat = config.heartbeat.max(config.tick.unwrap_or_default());
     let coarseness = heartbeat - config.heartbeat;
-    let mut service = Service::new(config.answers_within() + coarseness.times(6), STEPS).under(leadership);
+    let mut service = Service::new(config.answers_within() + coarseness.times(6), STEPS)
+        .giving_up_after(config.op_timeout)
+        .under(leadership);
     // A follower that answers reads itself waits for the leader's next message to hear what is committed. A client that has asked again too
     // soon may turn to a standby server, which cannot tell it who leads.
     if !config.follower_reads && config.reads != Reads::Local && config.standby == 0 {

@@ -27,7 +27,7 @@ impl Watchers {
             safety: Safety::default(),
             snapshots: snapshots.taken_after(config.snapshot_after, config.snapshot_keep),
             members: Members::new(config.check_quorum.then_some(config.election_timeout.min)),
-            answers: Answers::default(),
+            answers: Answers::new(config.reads),
         }
     }
 

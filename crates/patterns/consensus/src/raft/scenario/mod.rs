@@ -24,7 +24,7 @@ use crate::raft::properties::history::CALLS;
 use crate::raft::properties::watchers::Watchers;
 use crate::raft::properties::{Leadership, Operator, liveness, quiescence, rules};
 use crate::raft::server::core_of;
-use crate::raft::{Bug, Client, Config, Msg, Op, Server};
+use crate::raft::{Answer, Bug, Client, Config, Msg, Op, Output, Server};
 use faultlab_check::{Linearizable, Monitor, NeedsAnswer};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
@@ -147,9 +147,17 @@ impl Pattern for Raft {
             Box::new(Operator::new(config, load.reconfigure.len() + load.transfer.len())),
         ];
         let rules: Box<dyn Monitor<Msg>> = Box::new(rules::monitor(config));
-        let is_read = |answer: &_| matches!(answer, super::Answer::Done { output: super::Output::Value(_), .. });
-        let reads = NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no read was answered", is_read);
-        own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules, reads]).collect()
+        let is_read = |answer: &_| matches!(answer, Answer::Done { output: Output::Value(_), .. });
+        let is_write = |answer: &_| matches!(answer, Answer::Done { output: Output::Done | Output::Swapped(true), .. });
+        let shows_a_value =
+            |answer: &_| matches!(answer, Answer::Done { output: Output::Value(_) | Output::Swapped(_), .. });
+        let needs = [
+            NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no read was answered", is_read),
+            NeedsAnswer::<Msg>::boxed("reads-are-fresh", "no write succeeded", is_write),
+            NeedsAnswer::<Msg>::boxed("linearizable", "no read or compare-and-set was answered", shows_a_value),
+            NeedsAnswer::<Msg>::boxed("linearizable", "no write succeeded", is_write),
+        ];
+        own.into_iter().chain(liveness::monitors(config, load.clients)).chain([rules]).chain(needs).collect()
     }
 
     fn premises(config: &Config, run: &mut Premises) {
@@ -168,9 +176,11 @@ impl Pattern for Raft {
             run.has_counted("elections"),
             "no leader was elected",
         );
-        run.need(&["election-safety", "log-matching"], config.nodes > 1, "there is only one server");
+        let has_peers = config.voters() > 1 || run.has_counted("membership_entries");
+        run.need(&["election-safety", "log-matching", "state-machine-safety"], has_peers, "there is only one member");
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         run.need_success(&["answers-match-the-log", "served-when-healthy"]);
+        run.need(&["served-when-healthy"], run.stats.stuck() == 0, "operations were stuck at the end");
         run.need_sound_disks_except(&["linearizable"]);
     }
 

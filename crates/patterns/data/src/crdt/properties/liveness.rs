@@ -1,8 +1,9 @@
 //! While nothing goes wrong, every update reaches every replica.
 
 use super::model::{Vector, lacking};
-use super::replica;
+use super::{merged, replica};
 use crate::crdt::message::Msg;
+use crate::crdt::types::Dots;
 use crate::crdt::{Config, OVERFLOWS, UPDATES};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -46,6 +47,8 @@ pub(crate) struct Spread {
     look: Option<Look>,
     /// Whether an update has been due at another replica.
     has_judged: bool,
+    /// When the last look was taken whose updates have become due.
+    judged_from: Time,
 }
 
 struct Look {
@@ -59,7 +62,7 @@ struct Look {
 
 impl Spread {
     pub(crate) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), look: None, has_judged: false }
+        Self { config: config.clone(), look: None, has_judged: false, judged_from: Time::ZERO }
     }
 }
 
@@ -85,6 +88,7 @@ impl Monitor<Msg> for Spread {
                 return;
             }
             self.has_judged |= look.nodes.len() > 1 && !look.updates.is_empty();
+            self.judged_from = look.at;
             if let Some((node, lacks)) = lagging(world, &look.nodes, &look.updates).first() {
                 findings.violated(
                     &SPREADS,
@@ -106,6 +110,16 @@ impl Monitor<Msg> for Spread {
                 SPREADS.name,
                 "after an update, no two replicas stayed healthy for two rounds of `anti_entropy`",
             );
+        }
+        let running: Vec<NodeId> = self.config.replicas().filter(|node| world.is_up(*node)).collect();
+        let is_unsettled = world.fault_free_since().is_none_or(|healed| self.judged_from <= healed);
+        if is_unsettled && !behind(world, &running).is_empty() {
+            findings.untested(SPREADS.name, "the replicas differed at the end, during a fault or shortly after one");
+        }
+        let mut at_hand = Dots::default();
+        running.iter().filter_map(|node| replica(world, *node)).for_each(|it| at_hand.merge(it.document.seen()));
+        if !running.is_empty() && !at_hand.covers(merged(world).seen()) {
+            findings.untested(SPREADS.name, "some updates are only on replicas that stayed down");
         }
     }
 }

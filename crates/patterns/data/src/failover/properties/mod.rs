@@ -35,9 +35,9 @@ pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>
         declined: &[REFUSALS],
     };
     let servers = config.server_ids();
-    let persistence = config.persistence;
+    let is_lossy = config.persistence.is_lossy();
     let audit = Audit::new(load, move |world, key| {
-        vec![surviving::<Msg>(world, servers.clone(), persistence).contents.get(&key).copied()]
+        vec![surviving::<Msg>(world, servers.clone(), is_lossy).contents.get(&key).copied()]
     });
     let (servers, timeout) = (config.server_ids(), config.timeout());
     let behind =

@@ -158,15 +158,20 @@ impl Group {
     }
 
     /// The run is over. A group whose committed offset lies beyond what it has read will never read what is between.
-    pub(super) fn end(&self, ledgers: &[Ledger], findings: &mut Findings) {
+    pub(super) fn end(&self, world: &World<Msg>, ledgers: &[Ledger], findings: &mut Findings) {
         for (ledger, Progress { processed, committed, was_truncated, .. }) in ledgers.iter().zip(&self.partitions) {
             let next = ledger.watermark().min(*committed);
+            let reads = |reader: &Reader| reader.owned.contains(ledger.partition) && world.is_up(reader.tenure.node);
             if *was_truncated && *processed < next {
                 let partition = ledger.partition;
                 let text = format!(
                     "the group skips offsets {processed}..{next} of t-{partition}: it had read further before the log was truncated"
                 );
                 findings.violated(&READ, text);
+            } else if *was_truncated && processed < committed {
+                findings.untested(READ.name, "the group's offset lies beyond a truncated log, so it will skip records");
+            } else if *processed < ledger.watermark() && !self.readers.is_empty() && !self.readers.iter().any(reads) {
+                findings.untested(READ.name, "at the end, no running consumer owned a partition with unread records");
             }
         }
     }

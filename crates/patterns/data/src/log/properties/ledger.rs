@@ -2,6 +2,7 @@
 
 use super::claims::{AGREE, COMPLETE, ELECTED, OFFSETS, WRITTEN};
 use crate::log::Config;
+use crate::log::protocol::metadata::Leadership;
 use crate::log::protocol::records::{Entry, Record};
 use crate::log::protocol::{Epoch, Msg, Offset, Partition};
 use faultlab_check::Findings;
@@ -107,6 +108,14 @@ impl Ledger {
         let kept = kept.max().unwrap_or(0);
         self.committed = self.committed.min(kept);
         self.entries.split_off(kept)
+    }
+
+    /// The entries that the next election may drop, because a replica that can win it lacks them.
+    pub(super) fn at_risk(&self, world: &World<Msg>, state: Leadership) -> &[Entry] {
+        let may_lead = |broker: &u32| self.config.unclean_election || (state.isr | state.eligible).contains(*broker);
+        let candidates = self.config.replicas(self.partition).filter(may_lead);
+        let safe = candidates.map(|broker| self.common(self.log(world, NodeId(broker)), 0)).min();
+        &self.entries[safe.unwrap_or(self.entries.len())..]
     }
 
     /// A leader that restarts has forgotten its followers and proposals, and perhaps entries.

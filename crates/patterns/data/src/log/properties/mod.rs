@@ -22,12 +22,11 @@ use super::broker::{Broker, Replica};
 use super::protocol::Msg;
 use super::protocol::disk::Change;
 use super::protocol::metadata::Metadata;
-use super::{Config, Load};
-use faultlab_check::{Findings, Memory, Monitor, Property};
+use super::{Acks, Config, Load};
+use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
-use faultlab_scenario::Harmless;
 use ledger::Ledger;
 pub(super) use liveness::unfinished;
 use std::sync::Arc;
@@ -62,7 +61,36 @@ struct Audit {
     group: group::Group,
 }
 
+/// Whether a partition has a leader that works and can talk to this server.
+fn is_in_touch(world: &World<Msg>, leader: Option<NodeId>, server: NodeId) -> bool {
+    let works = |node: NodeId| world.is_up(node) && !world.is_paused(node);
+    let is_cut = |leader: NodeId| world.is_cut(leader, server) || world.is_cut(server, leader);
+    leader.is_some_and(|leader| works(leader) && works(server) && !is_cut(leader))
+}
+
 impl Audit {
+    /// The run may end between a fault and the harm that it does.
+    fn note_open_outcomes(&self, world: &World<Msg>, findings: &mut Findings) {
+        for (ledger, state) in self.ledgers.iter().zip(&self.metadata.partitions) {
+            if !is_in_touch(world, state.leader, self.config.controller()) {
+                let at_risk = ledger.at_risk(world, *state);
+                let why = "at the end, a leader was away, and a replica that may succeed it lacked records";
+                if self.records.has_acknowledged(at_risk) {
+                    findings.untested(claims::KEPT.name, why);
+                }
+                if at_risk.first().is_some_and(|entry| entry.offset < ledger.watermark()) {
+                    findings.untested(claims::AGREE.name, why);
+                }
+            }
+            if self.config.transactions && !is_in_touch(world, state.leader, self.config.coordinator()) {
+                let mut all = world.confirmed(self.config.coordinator()).transactions.iter();
+                if all.any(|(id, it)| self.transactions.unmarked(*id, it).contains(ledger.partition)) {
+                    findings.untested(claims::ATOMIC.name, "at the end, a commit had reached only some partitions");
+                }
+            }
+        }
+    }
+
     /// Brings a ledger up to date with the log of its latest leader.
     fn copy(&mut self, world: &World<Msg>, leader: NodeId, replica: &Replica, findings: &mut Findings) {
         let (partition, log) = (replica.partition, &world.node(leader).disk().log(replica.partition).entries);
@@ -144,7 +172,7 @@ impl Monitor<Msg> for Audit {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        self.group.end(&self.ledgers, findings);
+        self.group.end(world, &self.ledgers, findings);
         let consumed = (self.config.consumers > 0).then(|| self.group.remark(&self.ledgers));
         for ledger in &mut self.ledgers {
             let dropped = ledger.close(world);
@@ -154,10 +182,13 @@ impl Monitor<Msg> for Audit {
                 self.records.check_dropped(&dropped, tell, findings);
             }
         }
-        findings.remark(self.records.remark());
-        consumed.into_iter().for_each(|remark| findings.remark(remark));
-        if world.stats().writes_lost == 0 {
-            Harmless::note("flush_every", findings);
+        self.note_open_outcomes(world, findings);
+        let log = self.records.remark();
+        if self.config.acks == Acks::None && log.counts.get("lost") > Some(&0) {
+            let warning = "with acks = \"0\" a record succeeds when it is sent, so uptime hides the missing ones.";
+            findings.remark(Remark::warning(&[warning.into()]));
         }
+        findings.remark(log);
+        consumed.into_iter().for_each(|remark| findings.remark(remark));
     }
 }

@@ -121,6 +121,10 @@ impl Records {
         }
     }
 
+    pub(super) fn has_acknowledged(&self, entries: &[Entry]) -> bool {
+        records(entries).any(|record| self.operation(record.op).is_acknowledged())
+    }
+
     /// `tell` makes a sentence of the lost records.
     pub(super) fn check_dropped(&self, dropped: &[Entry], tell: impl Fn(String) -> String, findings: &mut Findings) {
         let mut lost = records(dropped).filter(|record| {

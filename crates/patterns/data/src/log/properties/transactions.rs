@@ -3,7 +3,7 @@
 use super::claims::{ATOMIC, FENCING, TRUE};
 use super::ledger::Ledger;
 use super::records::Records;
-use crate::log::protocol::disk::{Change, Phase};
+use crate::log::protocol::disk::{Change, Phase, Transaction};
 use crate::log::protocol::records::{BatchId, Body, Entry};
 use crate::log::protocol::set::Set;
 use crate::log::protocol::{Epoch, Partition};
@@ -36,6 +36,12 @@ impl Transactions {
     /// Whether the transaction of a batch was committed; `None` while it is open.
     pub(super) fn outcome(&self, id: BatchId) -> Option<bool> {
         self.seen.get(&(id.producer, id.epoch))?.commit
+    }
+
+    /// The partitions that lack the marker of a commit which another partition has.
+    pub(super) fn unmarked(&self, id: u32, state: &Transaction) -> Set {
+        let marked = self.seen.get(&(id, state.epoch)).map_or(Set::EMPTY, |seen| seen.marked);
+        if state.commit && !marked.is_empty() { state.partitions - marked } else { Set::EMPTY }
     }
 
     pub(super) fn append(

@@ -178,7 +178,7 @@ impl Pattern for Log {
         );
         run.need(&["one-consumer-per-partition"], config.consumers > 1, "there are fewer than two consumers");
         run.need(
-            &["no-acknowledged-record-is-lost"],
+            &["no-acknowledged-record-is-lost", "answers-are-true"],
             config.acks != super::Acks::None,
             "producers ask for no acknowledgement",
         );

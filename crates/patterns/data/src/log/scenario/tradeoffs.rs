@@ -17,6 +17,8 @@ const LOST: &[&str] = &[
 ];
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
+    // With acks = "all" producers become idempotent, and that limits their window.
+    let is_too_wide = config.idempotence.is_none() && config.max_in_flight > Config::REMEMBERED_BATCHES;
     vec![
         Tradeoff::when(config.transactions && config.transaction_version < 2, &["transaction_version"])
             .gives_up(
@@ -34,10 +36,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["no-acknowledged-record-is-lost", "answers-are-true"],
                 "a producer does not wait until the followers have its record",
             )
-            .cure("acks = \"all\""),
+            .cure(if is_too_wide { "acks = \"all\", max_in_flight = 5" } else { "acks = \"all\"" }),
         Tradeoff::when(config.copies() == 1, &["replication_factor"])
             .gives_up(LOST, "a partition is on only one disk")
-            .cure("replication_factor = 3; that needs three `brokers`")
+            .cure(if config.brokers < 3 { "brokers = 3, replication_factor = 3" } else { "replication_factor = 3" })
             .only_with(Hazard::LostDisk),
         Tradeoff::when(config.copies() > 1 && config.min_isr() == 1, &["min_insync_replicas"])
             .gives_up(LOST, "a record can be committed when it is on only one disk")
@@ -49,6 +51,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(!config.syncs(), &["flush_every"])
             .gives_up(LOST, "a broker that crashes loses the records that it has not flushed, and may lead afterwards")
             .cure("flush_every = \"0s\"; more replicas in sync, and `eligible_leaders`, make it rarer")
-            .after_a_crash(),
+            .after_lost_writes(),
     ]
 }

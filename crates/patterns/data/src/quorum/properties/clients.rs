@@ -70,7 +70,8 @@ impl Observer {
             self.writes.entry((key, dot)).and_modify(|write| write.seen = true);
         }
         let context = client.read.clock.clone();
-        let write = Write { version, context, stored: false, refused: false, acknowledged: false, seen: false };
+        let sent = world.now();
+        let write = Write { version, context, sent, stored: false, refused: false, acknowledged: false, seen: false };
         self.writes.insert((key, version.dot), write);
         Some(())
     }

@@ -34,7 +34,6 @@ use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Harmless;
 use repairs::{Debt, HintKeeper};
 
 const PLACED: Property = Property::always(
@@ -123,6 +122,7 @@ struct Write {
     version: Version,
     /// The vector clock that its client had read.
     context: Vec<Dot>,
+    sent: Time,
     stored: bool,
     refused: bool,
     acknowledged: bool,
@@ -240,9 +240,6 @@ impl Monitor<Msg> for Observer {
             self.count_unseen(world, findings);
         }
         self.note_untested_repairs(world, findings);
-        if world.stats().writes_lost == 0 {
-            Harmless::note("sync_every", findings);
-        }
         if !service::is_quick(world, &self.config) {
             findings.untested("work-ends-when-healthy", "at the end, messages or disks were too slow for the timeouts");
         }

@@ -100,12 +100,16 @@ impl Observer {
     }
 
     pub(super) fn note_untested_repairs(&self, world: &World<Msg>, findings: &mut Findings) {
-        // Younger debts are normal while clients write.
-        let is_old = |debt: &&Debt| world.now().since(debt.since) > world.now().since(Time::ZERO) / 2;
-        let is_unpaid = |debt: &Debt| self.replicas(debt.key).any(|it| !self.has(it, debt.key, &debt.version));
-        if self.debts.iter().filter(is_old).any(is_unpaid) {
-            findings
-                .untested(REPAIRED.name, "a replica still lacked a write at the end, and its repair was not due yet");
+        // Younger writes are on their way to the replicas.
+        let in_flight = self.config.timeout + self.config.sync_every.times(2) + world.slowest().times(24);
+        let is_old = |since: Time| world.now().since(since) > in_flight.min(world.now().since(Time::ZERO) / 2);
+        let is_missing = |key: Key, version: &Version| self.replicas(key).any(|it| !self.has(it, key, version));
+        // Some writes are no debt of any mechanism, such as those after the end of `hint_window`.
+        let mut writes = self.writes.iter().filter(|(_, write)| write.acknowledged && is_old(write.sent));
+        if self.debts.iter().any(|debt| is_old(debt.since) && is_missing(debt.key, &debt.version))
+            || writes.any(|(&(key, _), write)| is_missing(key, &write.version))
+        {
+            findings.untested(REPAIRED.name, "a replica still lacked a write at the end, and no repair was overdue");
         } else if !self.has_judged_debt {
             findings.untested(REPAIRED.name, "in healthy periods, no repair mechanism was responsible for a write");
         }

@@ -1,9 +1,8 @@
 //! Compares the disks of the servers with each other, and with what clients report.
 
-use super::Promises;
 use super::attempts::{ANSWER, Attempts, PERSIST};
-use super::prevailing;
 use super::succession::{COMPLETE, Succession};
+use super::{Promises, prevailing, surviving};
 use crate::keyspace::Op;
 use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position, Term};
@@ -62,11 +61,20 @@ pub(super) struct Copies {
     incomplete: bool,
 }
 
-/// Whether no server of a group has restarted, and one that runs has come as far as any.
+/// Whether no server of a group has restarted, and those that are down take nothing with them.
 fn misses_nothing_unsaved<P: Replicated>(world: &World<P>, group: &[NodeId]) -> bool {
+    let servers = || group.iter().copied();
+    servers().all(|server| world.incarnation(server) == u32::from(!world.is_up(server)))
+        && surviving(world, servers(), true).position() == prevailing(world, servers()).position()
+}
+
+/// Whether a failover may be imminent, and would lose entries that only the primary has.
+fn may_lose_last_writes<P: Replicated>(world: &World<P>, group: &[NodeId]) -> bool {
     let end = prevailing(world, group.iter().copied()).position();
-    group.iter().all(|server| world.incarnation(*server) == u32::from(!world.is_up(*server)))
-        && group.iter().any(|server| world.is_up(*server) && P::log(world.confirmed(*server)).position() == end)
+    let positions = || group.iter().map(|server| P::log(world.confirmed(*server)).position());
+    (!world.is_up(end.term.primary) || world.fault_free_since().is_none())
+        && positions().filter(|position| *position == end).count() == 1
+        && positions().any(|position| position < end && position.term.epoch == end.term.epoch)
 }
 
 impl Copies {
@@ -195,6 +203,9 @@ impl<P: Replicated> Monitor<P> for Copies {
     fn end(&mut self, world: &World<P>, findings: &mut Findings) {
         if self.groups.iter().all(|group| misses_nothing_unsaved(world, group)) {
             Harmless::note("persistence", findings);
+        }
+        if self.successions.is_empty() && self.groups.iter().any(|group| may_lose_last_writes(world, group)) {
+            findings.untested("no-write-is-lost", "the run ended in a fault, and only the primary had its last writes");
         }
         let mut first = OrderedMap::new();
         for (server, position) in &self.positions {

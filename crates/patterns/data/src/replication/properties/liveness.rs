@@ -2,8 +2,8 @@
 
 use super::{Promises, Quorums, STEPS, all_up, is_quick, prevailing};
 use crate::keyspace::Key;
-use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position};
+use crate::replication::{REFUSALS, Replicated};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
@@ -55,6 +55,8 @@ pub(super) struct Liveness<Q> {
     has_judged_failover: bool,
     /// Whether an operation has ended that had to succeed.
     has_judged_operation: bool,
+    /// When the last operation that failed had begun, unless one has since succeeded in a recovered store.
+    last_failure: Option<Time>,
     look_at: Time,
     /// When the first success, and the first failure, of each client in a recovered store began and ended.
     firsts: OrderedMap<(NodeId, bool), (Time, Time)>,
@@ -75,6 +77,7 @@ impl<Q> Liveness<Q> {
             was_isolated: false,
             has_judged_failover: false,
             has_judged_operation: false,
+            last_failure: None,
             look_at: Time::ZERO,
             firsts: OrderedMap::new(),
             open: OrderedMap::new(),
@@ -87,6 +90,9 @@ impl<Q> Liveness<Q> {
         Q: Quorums<P>,
     {
         let HistoryEvent::Return { id, client, ret, outcome, invoked, .. } = event else { return };
+        if ret.is_some() && *outcome != Outcome::Ok {
+            self.last_failure = Some(*invoked);
+        }
         let Some(key) = self.open.remove(id) else { return };
         let Promises { retry, give_up, recovery, .. } = self.promises;
         let healthy_at = |time: Time| self.promises.healthy_for(world, time).min(time.since(self.last_failover));
@@ -106,11 +112,23 @@ impl<Q> Liveness<Q> {
         let is_patient = give_up > retry.times(PAUSES) + needed;
         let must_succeed = || is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key));
         self.has_judged_operation = self.has_judged_operation || must_succeed();
+        if succeeded && self.last_failure.is_some() && must_succeed() {
+            self.last_failure = None;
+        }
         if !succeeded && must_succeed() {
             findings.violated(
                 &SUCCEED,
                 format!("{name} reports {id} as {answer}, although nothing had gone wrong for {healthy_for}"),
             );
+        }
+    }
+
+    /// Operations that succeeded at first do not vouch for a store that fails until the end.
+    fn note_failure<P: Replicated>(world: &World<P>, began: Time, findings: &mut Findings) {
+        let why = "operations failed or timed out, and the store was not seen to recover";
+        findings.untested(SUCCEED.name, why);
+        if world.fault_free_since().is_none_or(|since| since <= began) {
+            findings.untested("served-when-healthy", why);
         }
     }
 
@@ -196,10 +214,15 @@ impl<P: Replicated, Q: Quorums<P>> Monitor<P> for Liveness<Q> {
             }
             findings.untested(SUCCEED.name, "no operation met a recovered store with enough time for its retries");
         }
-        if !self.has_judged_failover {
+        if let Some(began) = self.last_failure {
+            Self::note_failure(world, began, findings);
+        }
+        if self.ends.iter().any(|end| end.offset > 0 && !world.is_up(end.term.primary)) {
+            findings.untested(REPLACED.name, "a primary was down at the end, and had not been replaced");
+        } else if !self.has_judged_failover {
             findings.untested(REPLACED.name, "no active primary was replaced while it was down");
         }
-        if !self.was_isolated {
+        if !self.was_isolated || world.stats().note(REFUSALS.name) == 0 {
             findings.untested(REFUSES.name, "under these settings and faults, no primary had to refuse");
         }
     }

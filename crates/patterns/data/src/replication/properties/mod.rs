@@ -9,7 +9,6 @@ pub(crate) mod votes;
 
 use super::Replicated;
 use super::log::Log;
-use super::persistence::Persistence;
 use crate::keyspace::Key;
 use faultlab_check::{Deadline, Monitor, Task};
 use faultlab_core::actor::Counter;
@@ -95,17 +94,16 @@ pub(crate) fn running<P: Replicated>(world: &World<P>, servers: impl Iterator<It
 
 /// The log that the servers of a group will all have if no more failovers happen.
 pub(crate) fn prevailing<P: Replicated>(world: &World<P>, group: impl Iterator<Item = NodeId>) -> &Log<P::Contents> {
-    let logs = group.map(|server| P::log(world.confirmed(server)));
-    logs.max_by_key(|log| log.position()).expect("a group has a server")
+    surviving(world, group, false)
 }
 
 /// The same without what existed only in the memory of servers that are down. They would lose it when they start.
 pub(crate) fn surviving<P: Replicated>(
     world: &World<P>,
     group: impl Iterator<Item = NodeId>,
-    persistence: Persistence,
+    is_lossy: bool,
 ) -> &Log<P::Contents> {
-    let logs = group.map(|server| match world.is_up(server) || !persistence.is_lossy() {
+    let logs = group.map(|server| match world.is_up(server) || !is_lossy {
         true => P::log(world.confirmed(server)),
         false => P::saved(world.confirmed(server)),
     });

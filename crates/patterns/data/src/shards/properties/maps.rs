@@ -1,9 +1,10 @@
 //! Follows the maps and the votes on the disks of the servers.
 
-use super::{CONSISTENT, has_all_data};
+use super::{CONSISTENT, has_all_data, newest};
 use crate::replication::log::Term;
 use crate::replication::properties::votes::{ELECTED, ONE_VOTE, Votes};
 use crate::shards::Config;
+use crate::shards::client::Client;
 use crate::shards::disk::Write;
 use crate::shards::map::{Layout, Map, Migration, SLOTS, Shard};
 use crate::shards::message::Msg;
@@ -123,6 +124,16 @@ impl Monitor<Msg> for Maps {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if self.layouts.keys().all(|version| *version == 0) {
             findings.untested(ONE_OWNER.name, "no migration of slots began");
+        }
+        let map = newest(&self.config, world);
+        let is_stuck = |client: &Client| {
+            client.map().primaries().zip(map.primaries()).any(|(cached, new)| cached != new && !world.is_up(cached))
+        };
+        if !self.config.refresh_on_timeout && world.ids().filter_map(|node| world.actor::<Client>(node)).any(is_stuck) {
+            findings.untested(
+                "operations-succeed-when-healthy",
+                "with refresh_on_timeout = false, clients go on asking a primary that is gone",
+            );
         }
         // Lost writes are counted only now.
         if !has_all_data(world) {

@@ -91,7 +91,7 @@ fn newest(config: &Config, world: &World<Msg>) -> Map {
 /// The value of a key at its owner, on its way, or at the target of its migration.
 fn held(config: &Config, world: &World<Msg>, key: Key) -> Option<Value> {
     let layout = newest(config, world).layout;
-    let data = |shard| &surviving(world, config.members(shard), config.persistence).contents;
+    let data = |shard| &surviving(world, config.members(shard), config.persistence.is_lossy()).contents;
     let owner = data(layout.owner(slot(key)));
     let migrated = || {
         let target = data(layout.migration.filter(|migration| migration.contains(key))?.to);

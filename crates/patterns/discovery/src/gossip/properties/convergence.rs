@@ -52,20 +52,11 @@ pub(super) struct Convergence {
     looked: Time,
     /// When a command last changed a disk or waited for its answer.
     commanded: Time,
-    /// Whether the bound of each property has ever passed.
-    has_judged_views: bool,
-    has_judged_catalog: bool,
 }
 
 impl Convergence {
     pub(super) fn new(config: &Config) -> Self {
-        Self {
-            config: config.clone(),
-            looked: Time::ZERO,
-            commanded: Time::ZERO,
-            has_judged_views: false,
-            has_judged_catalog: false,
-        }
+        Self { config: config.clone(), looked: Time::ZERO, commanded: Time::ZERO }
     }
 
     /// Whether answers and heartbeats arrive in time if a message takes this long. If not, suspicions never end.
@@ -125,7 +116,6 @@ impl Monitor<Msg> for Convergence {
         let has_lasted = |bound: Span| fault_free > bound + world.slowest() * 4;
         let members = members(world, self.config.ids());
         let is_due = self.has_seed(&members) && has_lasted(self.bound()) && self.is_fast_enough(world.slowest());
-        self.has_judged_views |= is_due;
         if is_due
             && let Some((node, wrong)) = members.iter().find_map(|(node, it)| Some((*node, mistake(it, &members)?)))
         {
@@ -134,7 +124,6 @@ impl Monitor<Msg> for Convergence {
         let is_due =
             self.config.catalog_interval.is_some_and(|interval| has_lasted(interval * 2 * (self.stretch() + 1)));
         let catalog = running(world, CATALOG).map(Member::catalog).filter(|_| is_due);
-        self.has_judged_catalog |= catalog.is_some();
         if let Some(catalog) = catalog
             && let Some((node, member)) = members.iter().find(|(node, it)| catalog.get(node) != Some(&it.own().tag))
         {
@@ -146,19 +135,19 @@ impl Monitor<Msg> for Convergence {
         }
     }
 
-    /// The bounds are minutes long. A shorter run shows something only if it ends in the state that they demand.
+    /// The bounds are minutes long, and begin anew with each fault. So a run must end in the state that they demand.
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let members = members(world, self.config.ids());
-        if !self.has_judged_views {
-            if !self.has_seed(&members) {
-                findings.untested(CONVERGED.name, "no seed was running at the end");
-            } else if !self.is_fast_enough(world.slowest()) {
-                findings.untested(CONVERGED.name, "the delays are too long for the failure detector");
-            } else if members.iter().any(|(_, member)| mistake(member, &members).is_some()) {
-                findings.untested(CONVERGED.name, "the run ended while the views still differed");
-            }
+        if !self.has_seed(&members) {
+            findings.untested(CONVERGED.name, "no seed was running at the end");
+        } else if members.len() < 2 {
+            findings.untested(CONVERGED.name, "only one member was running at the end");
+        } else if !self.is_fast_enough(world.slowest()) {
+            findings.untested(CONVERGED.name, "the delays are too long for the failure detector");
+        } else if members.iter().any(|(_, member)| mistake(member, &members).is_some()) {
+            findings.untested(CONVERGED.name, "the run ended while the views still differed");
         }
-        if self.config.catalog_interval.is_some() && !self.has_judged_catalog {
+        if self.config.catalog_interval.is_some() {
             let catalog = running(world, CATALOG).map(Member::catalog);
             if catalog.is_none_or(|tags| members.iter().any(|(node, it)| tags.get(node) != Some(&it.own().tag))) {
                 findings.untested(REPORTED.name, "the run ended while the catalog was down or behind");

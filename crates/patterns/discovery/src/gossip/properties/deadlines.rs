@@ -161,4 +161,12 @@ impl Monitor<Msg> for Deadlines {
         }
         self.looked = world.now();
     }
+
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let stopped: Vec<_> = self.config.ids().filter(|node| running(world, *node).is_none()).collect();
+        let mut members = self.config.ids().filter_map(|node| running(world, node));
+        if members.any(|member| stopped.iter().any(|about| member.view().get(*about).is_live())) {
+            findings.untested(COMPLETE.name, "the run ended while a view still listed a stopped member");
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! What users expect of an election, and what an election without a majority cannot give.
 
+use super::unsettled;
 use crate::gossip::view::Name;
 use crate::gossip::{Msg, running};
 use faultlab_check::{Findings, Monitor, Property};
@@ -29,6 +30,16 @@ impl Monitor<Msg> for Leaders {
             if let Some(other) = self.last.replace(node).filter(|other| *other != node && leads(other)) {
                 findings.violated(&UNIQUE, format!("{} leads while {} still does", Name(node), Name(other)));
             }
+        }
+    }
+
+    /// A second leader appears only after the first was declared dead, which can take half a minute.
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let Some(leader) = self.last else { return };
+        let members: Vec<_> = world.ids().filter(|node| running(world, *node).is_some()).collect();
+        let is_cut_off = members.iter().any(|node| world.is_cut(leader, *node) || world.is_cut(*node, leader));
+        if is_cut_off || !unsettled(world, &members).is_empty() {
+            findings.untested(UNIQUE.name, "the run ended while a view was wrong or a link to the leader was cut");
         }
     }
 }

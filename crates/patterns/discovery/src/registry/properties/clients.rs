@@ -93,9 +93,12 @@ impl Calls {
         let now = (world.incarnation(node), client.cache().len());
         let before = self.knew.insert(node, now).unwrap_or_default();
         self.has_known_any |= now.1 > 0;
-        if now.1 > 0 || before.1 == 0 || before.0 != now.0 {
-            return;
+        if now.1 == 0 && before.1 > 0 && before.0 == now.0 {
+            self.look_at_empty(world, node, client, findings);
         }
+    }
+
+    fn look_at_empty(&self, world: &World<Msg>, node: NodeId, client: &Client, findings: &mut Findings) {
         let lives = |node: &NodeId| {
             let instance = world.actor::<Instance>(*node);
             world.is_up(*node) && instance.is_some_and(|it| it.serves() && it.service() == client.service())
@@ -121,10 +124,15 @@ impl Calls {
 
     pub(super) fn look_at_answers(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
-            if let HistoryEvent::Return { client, ret: Some(Answer::NobodyKnown), .. } = event {
-                let cache = world.actor::<Client>(*client).map(Client::cache);
-                self.has_lacked_ready |=
-                    cache.is_some_and(|cache| !cache.is_empty() && cache.list().all(|(_, ready)| !ready));
+            if let HistoryEvent::Return { client: node, ret: Some(Answer::NobodyKnown), .. } = event
+                && let Some(client) = world.actor::<Client>(*node)
+            {
+                let cache = client.cache();
+                self.has_lacked_ready |= !cache.is_empty() && cache.list().all(|(_, ready)| !ready);
+                // The list may have become empty while no instance was running.
+                if cache.is_empty() && cache.knew() {
+                    self.look_at_empty(world, *node, client, findings);
+                }
             }
             let HistoryEvent::Return { client, ret: Some(Answer::Served { by, service, .. }), .. } = event else {
                 continue;

@@ -15,7 +15,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 
-const KEPT: &str = "a-renewed-lease-is-kept";
+pub(super) const KEPT: &str = "a-renewed-lease-is-kept";
 const REASON: &str = "instances-leave-for-a-reason";
 
 pub(super) const CLAIMS: &[Property] = &[

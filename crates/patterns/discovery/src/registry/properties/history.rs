@@ -20,7 +20,7 @@ use std::collections::VecDeque;
 
 pub(super) const FOLLOW: &str = "lists-follow-the-history";
 const FRESH: &str = "unmarked-lists-are-fresh";
-const DEPARTED: &str = "the-departed-stay-away";
+pub(super) const DEPARTED: &str = "the-departed-stay-away";
 
 pub(super) const CLAIMS: &[Property] = &[
     Property {

@@ -119,6 +119,16 @@ impl Bounds {
         }
     }
 
+    /// Self-preservation, or a log without a majority, can keep an expired instance listed until the end.
+    pub(super) fn end(&self, world: &World<Msg>, findings: &mut Findings) {
+        let lease = world.on_slowest_clock(self.lease);
+        let has_expired = |occupant: Occupant| self.heard.get(&occupant).is_some_and(|at| *at + lease < world.now());
+        let mut servers = world.ids().filter(|node| world.is_up(*node)).filter_map(|node| world.actor::<Server>(node));
+        if servers.any(|server| server.catalog().records().any(|(_, occupant, _)| has_expired(occupant))) {
+            findings.untested(BOUND, "the run ended while a registry listed an instance whose lease had expired");
+        }
+    }
+
     /// How many of its instances a registry may expire in this sweep, after it has expired some; `None` if that is unknown.
     fn allowed(
         &self,

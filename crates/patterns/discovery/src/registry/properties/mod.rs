@@ -32,7 +32,7 @@ pub mod visible;
 pub use crate::old_names::calm;
 
 use super::client::Client;
-use super::config::Config;
+use super::config::{Config, Kind};
 use super::instance::Instance;
 use super::layout::Layout;
 use super::message::{Msg, Request};
@@ -59,6 +59,7 @@ struct Seen {
 /// Watches a whole cluster.
 pub struct Watchman {
     layout: Layout,
+    registry: Kind,
     fault_free: FaultFree,
     servers: Vec<Option<Seen>>,
     accounts: OrderedMap<NodeId, Account>,
@@ -80,6 +81,7 @@ impl Watchman {
         let layout = Layout::of(config, load);
         Self {
             layout,
+            registry: config.registry,
             fault_free: FaultFree::default(),
             servers: vec![None; config.registries as usize],
             accounts: OrderedMap::new(),
@@ -161,8 +163,14 @@ impl Monitor<Msg> for Watchman {
         self.news.step(world, findings);
     }
 
-    fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+    fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         self.clients.end(findings);
-        self.visible.end(findings);
+        self.visible.end(world, findings);
+        self.leases.end(world, findings);
+        if self.registry != Kind::Raft && self.layout.registries().any(|node| world.incarnation(node) > 0) {
+            for property in [departures::KEPT, history::DEPARTED] {
+                findings.untested(property, "a registry lost its memory in a crash, and the check excuses that");
+            }
+        }
     }
 }

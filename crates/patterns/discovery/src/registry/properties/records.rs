@@ -59,7 +59,7 @@ impl Records {
             }
             if zone.answer(*record).is_some_and(|list| !list.is_empty()) {
                 self.answered.insert(*record);
-            } else if self.answered.remove(record) {
+            } else if self.answered.contains(record) {
                 self.look_at_empty(world, *record, *version, findings);
             }
         }

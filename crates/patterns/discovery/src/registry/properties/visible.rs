@@ -51,6 +51,8 @@ pub struct Arrivals {
     next: Time,
     /// Whether the lists were ever found right, or watched for as long as they may take.
     has_judged: bool,
+    /// Whether the present fault-free period has lasted as long as they may take.
+    is_due: bool,
 }
 
 impl Arrivals {
@@ -80,6 +82,7 @@ impl Arrivals {
             wrong: OrderedMap::new(),
             next: Time::ZERO,
             has_judged: false,
+            is_due: false,
         }
     }
 
@@ -90,24 +93,26 @@ impl Arrivals {
         // With a log, a request also travels to a majority and back.
         let hops = if self.registry == Registry::Raft { 4 } else { 2 };
         let too_slow = world.slowest().times(hops) > world.on_fastest_clock(self.request_timeout);
-        if too_slow || fault_free.known() <= fault_free.since() {
+        let is_healthy = !too_slow && fault_free.known() > fault_free.since();
+        let Some(wrong) = is_healthy.then(|| self.look(world)).flatten() else {
             self.wrong.clear();
+            self.is_due = false;
             return;
-        }
-        let wrong = self.look(world);
+        };
         // A single registry starts empty, and hears of each instance only at its next renewal.
         let has_forgotten =
             self.registry == Registry::Single && self.layout.registries().any(|node| world.incarnation(node) > 0);
         let relearning = if has_forgotten { self.renew_every } else { Span::ZERO };
-        let longest = world.on_slowest_clock(self.clients.unwrap_or(most) + relearning);
-        self.has_judged |= wrong.is_empty() || fault_free.known() > fault_free.since() + longest;
+        let relearned = fault_free.since() + world.on_slowest_clock(relearning);
+        self.is_due = fault_free.known() > relearned + world.on_slowest_clock(self.clients.unwrap_or(most));
+        self.has_judged |= wrong.is_empty() || self.is_due;
         self.wrong.retain(|what, _| wrong.contains(what));
         for what in wrong {
             let since = *self.wrong.entry(what).or_insert(now);
             let (observer, occupant, too_many) = what;
             let is_registry = world.actor::<Server>(observer).is_some();
             let most = if is_registry { most } else { self.clients.unwrap_or(most) };
-            if fault_free.known() <= since.max(fault_free.since()) + world.on_slowest_clock(most + relearning) {
+            if fault_free.known() <= since.max(relearned) + world.on_slowest_clock(most) {
                 continue;
             }
             let (name, wrong_for) = (&world.info(observer).name, now.since(since));
@@ -128,23 +133,26 @@ impl Arrivals {
         }
     }
 
-    pub(super) fn end(&self, findings: &mut Findings) {
+    pub(super) fn end(&self, world: &World<Msg>, findings: &mut Findings) {
+        let is_complete = |wrong: OrderedSet<Wrong>| wrong.iter().all(|(_, _, too_many)| *too_many);
         if self.registries.is_none() {
             findings.untested(VISIBLE, "`lease` is too short to repeat a renewal in time");
         } else if !self.has_judged {
             findings.untested(VISIBLE, "no healthy period was long enough, with delays that suit `request_timeout`");
+        } else if !self.is_due && !self.look(world).is_some_and(is_complete) {
+            findings.untested(VISIBLE, "the run ended while the registry was down or a list lacked a running instance");
         }
     }
 
-    /// What is wrong now.
-    fn look(&self, world: &World<Msg>) -> OrderedSet<Wrong> {
+    /// What is wrong now; `None` if too few registries are up.
+    fn look(&self, world: &World<Msg>) -> Option<OrderedSet<Wrong>> {
         let mut wrong = OrderedSet::new();
         let servers = self.layout.registries().filter(|node| world.is_up(*node));
         let servers: Vec<(NodeId, &Server)> =
             servers.filter_map(|node| Some((node, world.actor::<Server>(node)?))).collect();
         let needed = if self.registry == Registry::Raft { self.layout.registries().count() / 2 + 1 } else { 1 };
         if servers.len() < needed {
-            return wrong;
+            return None;
         }
         let mut listed: OrderedSet<(Service, Occupant)> = OrderedSet::new();
         let running = self.layout.instances().filter(|node| world.is_up(*node));
@@ -163,7 +171,7 @@ impl Arrivals {
             listed.extend(own);
         }
         if self.clients.is_none() {
-            return wrong;
+            return Some(wrong);
         }
         for node in self.layout.clients().filter(|node| world.is_up(*node)) {
             let Some(client) = world.actor::<Client>(node) else { continue };
@@ -175,6 +183,6 @@ impl Arrivals {
             let gone = client.cache().list().filter(|(occupant, _)| !listed.contains(&(client.service(), *occupant)));
             wrong.extend(gone.map(|(occupant, _)| (node, occupant, true)));
         }
-        wrong
+        Some(wrong)
     }
 }

@@ -198,6 +198,7 @@ impl Pattern for Registry {
             run.has_counted("elections"),
             "no leader was elected",
         );
+        run.need(&["election-safety", "log-matching"], config.registries > 1, "there is only one registry");
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         let lack = match config.self_preservation {
             Some(_) => "self-preservation may suspend it, and no lease expired",

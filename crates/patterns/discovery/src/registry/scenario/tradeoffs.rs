@@ -4,6 +4,7 @@ use crate::registry::config::Config;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
+    let age: &[&str] = if config.stale_after.is_some() { &["stale_after"] } else { &["discovery"] };
     vec![
         Tradeoff::when(!config.keep_last_good, &["keep_last_good"])
             .gives_up(
@@ -25,9 +26,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         .cure("spare_in_use = true; version_check = true makes it rarer"),
         Tradeoff::when(true, &["lease"])
             .gives_up(
-                &["a-renewed-lease-is-kept", "no-lease-outlives-its-bound"],
+                &["a-renewed-lease-is-kept", "no-lease-outlives-its-bound", "the-new-become-visible"],
                 "a registry measures leases with its clock, and that clock is wrong",
             )
+            .cure("clocks that neither jump nor drift")
+            .only_with(Hazard::WrongClocks),
+        Tradeoff::when(true, age)
+            .gives_up(&["unmarked-lists-are-fresh"], "a client measures the age of its list with a clock that is wrong")
             .cure("clocks that neither jump nor drift")
             .only_with(Hazard::WrongClocks),
     ]

@@ -132,6 +132,10 @@ impl Aggregation {
         self.had_liars |= liars > 0;
         self.had_too_many_liars |= liars > tolerated;
         let rounding = self.rounding(&votes);
+        // Updates shrink as a model improves, so only the first ones show that the rounding is too coarse.
+        if before.version == 0 && votes.iter().all(|vote| vote.change.iter().all(|change| change.abs() < rounding)) {
+            findings.untested(AGGREGATE.name, "`levels` and `clip` round by more than any update changes a weight");
+        }
         for (weight, (old, new)) in before.model.iter().zip(after.model.iter()).enumerate() {
             let step = new - old;
             let size = old.abs() + new.abs() + votes.iter().map(|vote| vote.change[weight].abs()).sum::<f64>();

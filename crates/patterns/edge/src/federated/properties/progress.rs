@@ -129,8 +129,8 @@ impl Monitor<Msg> for Progress {
         }
         if !world.is_up(SERVER) || config.buffer.is_some() {
             findings.untested(ROUNDS_END.name, "it does not apply while a node is down, and one stayed down");
-        } else if config.deadline > world.now().since(Time::ZERO) {
-            findings.untested(ROUNDS_END.name, "a client stayed down, and the `deadline` is longer than the run");
+        } else if config.deadline > world.now().since(world.last_fault_change().unwrap_or(Time::ZERO)) {
+            findings.untested(ROUNDS_END.name, "a client stayed down, and the `deadline` outlasts the run");
         }
     }
 }

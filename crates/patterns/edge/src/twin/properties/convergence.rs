@@ -38,6 +38,8 @@ pub(in crate::twin) struct Convergence {
     look_at: Time,
     /// For each device: the last operations on it, and the last time at which it agreed with its shadow or got another one.
     devices: Vec<((Option<OpId>, u64), Time)>,
+    /// For each device, the last time at which it agreed with its shadow.
+    agreed_at: Vec<Time>,
     /// How many readings were delivered, and the last time at which that changed or none waited.
     flow: (u64, Time),
     was_quiescent: bool,
@@ -56,6 +58,7 @@ impl Convergence {
             timeouts,
             look_at: Time::ZERO,
             devices,
+            agreed_at: vec![Time::ZERO; config.devices as usize],
             flow: (0, Time::ZERO),
             was_quiescent: false,
             has_judged: false,
@@ -89,6 +92,7 @@ impl Convergence {
         }
         self.was_quiescent = self.was_quiescent || is_quiescent(device, world) == Some(true);
         if agrees {
+            self.agreed_at[device as usize - 1] = world.now();
             self.has_judged = self.has_judged || self.is_healthy(world);
             return;
         }
@@ -150,12 +154,16 @@ impl Monitor<Msg> for Convergence {
         if !self.was_quiescent {
             findings.untested(AGREE.name, "no device was seen connected and with nothing in flight");
         }
+        // The latest change may be on its way at the end of any run.
+        let patience = (self.timeouts / 4).min(world.now().since(Time::ZERO) / 2);
         if !self.has_judged {
             let why = match self.connections_last(world.slowest_ever(), world) {
                 true => "no healthy period with all nodes up was long enough",
                 false => "`keep_alive` is too short for the delays",
             };
             findings.untested(CONVERGE.name, why);
+        } else if self.agreed_at.iter().any(|at| world.now().since(*at) > patience) {
+            findings.untested(CONVERGE.name, "a device differed from its shadow until the end, within the bound");
         }
     }
 }

@@ -8,10 +8,11 @@ use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Time, printable};
 use faultlab_core::sim::World;
+use faultlab_core::sim::fault::Action;
 
 const ARRIVE: Property = Property::always(
     "acknowledged-readings-arrive",
-    "A reading that the broker has acknowledged reaches the twin, still waits, or is counted as dropped",
+    "A reading that the gateway has stored reaches the twin, still waits, or is counted as dropped",
     "The gateway deletes a reading when it is acknowledged. If the broker then loses it, no counter shows the gap.",
 );
 
@@ -30,6 +31,8 @@ pub(in crate::twin) struct Readings {
     owed: OrderedSet<ReadingId>,
     delivered: OrderedSet<ReadingId>,
     duplicates: u64,
+    /// How many of the owed readings are certainly lost.
+    missing: u64,
     broker_restarts: u32,
     /// When what the broker had sent before its crash has been stored.
     audit_at: Time,
@@ -42,20 +45,23 @@ impl Readings {
             owed: OrderedSet::new(),
             delivered: OrderedSet::new(),
             duplicates: 0,
+            missing: 0,
             broker_restarts: 0,
             audit_at: Time::MAX,
         }
     }
 
     /// Returns how many readings are owed that no node has. The broker's counter must explain them.
-    fn audit(&self, world: &World<Msg>, findings: &mut Findings) -> u64 {
+    fn audit(&mut self, world: &World<Msg>, findings: &mut Findings) -> u64 {
         let running = world.actor::<Broker>(BROKER).filter(|_| world.is_up(BROKER)).map(Broker::store);
         // A broker that has just restarted may not have read its disk yet.
         let stores = [&world.confirmed(GATEWAY).store, &world.confirmed(BROKER).store].into_iter().chain(running);
         let held: OrderedSet<ReadingId> = stores.flat_map(|store| store.held()).collect();
         // Each input that waits at the twin, and each write that waits for its disk, may be one of them.
         let arriving = world.waiting(SHADOW) as u64 + world.unconfirmed(SHADOW);
-        let missing = (self.owed.difference(&held).count() as u64).saturating_sub(arriving);
+        let gone = self.owed.difference(&held).count() as u64;
+        let missing = gone.saturating_sub(arriving).max(self.missing).min(gone);
+        self.missing = missing;
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
         if missing > dropped {
             let what = match world.rollbacks(GATEWAY) {
@@ -64,8 +70,14 @@ impl Readings {
             };
             findings.violated(&ARRIVE, what);
         }
-        missing
+        gone
     }
+}
+
+/// Whether a fault of the links may still hold back a message, for longer than any delay that the world has measured.
+fn may_be_delayed(world: &World<Msg>) -> bool {
+    world.faults().iter().any(|fault| matches!(fault.action, Action::Window(..)))
+        && world.fault_free_since().is_none_or(|since| since > world.now())
 }
 
 impl Monitor<Msg> for Readings {
@@ -101,7 +113,7 @@ impl Monitor<Msg> for Readings {
             self.broker_restarts = world.incarnation(BROKER);
             self.audit_at = world.now() + world.slowest_ever().times(STEPS);
         }
-        if world.now() >= self.audit_at {
+        if world.now() >= self.audit_at && !may_be_delayed(world) {
             self.audit_at = Time::MAX;
             self.audit(world, findings);
         }
@@ -110,7 +122,11 @@ impl Monitor<Msg> for Readings {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let count = |counter: faultlab_core::actor::Counter| world.stats().note(counter.name);
         let readings = count(READINGS);
-        let missing = self.audit(world, findings);
+        let gone = self.audit(world, findings);
+        let missing = self.missing;
+        if (missing..gone).contains(&count(DROPPED_AT_BROKER)) {
+            findings.untested(ARRIVE.name, "some readings are lost, unless they are among what waits at the twin");
+        }
         let waiting = self.owed.len() as u64 - missing;
         let (arrived, lost) = match self.qos {
             0 => (count(DELIVERED), readings.saturating_sub(count(DELIVERED))),

@@ -21,6 +21,7 @@ const HAND: Property = Property::always(
 
 #[derive(Default)]
 pub(in crate::twin) struct Setpoints {
+    conditional: bool,
     /// The reported revision in each shadow.
     reported: OrderedMap<u32, Option<u64>>,
     /// When each desired value was stored.
@@ -35,6 +36,20 @@ pub(in crate::twin) struct Setpoints {
 }
 
 impl Setpoints {
+    pub(in crate::twin) fn new(conditional: bool) -> Self {
+        Self { conditional, ..Self::default() }
+    }
+
+    /// Whether a shadow still desires a value from before the last change by hand at its device.
+    fn has_old_desire(&self, world: &World<Msg>) -> bool {
+        world.node(SHADOW).disk().shadows.iter().any(|(device, (document, _))| {
+            let node = node_of(*device);
+            let desired = document.desired.filter(|it| it.setpoint != world.node(node).disk().state.setpoint);
+            let times = desired.and_then(|it| self.desired_at.get(&it.op)).zip(self.turned_at.get(&node));
+            times.is_some_and(|(desired, turned)| desired < turned)
+        })
+    }
+
     fn on_write(&mut self, node: NodeId, write: &Write, world: &World<Msg>, findings: &mut Findings) {
         match write {
             Write::Shadow(device, document, _) => {
@@ -88,6 +103,8 @@ impl Monitor<Msg> for Setpoints {
             findings.untested(HAND.name, "nothing was changed by hand");
         } else if !self.has_turned_later {
             findings.untested(HAND.name, "no change by hand came after a desired value for the same device");
+        } else if !self.conditional && self.overridden == 0 && self.has_old_desire(world) {
+            findings.untested(HAND.name, "at the end, an older desired value was waiting to replace a change by hand");
         }
         if !self.has_replaced_report {
             findings.untested(MONOTONIC.name, "no reported state was replaced");

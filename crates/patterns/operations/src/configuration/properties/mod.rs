@@ -17,7 +17,7 @@ mod traffic;
 use crate::configuration::config::Config;
 use crate::configuration::instance::Instance;
 use crate::configuration::message::{FIRST, Msg};
-use crate::configuration::release::Version;
+use crate::configuration::release::{Quality, Version};
 use account::Account;
 use answers::Answers;
 use faultlab_check::{Findings, Monitor, Property, Remark};
@@ -204,10 +204,19 @@ impl Monitor<Msg> for Watchman {
         if !config.stages.is_empty() && !account.has_published() {
             findings.untested(IN_TURN.name, "no new values were released");
         }
+        let planned = at_most(config.stage_time + config.check_every, world);
+        let open = account.stand(world.now()).filter(|stand| stand.stage < config.last_stage());
+        if open.is_some_and(|stand| world.now().since(stand.since) > planned) {
+            findings.untested(MOVING.name, "the run ended while a stage was overdue");
+        }
         // The operations of a run are those of its operators, so their success says nothing about the service.
         let is_stopped = |instance: &Instance| instance.running().is_some() && !instance.serves();
+        let is_doomed = |instance: &Instance| instance.running().is_some_and(|it| it.quality() == Quality::Harmful);
         if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_stopped)) {
             let warning = "at the end, instances were out of service because a bad value had stopped them.";
+            findings.remark(Remark::warning(&[warning.to_owned()]));
+        } else if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_doomed)) {
+            let warning = "at the end, instances ran a bad value that had not stopped them yet.";
             findings.remark(Remark::warning(&[warning.to_owned()]));
         }
     }

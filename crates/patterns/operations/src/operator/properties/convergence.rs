@@ -61,6 +61,8 @@ pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
 pub(super) struct Convergence {
     /// When a user last changed each cluster that is not in its desired state.
     since: OrderedMap<u32, Time>,
+    /// When each of them was last in its desired state.
+    left: OrderedMap<u32, Time>,
     within: Span,
     steps: u64,
     look_at: Time,
@@ -77,7 +79,14 @@ impl Convergence {
         let once =
             config.lease.times(2) + config.silence.times(2) + config.longest_backoff.times(2) + config.timeout.times(4);
         let within = once + each.times(steps);
-        Self { since: OrderedMap::new(), within, steps: 20 * steps, look_at: Time::ZERO, done: false }
+        Self {
+            since: OrderedMap::new(),
+            left: OrderedMap::new(),
+            within,
+            steps: 20 * steps,
+            look_at: Time::ZERO,
+            done: false,
+        }
     }
 
     /// The store has changed a cluster. Returns whether that is in its desired state now.
@@ -92,11 +101,18 @@ impl Convergence {
         let is_finished = missing(store, cluster).is_none();
         if is_finished {
             self.since.remove(&cluster);
+            self.left.remove(&cluster);
             findings.reached(&READY);
         } else if event.by.op > 0 || !self.since.contains_key(&cluster) {
             self.since.insert(cluster, now);
+            self.left.entry(cluster).or_insert(now);
         }
         is_finished
+    }
+
+    /// Whether a cluster has not been in its desired state for so long, whatever users have changed meanwhile.
+    pub(super) fn has_waited(&self, span: Span, now: Time) -> bool {
+        self.left.values().any(|left| now.since(*left) > span)
     }
 
     /// Looks now and then for a cluster that has had enough time.

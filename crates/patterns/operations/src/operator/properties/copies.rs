@@ -180,6 +180,12 @@ impl Copies {
         world.ids().zip(&self.seen).skip(1).filter(|(node, _)| world.is_up(*node))
     }
 
+    /// Whether a node that runs lacks a change that is older than this.
+    pub(super) fn lag_by(&self, span: Span, world: &World<Msg>) -> bool {
+        let mut missed = self.running(world).filter_map(|(_, seen)| self.sums[0].get(seen.revision as usize + 1));
+        missed.any(|(_, made, _)| world.now().since(*made) > span)
+    }
+
     /// Whether every node has its list. One whose request was lost may wait long, but must ask again.
     pub(super) fn have_lists(&self, healed: Time, delays: Span, world: &World<Msg>, findings: &mut Findings) -> bool {
         let mut all = true;

@@ -38,6 +38,10 @@ fn longest_step(config: &Config) -> Span {
     slowly(config.start.max.max(config.stop.max) + config.work.times(2) + config.bookmarks.times(4))
 }
 
+fn leads(world: &World<Msg>, node: NodeId) -> bool {
+    world.is_up(node) && world.actor::<Operator>(node).is_some_and(|it| it.leads(world.steady_clock(node)))
+}
+
 /// Follows the copies and the operators, and judges liveness.
 pub(in super::super) struct Liveness {
     pub(super) config: Config,
@@ -141,11 +145,8 @@ impl Liveness {
         let broken = if repeated { attempt.times(1 + down[0]) } else { Span::ZERO };
         self.copies.look(settled, delays + broken, config, world, findings);
         self.has_judged_copies = true;
-        let leads = |node: &NodeId| {
-            world.is_up(*node) && world.actor::<Operator>(*node).is_some_and(|it| it.leads(world.steady_clock(*node)))
-        };
         let elected = settled + slowly(config.lease + config.renew_every().times(2)) + delays;
-        let is_led = self.nodes[1].iter().any(leads);
+        let is_led = self.nodes[1].iter().any(|node| leads(world, *node));
         // The store refuses the copy of a renewal. If that answer comes first several times in a row, the leader stops for a moment.
         let may_lapse = kinds.get("write").is_some_and(|counts| counts.duplicated > 0);
         if may_lapse && !is_led {
@@ -157,7 +158,8 @@ impl Liveness {
             findings
                 .violated(&LED, format!("nothing has gone wrong since {healed}, and no operator has kept the lease"));
         }
-        let pretends = |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(node);
+        let pretends =
+            |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(world, **node);
         if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| is_due) {
             findings.violated(
                 &LED,
@@ -222,12 +224,18 @@ impl Monitor<Msg> for Liveness {
         if !self.has_judged_copies {
             findings
                 .untested(copies::FRESH.name, "no healthy period was long enough, with delays that suit the timeouts");
+        } else if self.copies.lag_by(longest_step(&self.config), world) {
+            findings.untested(copies::FRESH.name, "the run ended while a copy was far behind the store");
         }
         if !self.has_judged_leader {
             findings
                 .untested(LED.name, "no operator led in a healthy period with short delays and no duplicated writes");
+        } else if !self.nodes[1].iter().any(|node| leads(world, *node)) {
+            findings.untested(LED.name, "the run ended while no operator led");
         }
-        let is_stalled = world.now().since(self.changed) > longest_step(&self.config);
+        let step = longest_step(&self.config);
+        let is_stalled =
+            world.now().since(self.changed) > step || self.convergence.has_waited(step.times(2), world.now());
         if unfinished(&self.store).is_some() && (is_stalled || !self.has_finished_cluster) {
             findings.untested(CONVERGES.name, "the run ended while a cluster was not in its desired state");
         }

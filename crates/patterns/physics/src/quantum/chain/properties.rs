@@ -5,7 +5,7 @@ use crate::quantum::config::probability;
 use crate::quantum::message::{Frame, Msg, PairId, Port};
 use crate::quantum::{Config, werner};
 use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 
 const AGREE: Property = Property::always(
@@ -134,8 +134,16 @@ impl Monitor<Msg> for Qubits {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         // A chain that is blocked has no more events.
         self.check_memories(world, findings);
-        let Some((pairs, sum)) = world.actor::<Physics>(self.0.environment()).map(Physics::delivered) else { return };
         let config = &self.0;
+        let Some(physics) = world.actor::<Physics>(config.environment()) else { return };
+        let now = world.local_clock(config.environment());
+        let wait = config.longest_wait();
+        if physics.pairs().any(|pair| now.since(pair.state.1) > wait) {
+            findings.untested(FREED.name, "a qubit is overdue at the end, but faults may excuse that");
+        } else if world.longest_fault_free() <= wait && wait < world.now().since(Time::ZERO) {
+            findings.untested(FREED.name, "no healthy period was long enough for its bound");
+        }
+        let (pairs, sum) = physics.delivered();
         let link =
             format!("a link succeeds in {:.3}% of its slots of {}", 100.0 * config.attempt_success(), config.slot());
         if pairs == 0 {

@@ -157,6 +157,8 @@ impl Monitor<Msg> for Service {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let lack = if !is_fast(world) {
             "the timeouts were too short for the heartbeats, messages or disks"
+        } else if self.has_judged {
+            "at the end, a fault or a missing server had suspended it"
         } else if self.has_recovered {
             "no healthy period in which all producers could be served was long enough"
         } else {
@@ -165,7 +167,7 @@ impl Monitor<Msg> for Service {
         if !self.has_recovered {
             findings.untested("work-ends-when-healthy", lack);
         }
-        if !self.has_judged {
+        if !self.has_judged || !can_serve(world) || world.fault_free_since().is_none() {
             findings.untested(SERVED.name, lack);
             findings.untested(STABLE.name, lack);
         }

@@ -1,5 +1,7 @@
 //! A verdict says no more than the run has shown: about the settings that it blames, and the guarantees that hold.
 
+mod cases;
+
 use crate::common;
 use faultlab::check::Untested;
 use faultlab::explore::mix::Mix;
@@ -122,7 +124,7 @@ fn retries_that_never_happen_are_not_blamed() {
     let more = "config.services = { a = { calls = ['b'], workers = 200 }, b = { workers = 1, time = '10ms', queue = 1000 } }\n\
         config.calls = { retries = 2, retry_on = ['refused'], timeout = '500ms' }\nworkload.pace.rate = '85/s'\n\
         fault = [{ at = '10s', for = '10s', slow = { who = 'b', work = 10 } }]";
-    assert_eq!(blamed(&*load("services", "60s", more), "it-recovers"), [""; 0]);
+    assert_eq!(blamed(&*load("services", "60s", more), "it-recovers"), ["services.b.queue = 1000"]);
 }
 
 #[test]
@@ -176,7 +178,8 @@ fn the_retries_of_one_call_are_blamed() {
     let more = "config.services.web = { workers = 200, calls = [{ to = 'db', retries = 4, timeout = '200ms' }] }\n\
         config.services.db = { time = '30ms', workers = 4, queue = 1000 }\nworkload.pace.rate = '100/s'\n\
         fault = [{ at = '10s', for = '3s', pause = 'db' }]";
-    assert_eq!(blamed(&*load("services", "40s", more), "it-recovers"), ["services.web.calls.retries = 4"]);
+    let expected = ["services.web.calls.retries = 4", "services.db.queue = 1000"];
+    assert_eq!(blamed(&*load("services", "40s", more), "it-recovers"), expected);
 }
 
 #[test]
@@ -489,12 +492,13 @@ fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
             "failures-are-detected",
             "withdrawn-permissions-end",
             "changes-arrive",
-            "rollouts-go-on",
             "rollbacks-hold",
-            "clusters-become-as-wished",
+            "rollouts-go-on",
             "no-lease-outlives-its-bound",
         ];
-        let lacks = lacks.filter(|(property, _)| !demands.contains(property));
+        // How a run ends says nothing about an earlier violation.
+        let is_about_the_end = |why: &str| why.contains("run end") || why.contains("the end");
+        let lacks = lacks.filter(|(property, why)| !demands.contains(property) && !is_about_the_end(why));
         wrong.extend(lacks.map(|lack| format!("{name}: {lack:?}")));
         let blamed = file.violates().iter().filter(|_| name.contains("bugs")).flat_map(|it| file.blamed_settings(it));
         wrong.extend(blamed.map(|weak| format!("{name}: {}", weak.setting)));
