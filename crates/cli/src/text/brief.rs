@@ -60,7 +60,8 @@ fn properties(out: &mut String, report: &RunReport, blame: Option<&str>) {
         let verb = if held.len() == 1 { "holds" } else { "hold" };
         let mut text = format!("{} {verb}", count(held.len() as u64, "guarantee"));
         if has_names {
-            text += &format!(": {}", held.join(", "));
+            let names: Vec<String> = held.iter().map(|name| with_condition(report, name)).collect();
+            text += &format!(": {}", names.join(", "));
         }
         let _ = writeln!(out, "{} {}", styled(GOOD, "✓"), wrapped(&text, "  "));
     }
@@ -70,6 +71,17 @@ fn properties(out: &mut String, report: &RunReport, blame: Option<&str>) {
     let ignored: Vec<&str> = with(Status::Ignored).map(|property| property.judged.claim.name).collect();
     if !ignored.is_empty() {
         let _ = writeln!(out, "- {}", wrapped(&format!("not judged: {}", ignored.join(", ")), "  "));
+    }
+}
+
+/// The name of a guarantee, which must not seem to cover the faults of a run if its claim excludes them.
+fn with_condition(report: &RunReport, name: &str) -> String {
+    let mut claims = report.properties.iter().map(|property| &property.judged.claim).filter(|claim| claim.name == name);
+    let needs_health =
+        claims.any(|it| it.claim.contains("nothing goes wrong") || it.claim.starts_with("Without faults"));
+    match needs_health && !name.ends_with("-when-healthy") && !report.troubles.is_empty() {
+        true => format!("{name} (when healthy)"),
+        false => name.to_owned(),
     }
 }
 

@@ -116,4 +116,13 @@ impl Tradeoff {
     pub const fn after_lost_writes(self) -> Self {
         Self { needs: Needs::LostWrites, ..self }
     }
+
+    /// The cure without what follows its first semicolon.
+    pub(crate) fn stated_cure(&self) -> &'static str {
+        self.cure.split(';').next().unwrap_or_default()
+    }
+
+    pub(crate) fn is_about_clocks(&self) -> bool {
+        matches!(self.hazard, Some(Hazard::DriftingClocks | Hazard::WrongClocks))
+    }
 }

@@ -3,9 +3,9 @@
 //! That a setting *can* break a property does not show that it has. So a setting is blamed only if the run had what makes it harmful,
 //! such as a crash or a wrong clock, before the violation, and if replays of the same seed show that the violation depends on it.
 
-use super::absence;
-use super::cured::Cured;
+use super::cured::{self, Cured};
 use super::explicit::explicit;
+use super::search::Search;
 use super::trial::{self, Replay, Violation};
 use crate::file::own::Common;
 use crate::pattern::tradeoff::{Harmless, Needs};
@@ -21,15 +21,32 @@ type Suspect = (WeakSetting, Weakness);
 
 /// The settings that are to blame, each with the properties that it has cost this run, the earliest first.
 pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
-    let mut blamed = weak_settings(file, settings, report);
+    let known = weak_settings(file, settings, report);
+    let mut blamed: Vec<WeakSetting> = known.iter().map(|(weak, _)| weak.clone()).collect();
+    if !can_replay(file, &**settings) || without_bug(&**settings).is_some() {
+        return blamed;
+    }
     for (property, time) in trial::violations(report) {
-        let is_known = file.expect.violates.iter().any(|name| name == property)
-            || blamed.iter().any(|weak| weak.explains(property));
-        if time == Time::MAX && !is_known && can_replay(file, &**settings) && without_bug(&**settings).is_none() {
-            blamed.extend(absence::causes(file, settings, report, property));
+        let causes: Vec<_> = known.iter().filter(|(weak, _)| weak.explains(property)).collect();
+        let is_found = blamed[known.len()..].iter().any(|weak| weak.explains(property));
+        if is_found || file.expect.violates.iter().any(|name| name == property) {
+            continue;
+        }
+        let search = Search::new(file, settings, report, property);
+        if causes.is_empty() && time == Time::MAX {
+            blamed.extend(search.obstacles());
+        } else if !causes.is_empty() && causes.iter().all(|(_, weakness)| has_cure_in_words(weakness)) {
+            // Without a known cause it would be a bug, which other timeouts may only hide.
+            blamed.extend(search.timeouts());
         }
     }
     blamed
+}
+
+/// Whether no values of `[config]` are known to take a weakness away.
+fn has_cure_in_words(weakness: &Weakness) -> bool {
+    let Weakness::Tradeoff(tradeoff) = weakness else { return false };
+    !tradeoff.is_about_clocks() && tradeoff.example.is_none() && cured::parse(tradeoff.stated_cure()).is_none()
 }
 
 /// A schedule names the events of one run, and real programs take too long.
@@ -38,7 +55,7 @@ fn can_replay(file: &Common, settings: &dyn AnyConfigured) -> bool {
 }
 
 /// Those among the settings that are known to give up a property.
-fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
+fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<Suspect> {
     let mut violations = trial::violations(report);
     if violations.is_empty() {
         return Vec::new();
@@ -82,7 +99,7 @@ fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunR
             Some(cured) => replays.of(&cured).sentence(&suspect.0, &cured.changes(&**settings), &violated),
             None => "No replay has tried this cure.".into(),
         };
-        WeakSetting { replay: Some(replay), ..suspect.0.clone() }
+        (WeakSetting { replay: Some(replay), ..suspect.0.clone() }, suspect.1)
     };
     blamed.iter().map(with_replay).collect()
 }

@@ -54,7 +54,7 @@ impl Cured {
                 postpone(file, |fault| fault.corrupt_silently.is_some());
                 "no corrupt_silently"
             }
-            Weakness::Tradeoff(Tradeoff { hazard: Some(Hazard::DriftingClocks | Hazard::WrongClocks), .. }) => {
+            Weakness::Tradeoff(tradeoff) if tradeoff.is_about_clocks() => {
                 file.clock.clear();
                 postpone(file, |fault| fault.clock_drift.is_some() || fault.clock_step.is_some());
                 "right clocks"
@@ -68,7 +68,7 @@ impl Cured {
     /// The same with the example of a tradeoff, if that has one which is valid here.
     pub(super) fn with_example(&self, weakness: Weakness) -> Option<Self> {
         let Weakness::Tradeoff(tradeoff) = weakness else { return None };
-        let settings = self.settings.with_config(&changed(&config(&*self.settings), tradeoff.example?)?)?;
+        let settings = self.settings.with_config(&merged(config(&*self.settings), parse(tradeoff.example?)?))?;
         let mut cured = Self { settings, ..self.clone() };
         cured.removed.push(tradeoff.reason);
         is_sensible(&self.file_to_validate(), &*cured.settings).then_some(cured)
@@ -98,13 +98,14 @@ impl Cured {
     /// the defaults of more and more of its keys.
     fn settings_without(&self, tradeoff: Tradeoff) -> Option<Arc<dyn AnyConfigured>> {
         let mut config = config(&*self.settings);
-        let mut cures = vec![tradeoff.cure.split(';').next()?.to_owned()];
+        let mut cures = vec![tradeoff.stated_cure().to_owned()];
         if let (Some(Hazard::RunLongerThan(_) | Hazard::TroubledRunLongerThan(_)), [key]) =
             (tradeoff.hazard, tradeoff.keys)
         {
             cures.push(format!("{key} = '{}'", self.file.duration.times(2)));
         }
-        let mut choices: Vec<Table> = cures.iter().filter_map(|cure| changed(&config, cure)).collect();
+        let mut choices: Vec<Table> =
+            cures.iter().filter_map(|cure| Some(merged(config.clone(), parse(cure)?))).collect();
         for key in tradeoff.keys {
             remove(&mut config, key);
             choices.push(config.clone());
@@ -142,10 +143,9 @@ pub(super) fn config(settings: &dyn AnyConfigured) -> Table {
     config
 }
 
-/// A table with changes such as `r = 2, calls.budget = "10%"`; `None` if they are other words.
-fn changed(table: &Table, changes: &str) -> Option<Table> {
-    let changes = format!("{{ {changes} }}").parse::<Value>().ok()?.try_into().ok()?;
-    Some(merged(table.clone(), changes))
+/// Changes such as `r = 2, calls.budget = "10%"`; `None` if they are other words.
+pub(super) fn parse(changes: &str) -> Option<Table> {
+    format!("{{ {changes} }}").parse::<Value>().ok()?.try_into().ok()
 }
 
 fn merged(mut table: Table, changes: Table) -> Table {

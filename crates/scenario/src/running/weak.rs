@@ -81,7 +81,8 @@ pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(Weak
         let mut gives_up = properties.to_vec();
         gives_up.retain(|name| judged.iter().any(|property| property.name == *name));
         if !gives_up.is_empty() {
-            let setting = written(keys, file, settings);
+            let clock = if tradeoff.is_about_clocks() { "a wrong clock with " } else { "" };
+            let setting = format!("{clock}{}", written(keys, file, settings));
             all.push((WeakSetting { setting, gives_up, reason, cure, replay: None }, Weakness::Tradeoff(tradeoff)));
         }
     }

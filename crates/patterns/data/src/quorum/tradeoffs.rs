@@ -5,7 +5,7 @@ use faultlab_check::intern;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 /// What a lost write breaks.
-const LOST: &[&str] = &["no-write-is-lost", "no-read-is-stale", "linearizable", "no-write-is-overwritten-unseen"];
+const LOST: &[&str] = &["no-write-is-lost", "no-read-is-stale", "no-write-is-overwritten-unseen", "linearizable"];
 
 /// What a wrong timestamp breaks. `newest-sibling` overwrites unseen writes with any clocks, and has its own tradeoff for that.
 const MISORDERED: &[&str] = &["no-write-is-lost", "no-read-is-stale", "linearizable"];
@@ -18,31 +18,33 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let is_blocking = config.read_repair == ReadRepair::Blocking;
     let majority = config.r.max(config.n / 2 + 1);
     let overlapping = config.w.max((config.n + 1).saturating_sub(majority));
+    // Siblings are not linearizable whatever else is set, and other settings would be blamed by chance.
+    let lost = if config.has_vector_clocks() { &LOST[..3] } else { LOST };
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
-            .gives_up(LOST, "replicas confirm a write before it is on disk, and a crash loses it")
+            .gives_up(lost, "replicas confirm a write before it is on disk, and a crash loses it")
             .cure("sync_every = \"0s\"; a larger `w` makes it rarer")
             .after_lost_writes(),
         Tradeoff::when(config.w == 1, &["w"])
-            .gives_up(LOST, "a write is acknowledged when it is on only one disk")
+            .gives_up(lost, "a write is acknowledged when it is on only one disk")
             .cure("w = 2; more if several disks may be lost")
             .only_with(Hazard::LostDisk),
         Tradeoff::when(config.tombstone_grace.is_some(), &["tombstone_grace"])
             .gives_up(
-                LOST,
+                lost,
                 "hints and tombstones expire, so a replica that is not repaired in time misses a write or a deletion",
             )
             .cure("tombstone_grace = \"240h\"; it must outlast every outage and the repair after it")
             .only_with(Hazard::RunLongerThan(config.tombstone_grace.unwrap_or_default())),
         Tradeoff::when(config.reap_after.is_some(), &["reap_after"])
-            .gives_up(LOST, "a hint or a late write brings a deleted value back")
+            .gives_up(lost, "a hint or a late write brings a deleted value back")
             .cure("reap_after = \"24h\"; it must outlast every outage")
             .only_with(Hazard::RunLongerThan(config.reap_after.unwrap_or_default())),
         Tradeoff::when(config.join.iter().any(|join| !join.bootstrap), &["join.bootstrap"])
-            .gives_up(LOST, "a server replaces a replica without having its keys")
+            .gives_up(lost, "a server replaces a replica without having its keys")
             .cure("bootstrap = true in each `join`"),
         Tradeoff::when(config.sloppy && !config.join.is_empty(), &["sloppy", "join"])
-            .gives_up(LOST, "a hint can reach the old replica after the new one has copied its keys")
+            .gives_up(lost, "a hint can reach the old replica after the new one has copied its keys")
             .cure("sloppy = false"),
         Tradeoff::when(!config.join.is_empty(), &["join"])
             .gives_up(&["linearizable"], "a read repairs the old replicas, and the next read asks the new ones")

@@ -34,7 +34,9 @@ pub(super) struct Mesh {
     withdrawn: Option<(NodeId, Time)>,
     /// Whether a call of that proxy has come when it had to be denied.
     had_to_deny: bool,
-    /// Why a call that has failed without a fault was excused: the settings leave too little time.
+    /// Whether one was served later than a push takes, which a fault may excuse.
+    has_leaked: bool,
+    /// Why a call that has failed was excused.
     excuse: Option<&'static str>,
     /// Whether a permitted call has failed, and whether one has ended since then that had to succeed.
     has_failed: bool,
@@ -48,6 +50,7 @@ impl Mesh {
             config: config.clone(),
             withdrawn: None,
             had_to_deny: false,
+            has_leaked: false,
             excuse: None,
             has_failed: false,
             has_demanded: false,
@@ -63,6 +66,8 @@ impl Mesh {
     }
 
     fn check_withdrawal(&mut self, world: &World<Msg>, callee: NodeId, caller: NodeId, findings: &mut Findings) {
+        let push = world.on_slowest_clock(self.config.push_time(world.slowest_ever()));
+        self.has_leaked |= self.withdrawn.is_some_and(|(proxy, since)| proxy == caller && since + push < world.now());
         if let Some(withdrawn) = self.known_withdrawal(world, caller) {
             self.had_to_deny = true;
             let (callee, caller) = (&world.info(callee).name, &world.info(caller).name);
@@ -114,6 +119,10 @@ impl Mesh {
         self.has_failed = true;
         if healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some() {
             self.excuse = Some("certificates or roots expire too soon for the delays");
+        } else if !self.must_serve(world, invoked)
+            && matches!(answer, Answer::Refused(Refusal::UnknownRoot | Refusal::Expired))
+        {
+            self.excuse = Some("calls failed because of certificates, and a fault excuses that");
         }
         self.has_demanded = self.must_serve(world, invoked);
         if self.has_demanded {
@@ -191,6 +200,8 @@ impl Monitor<Msg> for Mesh {
             findings.untested(WITHDRAWN.name, "the run ended before the control plane withdrew the permission");
         } else if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
+        } else if self.has_leaked {
+            findings.untested(WITHDRAWN.name, "calls were served long after the withdrawal, and a fault excuses that");
         } else if !self.had_to_deny && healthy_since(world).is_none() {
             findings.untested(WITHDRAWN.name, "at the end, a fault, a missing server or long delays had suspended it");
         } else if !self.had_to_deny {

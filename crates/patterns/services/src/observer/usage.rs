@@ -77,6 +77,8 @@ pub(super) struct Meter {
     cores: u32,
     /// How many requests its queue holds.
     room: u64,
+    /// When it was last seen paused, or first seen to run again.
+    paused_at: Option<Time>,
     /// Whether its own work on the request in each place is done, and for how many that is so.
     is_worked: Vec<bool>,
     worked: usize,
@@ -121,6 +123,9 @@ impl Meter {
     #[inline(always)]
     pub(super) fn read(&mut self, world: &World<Msg>, node: NodeId, instance: Option<&Instance>, now: Time) {
         self.advance(now);
+        if self.is_paused() || world.is_paused(node) {
+            self.paused_at = Some(now);
+        }
         let was_down = std::mem::take(&mut self.levels).down > 0;
         let Some(instance) = instance.filter(|_| world.is_up(node)) else {
             self.levels.down = self.is_present.into();
@@ -130,9 +135,11 @@ impl Meter {
         };
         self.is_present = instance.phase() != Phase::Absent;
         self.levels.queue = (instance.queued() + world.waiting(node)) as u64;
-        if world.is_paused(node) {
+        if self.paused_at == Some(now) {
             // It will refuse those in its inbox for which its queue has no room.
             self.levels.queue = self.levels.queue.min(self.room).max(instance.queued() as u64);
+        }
+        if world.is_paused(node) {
             self.levels.paused = self.is_present.into();
             return;
         }

@@ -11,7 +11,9 @@ use crate::client::Client;
 use crate::config::Service;
 use crate::instance::Instance;
 use crate::message::Msg;
-use faultlab_check::{Findings, Kind, Property};
+use crate::{CONSUMED, DEAD_LETTERS, OWN_FAILURES, OWN_REQUESTS};
+use faultlab_check::{Findings, Kind, Property, Remark};
+use faultlab_core::actor::Counter;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::distribution::log2;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -107,6 +109,8 @@ pub(super) struct Recovery {
     last: Sample,
     /// The baseline and the last tenth of each endpoint that clients ask.
     endpoints: Vec<[Sample; 2]>,
+    /// The [work without clients](background) up to the end of the baseline, and up to the last tenth.
+    background: [Option<[Sample; 2]>; 2],
     /// How many operations had begun when the baseline ended.
     undisturbed: usize,
     /// The failures since the last success.
@@ -121,6 +125,16 @@ pub(super) struct Recovery {
 
 fn tenth(world: &World<Msg>) -> Span {
     world.until().since(Time::ZERO) / 10
+}
+
+/// The requests of the services' own loads so far, and the messages of queues that have met their fate.
+fn background(world: &World<Msg>) -> [Sample; 2] {
+    let count = |counter: Counter| world.stats().note(counter.name);
+    let dead = count(DEAD_LETTERS);
+    [
+        Sample { all: count(OWN_REQUESTS), failed: count(OWN_FAILURES) },
+        Sample { all: count(CONSUMED) + dead, failed: dead },
+    ]
 }
 
 /// The longest that a circuit breaker stays open.
@@ -177,6 +191,11 @@ impl Recovery {
             self.began.push((world.now(), world.stats().open(), endpoint));
             if !self.is_disturbed(world) {
                 self.undisturbed = self.began.len();
+            } else {
+                self.background[0].get_or_insert_with(|| background(world));
+            }
+            if world.now() >= Time::ZERO + tenth(world).times(9) {
+                self.background[1].get_or_insert_with(|| background(world));
             }
             return;
         };
@@ -237,6 +256,22 @@ impl Recovery {
             findings.untested(RECOVERS.name, "the run ends too soon after the last fault");
         } else if endpoints.iter().any(may_be_worse) || self.endpoint_in_a_row.iter().any(may_be_dead) {
             findings.untested(RECOVERS.name, "some operations fail or wait at the end, and only a longer run can tell");
+        }
+    }
+
+    /// Clients do not see what becomes of a batch job or of a message in a queue.
+    fn note_background(&self, world: &World<Msg>, findings: &mut Findings) {
+        let [Some(baseline), Some(before)] = self.background else { return };
+        let names = ["requests of a service's own `load` failed", "messages of queues were given up as dead letters"];
+        for (index, total) in background(world).into_iter().enumerate() {
+            let failed = total.failed - before[index].failed;
+            let last = Sample { all: (total.all - before[index].all).max(failed), failed };
+            let expected = if baseline[index].all > 0 { baseline[index] } else { Sample { all: 1, failed: 0 } };
+            if last.is_below(expected) {
+                findings.untested(RECOVERS.name, "clients are served at the end, but work that they do not see fails");
+                let warning = format!("in the last tenth of the run, {failed} of {} {}.", last.all, names[index]);
+                findings.remark(Remark::warning(&[warning]));
+            }
         }
     }
 
@@ -306,6 +341,7 @@ impl Recovery {
         let broken = endpoints.find(|(_, [baseline, last])| last.is_clearly_below(*baseline));
         if works && broken.is_none() {
             self.note_open_outcome(world, findings);
+            self.note_background(world, findings);
             return self.judge_backlog(world, pile, findings);
         }
         let hangs = self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);

@@ -250,7 +250,9 @@ impl Monitor<Msg> for Promises {
             self.deals.iter().filter_map(|(deal, seen)| Some((deal, self.missing(deal, seen, world), seen.committed?)));
         let owed: Vec<_> = owed.filter(|(_, events, _)| *events != 0).collect();
         // A fault may have held an event up until it ended.
-        let changed = world.last_fault_change().unwrap_or(Time::ZERO);
+        let is_clogged = world.fault_free_since().is_none() && world.stats().kinds().values().any(|it| it.clogged > 0);
+        let is_held_up = is_clogged || world.is_paused(self.broker);
+        let changed = if is_held_up { world.now() } else { world.last_fault_change().unwrap_or(Time::ZERO) };
         let under_way =
             world.on_slowest_clock(self.publish_delay) + world.slowest_ever().max(world.slowest()).times(STEPS);
         let is_lost = |&(deal, events, (bank, since)): &(DealId, u128, (NodeId, Time))| match self.keeps {

@@ -46,6 +46,8 @@ pub struct Leadership {
     /// Whether the conditions of each property were ever met.
     has_tested_stays: bool,
     has_tested_returns: bool,
+    /// Whether a leader was replaced without a fault, and late heartbeats or its short term excused that.
+    has_excused: bool,
 }
 
 impl Leadership {
@@ -68,6 +70,7 @@ impl Leadership {
             look_at: Time::ZERO,
             has_tested_stays: false,
             has_tested_returns: false,
+            has_excused: false,
         }
     }
 
@@ -105,6 +108,8 @@ impl Leadership {
                     name(old)
                 );
                 findings.violated(&STAYS, text);
+            } else {
+                self.has_excused |= fault_free_since <= since;
             }
         }
     }
@@ -146,6 +151,8 @@ impl Monitor<Msg> for Leadership {
                 STAYS.name,
                 "no leader was watched for three election timeouts without faults or long delays",
             );
+        } else if self.has_excused {
+            findings.untested(STAYS.name, "a leader was replaced without a fault, early or after late heartbeats");
         }
         if leader(world).is_none() {
             findings.untested(RETURNS.name, "the run ended without a leader");
