@@ -39,7 +39,7 @@ pub struct Service<P: Protocol> {
     /// Whether an operation was answered while nothing went wrong, and whether one was not, because its client gave up too soon.
     has_served: bool,
     has_excused: bool,
-    /// Whether a client that may give up has got no answer from servers that could serve.
+    /// Whether a client has got no answer from servers that could serve.
     has_failed: bool,
 }
 
@@ -150,7 +150,7 @@ impl<P: Protocol> Service<P> {
                     if ret.is_some() && healthy_since.is_some_and(|since| since <= *invoked) {
                         self.has_served |= answered;
                         self.has_excused |= hasty && !answered;
-                        self.has_failed |= !answered && self.give_up.is_some() && (self.order)(world).is_some();
+                        self.has_failed |= !answered && (self.order)(world).is_some();
                     }
                     self.queue.end(*id, answered || hasty, healthy_since.unwrap_or(now), now);
                     let late = self

@@ -171,13 +171,17 @@ fn latency(report: &RunReport) -> String {
 fn messages(report: &RunReport) -> String {
     let kinds = report.stats.kinds();
     let sum = |count: fn(&KindCounts) -> u64| kinds.values().map(count).sum::<u64>();
+    let dropped = match report.stats.inbox_overflows {
+        0 => "dropped by nodes that were down",
+        _ => "dropped by nodes that were down or full",
+    };
     let counts = [
         (sum(|kind| kind.sent), "sent"),
         (sum(|kind| kind.lost), "lost"),
         (sum(|kind| kind.duplicated), "duplicated"),
         (sum(|kind| kind.cut), "cut off"),
         (sum(|kind| kind.capped), "over the limit in flight"),
-        (sum(|kind| kind.dropped), "dropped by nodes that were down"),
+        (sum(|kind| kind.dropped), dropped),
         (sum(|kind| kind.picked), "dropped by a rule"),
         (sum(|kind| kind.corrupted), "corrupted and dropped"),
         (sum(|kind| kind.altered), "corrupted unnoticed"),

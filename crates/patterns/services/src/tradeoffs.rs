@@ -1,11 +1,11 @@
 //! The settings that give up a guarantee, and their cures.
 
-use crate::config::calls::{CallSettings, Stage};
+use crate::config::calls::{Balancing, Call, CallSettings, Stage};
 use crate::config::{Config, Load, Order, Service, service_in};
 use crate::context::Propagation;
 use faultlab_check::intern;
 use faultlab_core::engine::{Share, Span};
-use faultlab_scenario::Tradeoff;
+use faultlab_scenario::{Latency, Tradeoff};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
@@ -13,6 +13,9 @@ const LIMIT_RETRIES: &str =
     "a `budget` for retries; a service near its limit may also need `drop_late = true`, or callers that do not retry";
 
 const BUDGET: &str = "calls.budget = \"10%\"";
+
+/// Through how many services the time of a request is followed. Calls may form a cycle.
+const DEPTH: u32 = 2;
 
 pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
     let calls = &config.calls;
@@ -29,6 +32,14 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
     let retries_freely = |own: &CallSettings| own.retries > Some(0) && lacks_budget(own);
     let [_, of_services, of_endpoints] = call_keys(config, "retries", retries_freely);
     let reconnects_late = calls.with_profile().reconnect.is_some_and(|wait| wait.0.most > Span::from_secs(1));
+    let retries_at_proxy = crate::mesh::proxies(config).is_some_and(|mesh| mesh.direct.retries > Some(0));
+    let never_moves = |own: &CallSettings| {
+        own.balancer == Some(Balancing::PerConnection) && own.or(calls).max_connection_age.is_none()
+    };
+    let has_database = services().any(|service| service.database.is_some());
+    let keeps_old_primary = |own: &CallSettings| {
+        has_database && own.pool.is_some_and(|pool| pool.0.lifetime.is_none() && !pool.0.close_on_error)
+    };
     vec![
         Tradeoff::when(deletes_in_use, &["services.*.directory.spare"])
             .gives_up(&["some-instance-is-asked", "it-recovers"], "the clean-up may delete the plan that is in use")
@@ -50,10 +61,43 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
         Tradeoff::when(retries_freely(&load.call), &["call.retries"])
             .gives_up(&["it-recovers"], "the retries of clients multiply the load, which can keep a service overloaded")
             .cure("calls.budget = \"10%\"; this budget in `[config]` bounds the retries of clients too"),
+        Tradeoff::when(retries_at_proxy, &["mesh.direct.retries"])
+            .gives_up(&["it-recovers"], "a service repeats the calls to its proxy, which multiplies the load")
+            .cure("mesh.direct.retries = 0; leave retries to the proxy, with a `budget`"),
         when_any(call_keys(config, "hedge", |own| own.hedge.is_some() && lacks_budget(own)))
             .gives_up(&["it-recovers"], "while a service is slow every call is hedged, which doubles its load")
             .cure("no `hedge`, or a `budget`, which bounds hedges too"),
         long_queues(config, load),
+        endless_calls(config),
+        when_any(
+            call_keys(config, "balancer", never_moves).into_iter().chain([("call.balancer", never_moves(&load.call))]),
+        )
+        .gives_up(&["it-recovers"], "callers keep their connections, so an instance that returns or is new stays idle")
+        .cure("calls.max_connection_age = \"5s\""),
+        when_any(call_keys(config, "pool", keeps_old_primary))
+            .gives_up(&["it-recovers"], "after a failover, pooled connections keep sending writes to the old primary")
+            .cure("`close_on_error = true` or a `lifetime` in the `pool`")
+            .after_a_crash(),
+        of_each("services", &config.services, "probe.deep", "a shallow probe does not wait", |_, service| {
+            service.probe?.0.deep.then(|| "false".to_owned())
+        })
+        .gives_up(&["it-recovers"], "a deep probe fails under load, so busy instances are taken out or restarted"),
+        of_each("services", &config.services, "connections", "or fewer for `each` caller", |name, service| {
+            let limit = service.connections?.0;
+            let callers = services().filter(|caller| caller.called().any(|called| called == name));
+            let needed: u64 = callers.map(|caller| u64::from(caller.places()) * u64::from(limit.each)).sum();
+            (needed > u64::from(limit.most)).then(|| format!("{{ most = {needed}, each = {} }}", limit.each))
+        })
+        .gives_up(&["it-recovers"], "callers that start last get no connection, and fail their requests"),
+        of_each("queues", &config.queues, "prefetch", "one message for each worker", |_, queue| {
+            let workers = config.services.get(queue.consuming_service())?.workers;
+            (queue.prefetch? > workers).then(|| workers.to_string())
+        })
+        .gives_up(&["it-recovers"], "messages can wait at a consumer until they time out, and are delivered again"),
+        of_each("services", &config.services, "release.converts", "keep data readable for both", |_, service| {
+            service.release?.0.converts.then(|| "false".to_owned())
+        })
+        .gives_up(&["it-recovers"], "after a rollback the old version cannot read what the new one has stored"),
         when_any([(if calls.reconnect.is_some() { "calls.reconnect" } else { "calls.profile" }, reconnects_late)])
             .gives_up(&["it-recovers"], "a caller waits ever longer before it reconnects, which may outlast the run")
             .cure("calls.reconnect = { first = \"1s\", most = \"1s\" }; or a longer `duration`"),
@@ -103,6 +147,25 @@ fn when_any(keys: impl IntoIterator<Item = (&'static str, bool)>) -> Tradeoff {
     Tradeoff::when(!list.is_empty(), list)
 }
 
+/// A tradeoff of one setting of services or queues. For each that is weak, `cure` gives a better value.
+fn of_each<T>(
+    table: &str,
+    entries: &BTreeMap<String, T>,
+    setting: &str,
+    remark: &str,
+    cure: impl Fn(&str, &T) -> Option<String>,
+) -> Tradeoff {
+    let mut keys = Vec::new();
+    let mut cures = Vec::new();
+    // A key cannot spell a name that has a dot.
+    for (name, entry) in entries.iter().filter(|(name, _)| !name.contains('.')) {
+        let Some(value) = cure(name, entry) else { continue };
+        keys.push((intern(&format!("{table}.{name}.{setting}")), true));
+        cures.push(format!("{table}.{name}.{setting} = {value}"));
+    }
+    when_any(keys).cure(intern(&format!("{}; {remark}", cures.join(", "))))
+}
+
 /// The keys of a setting for all calls, for those of services and for those of endpoints, and whether each is weak.
 fn call_keys(config: &Config, setting: &str, is_weak: impl Fn(&CallSettings) -> bool) -> [(&'static str, bool); 3] {
     let any = |stages: &[Stage]| stages.iter().flat_map(Stage::calls).any(|call| is_weak(&call.settings()));
@@ -126,22 +189,55 @@ fn long_queues(config: &Config, load: &Load) -> Tradeoff {
             *known = timeout(&call.settings()).min(*known);
         }
     }
-    let mut keys = Vec::new();
-    let mut cures = Vec::new();
-    for (name, service) in &config.services {
-        let patience = shortest.get(name.as_str()).unwrap_or(&of_clients).as_nanos();
-        let median = service.time.distribution().draw(1 << 63).as_nanos();
-        let in_time = u128::from(patience) * u128::from(service.workers) / u128::from(median.max(1));
+    let called = config.services.values().flat_map(Service::all_calls).flat_map(Call::targets);
+    let targets: Vec<&str> = called.chain(load.ask.keys().map(String::as_str)).collect();
+    let remark = "a short queue refuses what would be answered too late";
+    of_each("services", &config.services, "queue", remark, |name, service| {
+        let patience = shortest.get(name).unwrap_or(&of_clients).as_nanos();
+        let own = targets.iter().filter(|target| service_in(target) == name);
+        let fastest = own.map(|target| usual_time(config, target, DEPTH)).min();
+        let time = fastest.unwrap_or_else(|| usual_time(config, name, DEPTH)).as_nanos();
+        let in_time = u128::from(patience) * u128::from(service.workers) / u128::from(time.max(1));
         let answers_late_ones = service.order == Order::First && !service.drop_late && patience < u64::MAX;
-        // A key cannot spell a name that has a dot.
-        if answers_late_ones && (2..u128::from(service.queue)).contains(&in_time) && !name.contains('.') {
-            keys.push((intern(&format!("services.{name}.queue")), true));
-            cures.push(format!("services.{name}.queue = {}", in_time / 2));
+        (answers_late_ones && (2..u128::from(service.queue)).contains(&in_time)).then(|| (in_time / 2).to_string())
+    })
+    .gives_up(&["it-recovers"], "requests can wait in the queue until their callers have given up")
+}
+
+/// How long a request usually holds a worker of a service or an endpoint, with the calls that it always waits for.
+fn usual_time(config: &Config, target: &str, depth: u32) -> Span {
+    let Some(service) = config.services.get(service_in(target)) else { return Span::ZERO };
+    let endpoint = target.split_once('/').and_then(|(_, name)| service.endpoints.get(name));
+    let median = |latency: &Latency| latency.distribution().draw(1 << 63);
+    let wait = endpoint.and_then(|endpoint| endpoint.wait.as_ref()).or(service.wait.as_ref());
+    let work = endpoint.and_then(|endpoint| endpoint.time.as_ref()).unwrap_or(&service.time);
+    let mut time = median(work) + wait.map_or(Span::ZERO, median);
+    if depth > 0 && service.blocking && service.cache.is_none() {
+        for stage in endpoint.map_or(&service.calls, |endpoint| &endpoint.calls) {
+            let certain = stage.calls().filter(|call| call.share == Share::ALWAYS);
+            time = certain.map(|call| time + usual_time(config, &call.to, depth - 1)).fold(time, Span::max);
         }
     }
-    when_any(keys)
-        .gives_up(&["it-recovers"], "requests can wait in the queue until their callers have given up")
-        .cure(intern(&format!("{}; a short queue refuses what would be answered too late", cures.join(", "))))
+    time
+}
+
+/// Calls without a timeout.
+fn endless_calls(config: &Config) -> Tradeoff {
+    let calls = &config.calls;
+    let all = || config.services.values().flat_map(Service::all_calls);
+    let is_endless = |own: &CallSettings| own.or(calls).with_profile().attempt_timeout() == Span::MAX;
+    // A key stands for the timeouts of all calls in a list, so it must not name or remove one that is finite.
+    let none_is_finite = all().all(|call| call.timeout.is_none_or(|timeout| timeout == Span::MAX));
+    let [_, of_services, of_endpoints] =
+        call_keys(config, "timeout", |own| none_is_finite && own.timeout.is_some() && is_endless(own));
+    let shared = if calls.timeout.is_none() && calls.profile.is_some() { "calls.profile" } else { "calls.timeout" };
+    // The cure must leave room for the slowest healthy answer.
+    let targets = all().flat_map(Call::targets).chain(config.services.keys().map(String::as_str));
+    let slowest = targets.map(|target| usual_time(config, target, DEPTH)).fold(Span::ZERO, Span::max);
+    let seconds = slowest.times(5).as_nanos().div_ceil(1_000_000_000).max(1);
+    when_any([(shared, is_endless(calls)), of_services, of_endpoints])
+        .gives_up(&["it-recovers"], "a call without a timeout holds its worker for as long as no answer comes")
+        .cure(intern(&format!("calls.timeout = \"{seconds}s\"; a call with its own `timeout` needs it there")))
 }
 
 fn releases_errors(service: &Service) -> bool {

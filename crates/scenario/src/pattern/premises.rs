@@ -4,7 +4,8 @@ use faultlab_check::Untested;
 use faultlab_core::engine::Span;
 use faultlab_core::sim::{KindCounts, Stats};
 
-pub(crate) const UNSOUND_DISK: &str = "a disk was wiped or lied about its syncs, and the check may miss what that does";
+pub(crate) const UNSOUND_DISK: &str =
+    "a disk lost writes on which its node had acted, and the check may miss what that does";
 
 /// A finished run, of which a pattern [asks](super::Pattern::premises) whether it has put each property to the test.
 ///
@@ -18,7 +19,7 @@ pub struct Premises<'r> {
     pub length: Span,
     /// The properties by which it is judged.
     pub(crate) properties: Vec<&'static str>,
-    /// Those that hold, if a node has lost writes that syncs had confirmed.
+    /// Those that hold, if a node has lost writes on which it had acted.
     pub(crate) on_unsound_disks: Vec<&'static str>,
     pub(crate) had_healthy_period: bool,
     pub(crate) are_all_up: bool,

@@ -122,6 +122,10 @@ impl Tradeoff {
         self.cure.split(';').next().unwrap_or_default()
     }
 
+    pub(crate) fn is_time_limit(&self) -> bool {
+        matches!(self.hazard, Some(Hazard::RunLongerThan(_) | Hazard::TroubledRunLongerThan(_)))
+    }
+
     pub(crate) fn is_about_clocks(&self) -> bool {
         matches!(self.hazard, Some(Hazard::DriftingClocks | Hazard::WrongClocks))
     }

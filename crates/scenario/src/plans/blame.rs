@@ -34,8 +34,8 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
         }
         let search = Search::new(file, settings, report, property);
         if causes.is_empty() && time == Time::MAX {
-            blamed.extend(search.obstacles());
-        } else if !causes.is_empty() && causes.iter().all(|(_, weakness)| has_cure_in_words(weakness)) {
+            blamed.extend(search.obstacle());
+        } else if !causes.is_empty() && causes.iter().all(|(_, weakness)| may_hide_a_timeout(weakness, report)) {
             // Without a known cause it would be a bug, which other timeouts may only hide.
             blamed.extend(search.timeouts());
         }
@@ -43,10 +43,12 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
     blamed
 }
 
-/// Whether no values of `[config]` are known to take a weakness away.
-fn has_cure_in_words(weakness: &Weakness) -> bool {
+/// Whether timeouts may be the true cause behind a weakness that no values of `[config]` are known to cure: it is a time limit, or it
+/// has done harm without any fault. Otherwise they would only make the violation rarer.
+fn may_hide_a_timeout(weakness: &Weakness, report: &RunReport) -> bool {
     let Weakness::Tradeoff(tradeoff) = weakness else { return false };
-    !tradeoff.is_about_clocks() && tradeoff.example.is_none() && cured::parse(tradeoff.stated_cure()).is_none()
+    let has_values = tradeoff.example.is_some() || cured::parse(tradeoff.stated_cure()).is_some();
+    !has_values && !tradeoff.is_about_clocks() && (tradeoff.is_time_limit() || report.troubles.is_empty())
 }
 
 /// A schedule names the events of one run, and real programs take too long.
@@ -214,7 +216,7 @@ impl Replays {
         // A replay that was stopped before the moment of the violation shows nothing.
         if !replay.violates(property) && replay.judged_until >= time {
             // A cure can hide a violation, as a timeout does that outlasts the run.
-            return if replay.untested.contains(&property) { Evidence::Open } else { Evidence::Guilty };
+            return if replay.has_tested(property) { Evidence::Guilty } else { Evidence::Open };
         }
         if new_weaknesses(scenario, &cured, property).is_empty() { Evidence::Innocent } else { Evidence::Open }
     }

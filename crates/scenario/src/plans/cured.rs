@@ -3,7 +3,7 @@
 use super::is_sensible;
 use crate::faults::table::FaultTable;
 use crate::file::own::Common;
-use crate::pattern::tradeoff::{Hazard, Tradeoff};
+use crate::pattern::tradeoff::Tradeoff;
 use crate::running::configured::AnyConfigured;
 use crate::running::weak::{self, Assumption, Weakness};
 use crate::tables::machines::OnCrashSetting;
@@ -99,8 +99,8 @@ impl Cured {
     fn settings_without(&self, tradeoff: Tradeoff) -> Option<Arc<dyn AnyConfigured>> {
         let mut config = config(&*self.settings);
         let mut cures = vec![tradeoff.stated_cure().to_owned()];
-        if let (Some(Hazard::RunLongerThan(_) | Hazard::TroubledRunLongerThan(_)), [key]) =
-            (tradeoff.hazard, tradeoff.keys)
+        if let [key] = tradeoff.keys
+            && tradeoff.is_time_limit()
         {
             cures.push(format!("{key} = '{}'", self.file.duration.times(2)));
         }

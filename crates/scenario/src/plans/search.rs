@@ -6,12 +6,13 @@
 use super::cured::{self, Cured};
 use super::is_sensible;
 use super::timeouts::{Timeouts, USUAL};
+use super::trial::Replay;
 use crate::file::own::Common;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{self, RunOptions, RunReport, Status};
 use crate::running::weak::{self, WeakSetting};
 use faultlab_check::{PropertyStatus, intern};
-use faultlab_core::engine::Span;
+use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use std::sync::Arc;
 use toml::{Table, Value};
@@ -47,12 +48,11 @@ impl<'s> Search<'s> {
         Self { original: Cured::new(file.clone(), settings.clone()), report, property, seeds: 2 }
     }
 
-    /// For something that never happened: the settings that keep it from happening, and the length of the run if that does too.
-    pub(super) fn obstacles(mut self) -> Vec<WeakSetting> {
+    /// For something that never happened: the settings that keep it from happening, or else the length of the run.
+    pub(super) fn obstacle(mut self) -> Option<WeakSetting> {
         self.original.file.limits.events = EARLY;
         let candidates = [self.other_timeouts(), self.single_defaults()].concat();
-        let settings = self.smallest_change(candidates, "with that, this run never gets so far");
-        settings.into_iter().chain(self.length()).collect()
+        self.smallest_change(candidates, "with that, this run never gets so far").or_else(|| self.length())
     }
 
     /// For a violation that other seeds have too: the timeouts on which it depends.
@@ -153,8 +153,12 @@ impl<'s> Search<'s> {
         let replay = replay(cured, self.report.seed);
         let unmet = self.report.properties.iter().filter(|property| property.status == Status::Unmet);
         let gives_up = unmet.map(|property| property.judged.claim.name).filter(|name| keeps(&replay, name)).collect();
-        let replay = Some("A replay with this cure has no such violation.".into());
-        WeakSetting { setting, gives_up, reason, cure: intern(cure), replay }
+        let weak = WeakSetting { setting, gives_up, reason, cure: intern(cure), replay: None };
+        let violated: Vec<_> = self.report.violations().map(|(name, _)| name).collect();
+        let mut replay = Replay::from_report(&replay);
+        // What has happened stays so, however early the replay was stopped.
+        replay.judged_until = Time::MAX;
+        WeakSetting { replay: Some(replay.sentence(&weak, &[cure.to_owned()], &violated)), ..weak }
     }
 }
 

@@ -28,23 +28,30 @@ pub(super) fn violations(report: &RunReport) -> Vec<Violation> {
 /// What a replay has shown.
 pub(super) struct Replay {
     pub(super) violations: Vec<Violation>,
-    /// The properties that had nothing to judge, or stayed undecided.
-    pub(super) untested: Vec<&'static str>,
+    /// The properties that had nothing to judge, or stayed undecided, and why.
+    pub(super) untested: Vec<(&'static str, &'static str)>,
     /// When it reached its limit of events.
     pub(super) judged_until: Time,
 }
 
 impl Replay {
     pub(super) fn of(scenario: &Cured) -> Self {
-        let report = run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false);
+        Self::from_report(&run::run(&scenario.file, &*scenario.settings, &RunOptions::default(), false))
+    }
+
+    pub(super) fn from_report(report: &RunReport) -> Self {
         let judged_until = if report.end == End::EventLimit { report.ended } else { Time::MAX };
-        // A check that may miss what a lost disk does has seen the violation all the same.
         let mut untested: Vec<_> =
-            report.untested().filter(|name| report.why_untested(name) != Some(UNSOUND_DISK)).collect();
+            report.untested().filter_map(|name| Some((name, report.why_untested(name)?))).collect();
         let undecided =
             report.properties.iter().filter(|it| it.status == Status::Unknown && report.end == End::Finished);
-        untested.extend(undecided.map(|property| property.judged.claim.name));
-        Self { violations: violations(&report), untested, judged_until }
+        untested.extend(undecided.map(|property| (property.judged.claim.name, "undecided")));
+        Self { violations: violations(report), untested, judged_until }
+    }
+
+    /// Whether it means anything that it has kept a property. A check that may miss what a lost disk does has seen the original violation.
+    pub(super) fn has_tested(&self, property: &str) -> bool {
+        self.untested.iter().all(|(name, why)| *name != property || *why == UNSOUND_DISK)
     }
 
     pub(super) fn violates(&self, property: &str) -> bool {
@@ -61,7 +68,8 @@ impl Replay {
         let in_replay = self.violations.iter().map(|(property, _)| *property);
         let left: Vec<_> = in_replay.clone().filter(|property| weak.explains(property)).collect();
         let new: Vec<_> = in_replay.filter(|property| !violated.contains(property)).collect();
-        let untested: Vec<_> = self.untested.iter().copied().filter(|property| weak.explains(property)).collect();
+        let untested: Vec<_> =
+            self.untested.iter().map(|(name, _)| *name).filter(|property| weak.explains(property)).collect();
         let shown = if !left.is_empty() {
             format!("still violates {}, so that is not enough", left.join(", "))
         } else if self.judged_until < Time::MAX {

@@ -201,7 +201,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
     if let Some(kept) = &mut ran.kept {
         record_end(&mut kept.recorder, ran.last_record, ran.ended, &ran.judged);
     }
-    note_untested(settings, &mut ran);
+    note_untested(file, settings, &mut ran);
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
     let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
     if file.is_regression {
@@ -248,7 +248,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
 }
 
 /// Adds the properties whose premises the run lacks to those that monitors have found untested.
-fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
+fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
     let judged = ran.judged.iter().map(|judged| &judged.claim);
     let promises = judged.filter(|claim| matches!(claim.kind, Kind::Always | Kind::AtEnd) && **claim != NO_PANIC);
     let properties: Vec<_> = promises.map(|claim| claim.name).collect();
@@ -260,7 +260,9 @@ fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
     let had_healthy_period = ran.longest_fault_free >= needed;
     let holding = ran.judged.iter().filter(|judged| judged.standing == PropertyStatus::Held);
     let holding = holding.map(|judged| judged.claim.name).filter(|name| properties.contains(name));
-    let on_unsound_disks = holding.filter(|_| ran.rolled_back.is_some()).collect();
+    // Without a barrier, nodes act on their writes before a sync confirms them.
+    let has_lost_early = !file.disk.barrier && ran.stats.writes_lost > 0;
+    let on_unsound_disks = holding.filter(|_| ran.rolled_back.is_some() || has_lost_early).collect();
     let are_all_up = ran.are_all_up;
     let mut premises =
         Premises { stats: &ran.stats, length, properties, on_unsound_disks, had_healthy_period, are_all_up, untested };
@@ -269,10 +271,15 @@ fn note_untested(settings: &dyn AnyConfigured, ran: &mut Ran) {
     // A healthy beginning does not show that the system works again after its last fault.
     let has_healthy_end = ran.healed.is_some_and(|healed| ran.ended.since(healed) >= needed);
     premises.need(&when_healthy, has_healthy_end, "the run ended during a fault, or too soon after one");
+    premises.need(&["served-when-healthy"], ran.stats.stuck() == 0, "operations were stuck at the end");
     premises.need_all_servers(&["work-ends-when-healthy"]);
     let untested = premises.untested;
-    if let Some(node) = ran.rolled_back.as_ref().filter(|_| untested.0.iter().any(|(_, why)| *why == UNSOUND_DISK)) {
-        let warning = format!("{node} lost confirmed writes in a crash, and not every check can see what that costs.");
+    if untested.0.iter().any(|(_, why)| *why == UNSOUND_DISK) {
+        let loss = match &ran.rolled_back {
+            Some(node) => format!("{node} lost confirmed writes in a crash"),
+            None => "a crash took back writes on which a node had acted".into(),
+        };
+        let warning = format!("{loss}, and not every check can see what that costs.");
         ran.stats.add_remark(Remark::warning(&[warning]));
     }
     ran.stats.attach([Attachment::new(untested)]);

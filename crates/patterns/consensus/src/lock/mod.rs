@@ -92,7 +92,7 @@ faultlab_kit::counters! {
     GRANTS = "grants";
     /// Requests that a client repeated, attempts to get the lock included
     RETRIES = "retries";
-    /// Additions that were abandoned because the lease had ended
+    /// Additions that were abandoned after a grant: the lease ended, the token was rejected, or the client gave up
     LOST = "leases_lost";
     /// Requests that the storage rejected because of their token
     REJECTIONS = "rejections";
@@ -240,7 +240,6 @@ impl Pattern for Lock {
             run.stats.note(GRANTS.name) > 1,
             "the lock was not granted twice",
         );
-        run.need(&["served-when-healthy"], run.stats.stuck() == 0, "operations were stuck at the end");
         run.need_sound_disks_except(&["one-lease-at-a-time"]);
     }
 

@@ -231,6 +231,11 @@ impl Monitor<Msg> for Exclusion {
                 }
             }
         }
+        // Without a barrier a token is in use before a sync confirms it, and a crash can take it back.
+        let used = world.confirmed(STORAGE).fence;
+        if used > self.granted.max(world.node(LOCK).disk().granted) {
+            findings.violated(&ASCENDING, format!("the lock service has forgotten token {used}, which is in use"));
+        }
         let added = |event: &HistoryEvent<Msg>| matches!(event, HistoryEvent::Return { ret: Some(Answer::Added), .. });
         if world.history().iter().any(added) {
             findings.reached(&ADDED);

@@ -167,6 +167,7 @@ impl Pattern for Crdt {
             "no update reached another replica",
         );
         run.need_success(&["replies-are-true", "no-update-is-lost"]);
+        run.need(&["no-update-is-lost"], run.has_remarked("Updates", "acknowledged"), "no update was acknowledged");
         run.need_healthy_period(&["replicas-converge"]);
         run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);
     }

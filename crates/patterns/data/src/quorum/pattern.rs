@@ -129,9 +129,8 @@ impl Pattern for Quorum {
         run.need_operations_except(&["work-ends-when-healthy"]);
         run.need_success(&["quorums-are-complete"]);
         let has_hints = !config.hint_window.is_zero();
-        let repairs =
-            has_hints || !config.anti_entropy.is_zero() || config.read_repair == super::ReadRepair::Background;
-        run.need(&["replicas-catch-up"], repairs, "hints, anti-entropy and background repair are off");
+        let repairs = has_hints || run.has_delivered("tree") || config.read_repair == super::ReadRepair::Background;
+        run.need(&["replicas-catch-up"], repairs, "hints and background repair are off, and no anti-entropy ran");
         run.need(&["replicas-catch-up"], config.n > 1, "each key has only one replica");
         run.need_all_servers(&["replicas-catch-up"]);
         run.need_sound_disks_except(crate::keyspace::SEEN_BY_CLIENTS);

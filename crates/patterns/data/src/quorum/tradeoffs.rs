@@ -2,6 +2,7 @@
 
 use super::{Config, Conflicts, ReadRepair, Timestamps};
 use faultlab_check::intern;
+use faultlab_core::engine::Span;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 /// What a lost write breaks.
@@ -20,6 +21,8 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let overlapping = config.w.max((config.n + 1).saturating_sub(majority));
     // Siblings are not linearizable whatever else is set, and other settings would be blamed by chance.
     let lost = if config.has_vector_clocks() { &LOST[..3] } else { LOST };
+    let stale = if by_time { STALE } else { &STALE[..1] };
+    let never_refills = config.anti_entropy.is_zero() && config.profile.is_some();
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
             .gives_up(lost, "replicas confirm a write before it is on disk, and a crash loses it")
@@ -28,6 +31,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.w == 1, &["w"])
             .gives_up(lost, "a write is acknowledged when it is on only one disk")
             .cure("w = 2; more if several disks may be lost")
+            .only_with(Hazard::LostDisk),
+        Tradeoff::when(never_refills || config.anti_entropy > Span::from_secs(1), &["anti_entropy"])
+            .gives_up(&["no-write-is-lost"], "a replica that lost its disk is still empty when the next one does")
+            .cure("anti_entropy = \"1s\"; each replica must be refilled before the next disk is lost")
             .only_with(Hazard::LostDisk),
         Tradeoff::when(config.tombstone_grace.is_some(), &["tombstone_grace"])
             .gives_up(
@@ -46,7 +53,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.sloppy && !config.join.is_empty(), &["sloppy", "join"])
             .gives_up(lost, "a hint can reach the old replica after the new one has copied its keys")
             .cure("sloppy = false"),
-        Tradeoff::when(!config.join.is_empty(), &["join"])
+        Tradeoff::when(by_time && !config.join.is_empty(), &["join"])
             .gives_up(&["linearizable"], "a read repairs the old replicas, and the next read asks the new ones")
             .cure("no joins, or the pattern `raft`"),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Coordinator, &["conflicts", "timestamps"])
@@ -64,13 +71,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(&["no-write-is-overwritten-unseen"], "of two concurrent writes only the newer one stays")
             .cure("conflicts = \"siblings\""),
         Tradeoff::when(config.r + config.w <= config.n, &["r", "w", "n"])
-            .gives_up(STALE, "a read can miss all replicas that have the last write")
+            .gives_up(stale, "a read can miss all replicas that have the last write")
             .cure(intern(&format!("r = {majority}, w = {overlapping}; `r` + `w` must be above `n`"))),
         Tradeoff::when(config.sloppy, &["sloppy"])
-            .gives_up(STALE, "fallback nodes count towards quorums, and hand their writes to the replicas only later")
+            .gives_up(stale, "fallback nodes count towards quorums, and hand their writes to the replicas only later")
             .cure("sloppy = false"),
         Tradeoff::when(
-            !is_blocking || 2 * config.r <= config.n,
+            by_time && (!is_blocking || 2 * config.r <= config.n),
             if is_blocking { &["r", "n"] } else { &["read_repair", "r"] },
         )
         .gives_up(&["linearizable"], "a read can return a write that the next read misses")

@@ -74,6 +74,11 @@ impl Instance {
         !self.failing && self.running.is_some()
     }
 
+    /// Whether it has tried to get settings since its start, and has none that it can read.
+    pub(super) fn is_blank(&self) -> bool {
+        self.running.is_none() && (self.stranded || self.held.is_some())
+    }
+
     fn ask(&mut self, ctx: &mut Context<Msg>) {
         // A second question could overtake this one, and the server would keep the older one.
         ctx.disarm(Timer::Ask);

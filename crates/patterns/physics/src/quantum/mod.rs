@@ -136,7 +136,7 @@ impl Pattern for Quantum {
         Headline::counter("key bits", "key_bits"),
         Headline::counter("aborted blocks", "aborted"),
     ];
-    const TIMEOUTS: &'static [&'static str] = &["timeout"];
+    const TIMEOUTS: &'static [&'static str] = &["timeout", "cutoff"];
 
     /// Light takes 125 µs from a station to its nodes, and 500 µs from a repeater to the far end, in the default chain.
     fn latency() -> Latency {

@@ -32,11 +32,11 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["pairs-are-fresh", "fidelity-is-reached"],
                 "a node whose clock is behind takes old pairs for young ones",
             )
-            .cure("synchronised clocks")
+            .cure("clocks that show the true time, with which heralds are stamped")
             .only_with(Hazard::WrongClocks),
         Tradeoff::when(is_chain, &["cutoff"])
             .gives_up(&["something-is-delivered"], "a node whose clock is ahead takes young pairs for expired ones")
-            .cure("synchronised clocks")
+            .cure("clocks that show the true time, with which heralds are stamped")
             .only_with(Hazard::WrongClocks),
     ]
 }

@@ -40,6 +40,11 @@ impl Transaction {
         Self { inputs: [coin, coin + 1], payee: Payee::Merchant }
     }
 
+    /// Whether it spends coins of the attacker.
+    pub(super) fn is_by_attacker(&self) -> bool {
+        self.inputs[0] % 4 == 2
+    }
+
     /// For sentences.
     pub(super) fn words(&self) -> String {
         let payee = if self.payee == Payee::Merchant { "merchant" } else { "attacker" };

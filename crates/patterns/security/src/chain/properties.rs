@@ -71,6 +71,8 @@ pub(super) struct Chains {
     had_payment_to_mine: bool,
     /// Whether the merchant's chain or its wallet has had a payment.
     had_payment_to_list: bool,
+    /// Whether a transaction of the attacker has reached the merchant.
+    was_attacked: bool,
 }
 
 impl Chains {
@@ -83,6 +85,7 @@ impl Chains {
             deepest_reorg: 0,
             had_payment_to_mine: false,
             had_payment_to_list: false,
+            was_attacked: false,
         }
     }
 
@@ -103,6 +106,7 @@ impl Chains {
                     }
                 }
                 Record::Transaction(transaction) if node != self.merchant => known.transactions.extend([*transaction]),
+                Record::Transaction(transaction) => self.was_attacked |= transaction.is_by_attacker(),
                 Record::Accepted(payment) => known.transactions.extend([*payment]),
                 _ => {}
             }
@@ -219,6 +223,9 @@ impl Monitor<Msg> for Chains {
         let is_ahead = attacker.is_some_and(|attacker| attacker.head.chain_work > tree.tip().chain_work);
         if is_ahead && world.stats().note(ATTACKS.name) > 0 && world.stats().note(REVERSED.name) == 0 {
             findings.untested(FINAL.name, "the run ended while the attacker's chain was ahead");
+        }
+        if !self.was_attacked && world.stats().note(ATTACKS.name) > 0 {
+            findings.untested(FINAL.name, "no payment of the attacker reached the merchant");
         }
         let blocks = u64::from(tree.tip().id.height);
         let stale = self.ledger.ids().filter(|id| !tree.is_active(*id)).count() as u64;

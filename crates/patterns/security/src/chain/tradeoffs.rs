@@ -28,6 +28,6 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 &["accepted-payments-stay"],
                 "a chain that the merchant does not see yet may have the rival payment",
             )
-            .cure("more confirmations; in a partition, more than the merchant's side can mine meanwhile. With many confirmations, `pause_if_slower` makes it rarer").for_example(more),
+            .cure("more confirmations; in a partition, more than the merchant's side can mine meanwhile. With many confirmations, `pause_if_slower` makes it rarer, unless a short `retarget` speeds up that side. If many blocks are stale, use a longer `interval` or smaller blocks").for_example(more),
     ]
 }

@@ -1,7 +1,7 @@
 //! What a mesh promises: who is let in, who is kept out, and that rotation disturbs no call.
 
 use super::Config;
-use super::message::{Answer, CONTROL, Certificate, Msg, Refusal};
+use super::message::{AUTHORITY, Answer, CONTROL, Certificate, Msg, Refusal};
 use super::proxy::Proxy;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
@@ -42,6 +42,8 @@ pub(super) struct Mesh {
     has_failed: bool,
     has_demanded: bool,
     has_opened: bool,
+    /// Whether a proxy has accepted a certificate that had expired by the authority's clock.
+    has_accepted_expired: bool,
 }
 
 impl Mesh {
@@ -55,6 +57,7 @@ impl Mesh {
             has_failed: false,
             has_demanded: false,
             has_opened: false,
+            has_accepted_expired: false,
         }
     }
 
@@ -120,6 +123,7 @@ impl Mesh {
         if healthy_since(world).is_some() && self.config.too_short(world.slowest()).is_some() {
             self.excuse = Some("certificates or roots expire too soon for the delays");
         } else if !self.must_serve(world, invoked)
+            && world.last_fault_change().is_some()
             && matches!(answer, Answer::Refused(Refusal::UnknownRoot | Refusal::Expired))
         {
             self.excuse = Some("calls failed because of certificates, and a fault excuses that");
@@ -179,6 +183,7 @@ impl Monitor<Msg> for Mesh {
         if let Some((node, exchange)) = world.last_exchange() {
             if let Some((peer, certificate)) = opened(exchange) {
                 self.has_opened = true;
+                self.has_accepted_expired |= certificate.not_after <= world.local_clock(AUTHORITY);
                 check_handshake(world, node, peer, certificate, findings);
             }
             if let Some((caller, _)) = exchange.sent().find(|(_, sent)| matches!(sent, Msg::Response(_))) {
@@ -195,6 +200,9 @@ impl Monitor<Msg> for Mesh {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if !self.has_opened {
             findings.untested(AUTHENTIC.name, "no connection was opened");
+        } else if self.has_accepted_expired {
+            findings
+                .untested(AUTHENTIC.name, "proxies accepted certificates that had expired by the authority's clock");
         }
         if self.withdrawn.is_none() && self.config.withdraw_at.is_some() {
             findings.untested(WITHDRAWN.name, "the run ended before the control plane withdrew the permission");

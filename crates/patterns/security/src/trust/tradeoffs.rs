@@ -24,7 +24,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 SERVED,
                 "a clock is wrong by more than these margins, so good certificates look too new or expired",
             )
-            .cure("better clocks; a longer `backdate` helps if a proxy's clock is behind the authority's, and an earlier `renew_at` if it is ahead")
+            .cure("better clocks; a longer `backdate` helps if a proxy's clock is behind the authority's, and an earlier `renew_at` and `rotate_at` if it is ahead")
             .only_with(Hazard::WrongClocks),
     ]
 }

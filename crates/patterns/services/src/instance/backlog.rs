@@ -81,6 +81,11 @@ impl Backlog {
         oldest.map_or(Span::ZERO, |stored| now.since(stored))
     }
 
+    /// How long the next message to be delivered has been here. Unlike [`age`](Self::age), it is cheap enough for each step.
+    pub(crate) fn age_of_next(&self, now: LocalTime) -> Span {
+        self.ready.front().map_or(Span::ZERO, |message| now.since(message.stored))
+    }
+
     /// A delivery has ended.
     fn delivered(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         let mut message = self.delivering.take(id).expect("a delivery ends once");

@@ -49,6 +49,8 @@ pub(super) struct Tally {
     /// The endpoint of each operation, by its number.
     asked: Vec<u32>,
     most_messages: u64,
+    /// The longest wait for a delivery. It also covers messages that a crash loses, and dead letters.
+    longest_wait: Span,
 }
 
 impl Tally {
@@ -107,6 +109,7 @@ impl Tally {
     pub(super) fn step(&mut self, world: &World<Msg>, node: NodeId, backlog: &Backlog) {
         let Some(queue) = self.queues.iter().position(|(_, broker)| *broker == node) else { return };
         self.most_messages = self.most_messages.max(backlog.messages() as u64);
+        self.longest_wait = self.longest_wait.max(backlog.age_of_next(world.steady_clock(node)));
         let (_, series) = &mut self.outcomes(world).queues[queue];
         for (stored, fate) in &backlog.fates {
             let bin = series.at(Time::from_nanos(stored.as_nanos()));
@@ -136,8 +139,8 @@ impl Tally {
 
     fn remark_on_queues(&self, outcomes: &Outcomes, world: &World<Msg>) -> Remark {
         let bins = || outcomes.queues.iter().flat_map(|(_, series)| series.bins());
-        let age =
-            bins().filter_map(|bin| bin.latency.max()).chain(outcomes.oldest.iter().copied()).max().unwrap_or_default();
+        let ages = bins().filter_map(|bin| bin.latency.max()).chain(outcomes.oldest.iter().copied());
+        let age = ages.fold(self.longest_wait, Span::max);
         let at_end =
             self.queues.iter().filter_map(|(_, node)| backlog(world, *node)).map(|it| it.messages() as u64).sum();
         let lost = bins().map(|bin| bin.unknown).sum::<u64>().saturating_sub(at_end);

@@ -105,7 +105,7 @@ impl Pattern for Outbox {
         std::iter::once(promises).chain(liveness::monitors(config)).collect()
     }
 
-    fn premises(_: &Config, run: &mut Premises) {
+    fn premises(config: &Config, run: &mut Premises) {
         run.need_operations_except(&[]);
         let has_answer = run.stats.ok + run.stats.failed > 0;
         run.need(&["clients-are-told-what-is-committed"], has_answer, "no application got an answer");
@@ -113,6 +113,11 @@ impl Pattern for Outbox {
             &["each-event-takes-effect-once", "what-is-acknowledged-is-done"],
             run.has_delivered("deliver"),
             "no event was delivered",
+        );
+        run.need(
+            &["no-event-without-its-change"],
+            config.publishing != config::Publishing::PublishThenCommit,
+            "events are published before their commit, and by chance none had overtaken it by the end",
         );
         run.need_sound_disks_except(&[]);
     }

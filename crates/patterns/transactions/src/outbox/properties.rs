@@ -255,8 +255,12 @@ impl Monitor<Msg> for Promises {
         let changed = if is_held_up { world.now() } else { world.last_fault_change().unwrap_or(Time::ZERO) };
         let under_way =
             world.on_slowest_clock(self.publish_delay) + world.slowest_ever().max(world.slowest()).times(STEPS);
+        // A broker whose disk has stalled has events that no sync has confirmed yet.
+        let is_at_broker =
+            |id: EventId| world.is_up(self.broker) && world.node(self.broker).disk().queue.open.contains_key(&id);
         let is_lost = |&(deal, events, (bank, since)): &(DealId, u128, (NodeId, Time))| match self.keeps {
             true => !world.confirmed(bank).bank.outbox.contains_key(&(deal, events.trailing_zeros() as u16)),
+            false if is_at_broker((deal, events.trailing_zeros() as u16)) => false,
             false => since.max(changed) + under_way < world.now(),
         };
         if self.deals.iter().all(|(_, seen)| seen.accepted == 0) {
@@ -281,6 +285,8 @@ impl Monitor<Msg> for Promises {
         } else if !self.keeps && changed + under_way >= world.now() && owed.iter().copied().any(is_overdue) {
             findings
                 .untested(LOST.name, "the broker lacked an event, which a fault just before the end may have delayed");
+        } else if !self.keeps {
+            findings.untested(LOST.name, "there is no outbox, and no crash or loss had hit an event by the end");
         }
         let mut lost = owed.into_iter().filter(is_lost).peekable();
         if let Some((deal, events, (bank, since))) = lost.peek().copied() {

@@ -256,8 +256,9 @@ impl Promises {
     /// Whether a node has a call of an open saga that should have been answered by now.
     fn has_stalled(&self, node: NodeId, world: &World<Msg>) -> bool {
         let slack = world.slowest_ever().times(STEPS);
-        // A call is first due one interval after it was made.
-        let is_late = |due: Due| due.again > 0 || due.at + slack < world.local_clock(node) + self.retry_interval;
+        // A call is first due one interval after it was made, and later than that if the clock was set back since.
+        let first_due = world.local_clock(node) + self.retry_interval;
+        let is_late = |due: Due| due.again > 0 || due.at + slack < first_due || due.at > first_due;
         let is_open = |deal: DealId| self.sagas.get(deal).is_none_or(|seen| seen.ended.is_none());
         calls(world, node).any(|(deal, due)| is_late(due) && is_open(deal))
     }

@@ -132,6 +132,16 @@ impl Pattern for Tcc {
         );
         let asks = config.expiry.is_some() && config.on_expiry == config::OnExpiry::Ask;
         run.need(&["reservations-expire-on-time"], asks, "participants do not ask about expired reservations");
+        run.need(
+            &["confirmed-everywhere-or-nowhere"],
+            config.expiry.is_none() || asks || run.has_counted("expiries"),
+            "participants release expired reservations, and none expired",
+        );
+        run.need(
+            &["clients-are-told-the-decision"],
+            !run.has_counted("broken_promises"),
+            "a confirm found its reservation released, and the check misses what is carried out in part",
+        );
         run.need_sound_disks_except(&[]);
     }
 

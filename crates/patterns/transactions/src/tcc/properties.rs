@@ -298,12 +298,24 @@ impl Monitor<Msg> for Promises {
         // A decision is first due one interval after it was made, and each repetition doubles the interval.
         let first_due = world.local_clock(self.manager) + self.retry_interval;
         let slack = world.slowest_ever().times(STEPS);
-        let is_late =
-            |global: &Global| global.interval > self.retry_interval.times(2) || global.due + slack < first_due;
+        let is_late = |global: &Global| {
+            let is_clock_set_back = global.due > first_due;
+            global.interval > self.retry_interval.times(2) || global.due + slack < first_due || is_clock_set_back
+        };
         let open = &world.confirmed(self.manager).log.open;
         if open.iter().any(|(_, global)| global.status != Status::Trying && is_late(global)) {
             for property in [ATOMIC.name, TOLD.name, "work-ends-when-healthy"] {
                 findings.untested(property, "a decided transaction had stalled when the run ended");
+            }
+        }
+        let has_old_reservation = |party: NodeId| {
+            let books = &world.confirmed(party).books;
+            let is_old = |made: LocalTime| made + slack < world.local_clock(party);
+            books.ledger.holds().any(|(deal, _)| books.barrier.since(deal).is_none_or(is_old))
+        };
+        if (0..self.manager.0).map(NodeId).any(has_old_reservation) {
+            for property in [RELEASED.name, "work-ends-when-healthy"] {
+                findings.untested(property, "a stalled transaction still held a reservation when the run ended");
             }
         }
     }

@@ -3,6 +3,20 @@
 use super::config::{Config, OnExpiry};
 use faultlab_scenario::{Hazard, Tradeoff};
 
+/// What breaks if calls are forgotten too early.
+const FORGOTTEN: &[&str] = &[
+    "no-reservation-outlives-its-transaction",
+    "each-call-takes-effect-once",
+    "each-deal-takes-effect-once",
+    "a-decision-stands",
+    "confirmed-everywhere-or-nowhere",
+    "a-confirm-follows-its-try",
+    "clients-are-told-the-decision",
+    "money-is-conserved",
+    "nothing-is-overdrawn",
+    "orders-add-up",
+];
+
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
         Tradeoff::when(config.expiry.is_some() && config.on_expiry == OnExpiry::Release, &["on_expiry"])
@@ -19,22 +33,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             )
             .cure("on_expiry = \"ask\""),
         Tradeoff::when(true, &["keep"])
-            .gives_up(
-                &[
-                    "no-reservation-outlives-its-transaction",
-                    "each-call-takes-effect-once",
-                    "each-deal-takes-effect-once",
-                    "a-decision-stands",
-                    "confirmed-everywhere-or-nowhere",
-                    "a-confirm-follows-its-try",
-                    "clients-are-told-the-decision",
-                    "money-is-conserved",
-                    "nothing-is-overdrawn",
-                    "orders-add-up",
-                ],
-                "a call that arrives later than this looks like a new one",
-            )
+            .gives_up(FORGOTTEN, "a call that arrives later than this looks like a new one")
             .cure("a `keep` of more than twice the longest outage, plus `retry_interval` and the scans, because each retry waits twice as long as the last")
             .only_with(Hazard::RunLongerThan(config.keep)),
+        Tradeoff::when(config.keep < Config::default().keep, &["keep"])
+            .gives_up(FORGOTTEN, "a node whose clock jumps ahead forgets calls early, and a late one looks new")
+            .cure("right clocks")
+            .only_with(Hazard::WrongClocks),
     ]
 }

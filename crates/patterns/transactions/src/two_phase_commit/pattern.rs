@@ -159,6 +159,11 @@ impl Pattern for TwoPhaseCommit {
             run.has_counted("forced_writes"),
             "no transaction wrote anything",
         );
+        run.need(
+            &["atomicity"],
+            config.phases == super::config::Phases::Two || run.has_counted("concluded"),
+            "there are three phases, and no participant decided without the coordinator",
+        );
         run.need(&["clients-are-told-the-outcome"], run.stats.failed > 0, "no abort was reported");
         run.need_sound_disks_except(&[]);
     }

@@ -5,7 +5,7 @@
 //! members or the leadership causes elections, at once or when a late message arrives. So a run is judged until the first such request.
 
 use super::quiescence::leader;
-use crate::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
+use crate::raft::counters::{LEADERS_REMOVED, MEMBERSHIP_ENTRIES, TRANSFERS};
 use crate::raft::disk::Term;
 use crate::raft::{Config, Msg};
 use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
@@ -48,6 +48,8 @@ pub struct Leadership {
     has_tested_returns: bool,
     /// Whether a leader was replaced without a fault, and late heartbeats or its short term excused that.
     has_excused: bool,
+    /// How many elections there had been when the first request of an operator ended the watch.
+    watched_elections: Option<u64>,
 }
 
 impl Leadership {
@@ -71,6 +73,7 @@ impl Leadership {
             has_tested_stays: false,
             has_tested_returns: false,
             has_excused: false,
+            watched_elections: None,
         }
     }
 
@@ -136,6 +139,7 @@ impl Monitor<Msg> for Leadership {
         let asked = |counter: Counter| world.stats().note(counter.name) > 0;
         if asked(TRANSFERS) || asked(MEMBERSHIP_ENTRIES) {
             self.look_at = world.until() + self.shortest;
+            self.watched_elections.get_or_insert(world.stats().note("elections"));
             return;
         }
         self.look(world, findings);
@@ -146,6 +150,7 @@ impl Monitor<Msg> for Leadership {
         if world.stats().note("elections") == 0 {
             return;
         }
+        let requested = world.stats().note(TRANSFERS.name) + world.stats().note(LEADERS_REMOVED.name);
         if !self.has_tested_stays {
             findings.untested(
                 STAYS.name,
@@ -153,6 +158,8 @@ impl Monitor<Msg> for Leadership {
             );
         } else if self.has_excused {
             findings.untested(STAYS.name, "a leader was replaced without a fault, early or after late heartbeats");
+        } else if self.watched_elections.is_some_and(|watched| world.stats().note("elections") > watched + requested) {
+            findings.untested(STAYS.name, "elections after an operator's request are not judged, and there were some");
         }
         if leader(world).is_none() {
             findings.untested(RETURNS.name, "the run ended without a leader");

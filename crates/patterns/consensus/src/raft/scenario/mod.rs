@@ -180,7 +180,6 @@ impl Pattern for Raft {
         run.need(&["election-safety", "log-matching", "state-machine-safety"], has_peers, "there is only one member");
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         run.need_success(&["answers-match-the-log", "served-when-healthy"]);
-        run.need(&["served-when-healthy"], run.stats.stuck() == 0, "operations were stuck at the end");
         run.need_sound_disks_except(&["linearizable"]);
     }
 

@@ -3,10 +3,12 @@
 //! A consumer that was expelled reads on until it learns of it. No protocol can prevent that, so such a zombie may repeat records.
 
 use super::claims::{BALANCED, EXCLUSIVE, HANDOVER, READ};
+use super::is_in_touch;
 use super::ledger::Ledger;
 use super::transactions::Transactions;
 use crate::log::consumer::Consumer;
 use crate::log::protocol::disk::{Change, Generation, Member};
+use crate::log::protocol::metadata::Metadata;
 use crate::log::protocol::records::Entry;
 use crate::log::protocol::set::Set;
 use crate::log::protocol::{Delivery, Msg, Offset, Partition, words};
@@ -158,10 +160,13 @@ impl Group {
     }
 
     /// The run is over. A group whose committed offset lies beyond what it has read will never read what is between.
-    pub(super) fn end(&self, world: &World<Msg>, ledgers: &[Ledger], findings: &mut Findings) {
+    pub(super) fn end(&self, world: &World<Msg>, ledgers: &[Ledger], metadata: &Metadata, findings: &mut Findings) {
         for (ledger, Progress { processed, committed, was_truncated, .. }) in ledgers.iter().zip(&self.partitions) {
             let next = ledger.watermark().min(*committed);
-            let reads = |reader: &Reader| reader.owned.contains(ledger.partition) && world.is_up(reader.tenure.node);
+            let leader = metadata.partitions[ledger.partition as usize].leader;
+            let reads = |reader: &Reader| {
+                reader.owned.contains(ledger.partition) && is_in_touch(world, leader, reader.tenure.node)
+            };
             if *was_truncated && *processed < next {
                 let partition = ledger.partition;
                 let text = format!(
@@ -171,7 +176,7 @@ impl Group {
             } else if *was_truncated && processed < committed {
                 findings.untested(READ.name, "the group's offset lies beyond a truncated log, so it will skip records");
             } else if *processed < ledger.watermark() && !self.readers.is_empty() && !self.readers.iter().any(reads) {
-                findings.untested(READ.name, "at the end, no running consumer owned a partition with unread records");
+                findings.untested(READ.name, "at the end, no consumer could fetch the unread records of a partition");
             }
         }
     }

@@ -172,7 +172,7 @@ impl Monitor<Msg> for Audit {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        self.group.end(world, &self.ledgers, findings);
+        self.group.end(world, &self.ledgers, &self.metadata, findings);
         let consumed = (self.config.consumers > 0).then(|| self.group.remark(&self.ledgers));
         for ledger in &mut self.ledgers {
             let dropped = ledger.close(world);

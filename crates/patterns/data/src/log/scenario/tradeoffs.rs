@@ -14,6 +14,7 @@ const LOST: &[&str] = &[
     "transactions-are-atomic",
     "zombies-are-fenced",
     "consumers-read-the-log",
+    "work-ends-when-healthy",
 ];
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -45,6 +46,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a record can be committed when it is on only one disk")
             .cure("min_insync_replicas = 2")
             .only_with(Hazard::LostDisk),
+        Tradeoff::when(config.copies() > 1 && !config.eligible_leaders, &["eligible_leaders"])
+            .gives_up(LOST, "the last in-sync replica leads again, even if it has lost its disk")
+            .cure("eligible_leaders = true")
+            .only_with(Hazard::LostDisk),
         Tradeoff::when(config.unclean_election, &["unclean_election"])
             .gives_up(LOST, "a replica that lacks committed records may lead")
             .cure("unclean_election = false"),
@@ -52,5 +57,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a broker that crashes loses the records that it has not flushed, and may lead afterwards")
             .cure("flush_every = \"0s\"; more replicas in sync, and `eligible_leaders`, make it rarer")
             .after_lost_writes(),
+        Tradeoff::when(true, &["session_timeout", "replica_lag", "group_session_timeout"])
+            .gives_up(
+                &["served-when-healthy", "stable-when-healthy", "work-ends-when-healthy"],
+                "with clocks that drift by more than 5%, a timeout can expire although its node is healthy",
+            )
+            .cure("better clocks, or longer timeouts")
+            .only_with(Hazard::DriftingClocks),
     ]
 }

@@ -129,6 +129,9 @@ impl Observer {
         let text = format!("{} gone before a later writer saw them", count(gone.len() as u64, "acknowledged write"));
         if let Some((key, dot, value)) = gone.first().filter(|_| self.judges_unseen) {
             findings.violated(&SEEN, format!("{text}, such as `put {key}={value}` of c{}", dot.client));
+        } else if !gone.is_empty() {
+            let cure = "To judge it, add no-write-is-lost to `relies_on` in [workload].";
+            findings.remark(Remark::warning(&[format!("{} would be violated. {cure}", SEEN.name)]));
         }
         findings.remark(Remark::new("Conflicts", text).with_counts([("overwritten", gone.len() as u64)]));
     }

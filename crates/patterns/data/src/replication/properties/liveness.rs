@@ -57,6 +57,8 @@ pub(super) struct Liveness<Q> {
     has_judged_operation: bool,
     /// When the last operation that failed had begun, unless one has since succeeded in a recovered store.
     last_failure: Option<Time>,
+    /// Whether that operation was not in `open`, as when too few servers ran to serve its key.
+    was_excused: bool,
     look_at: Time,
     /// When the first success, and the first failure, of each client in a recovered store began and ended.
     firsts: OrderedMap<(NodeId, bool), (Time, Time)>,
@@ -78,6 +80,7 @@ impl<Q> Liveness<Q> {
             has_judged_failover: false,
             has_judged_operation: false,
             last_failure: None,
+            was_excused: false,
             look_at: Time::ZERO,
             firsts: OrderedMap::new(),
             open: OrderedMap::new(),
@@ -92,6 +95,7 @@ impl<Q> Liveness<Q> {
         let HistoryEvent::Return { id, client, ret, outcome, invoked, .. } = event else { return };
         if ret.is_some() && *outcome != Outcome::Ok {
             self.last_failure = Some(*invoked);
+            self.was_excused = !self.open.contains_key(id);
         }
         let Some(key) = self.open.remove(id) else { return };
         let Promises { retry, give_up, recovery, .. } = self.promises;
@@ -112,7 +116,9 @@ impl<Q> Liveness<Q> {
         let is_patient = give_up > retry.times(PAUSES) + needed;
         let must_succeed = || is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key));
         self.has_judged_operation = self.has_judged_operation || must_succeed();
-        if succeeded && self.last_failure.is_some() && must_succeed() {
+        // A shard that works does not vouch for one that still lacks servers.
+        let is_over = |began: Time| !self.was_excused || healthy_at(began) <= recovery;
+        if succeeded && self.last_failure.is_some_and(is_over) && must_succeed() {
             self.last_failure = None;
         }
         if !succeeded && must_succeed() {

@@ -40,6 +40,8 @@ impl Monitor<Msg> for Leaders {
         let is_cut_off = members.iter().any(|node| world.is_cut(leader, *node) || world.is_cut(*node, leader));
         if is_cut_off || !unsettled(world, &members).is_empty() {
             findings.untested(UNIQUE.name, "the run ended while a view was wrong or a link to the leader was cut");
+        } else if running(world, leader).is_none() {
+            findings.untested(UNIQUE.name, "the run ended before a stopped leader was replaced");
         }
     }
 }

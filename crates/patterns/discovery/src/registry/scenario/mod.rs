@@ -18,7 +18,7 @@ mod vary;
 pub mod workload;
 
 use super::bugs::Bug;
-use super::config::{Config, Kind};
+use super::config::{Config, Discovery, Kind};
 use super::message::{Call, Msg};
 use super::properties::{Watchman, clients::answers, liveness, rules};
 use super::server::core_of;
@@ -173,6 +173,12 @@ impl Pattern for Registry {
             "no plan was applied",
         );
         run.need(&["unmarked-lists-are-fresh"], config.automation.is_none(), "it does not apply with `automation`");
+        run.need(&["the-new-become-visible"], config.automation.is_none(), "it skips the clients of `automation`");
+        run.need(
+            &["clients-never-run-out"],
+            config.discovery != Discovery::PerCall || !run.has_counted("discovery_timeouts"),
+            "clients ask before each call, and calls failed because no list came",
+        );
         run.need(&["unmarked-lists-are-fresh"], run.has_delivered("call"), "no call reached an instance");
         run.need(&["the-departed-stay-away"], run.has_delivered("deregister"), "no deregistration reached a registry");
         run.need(

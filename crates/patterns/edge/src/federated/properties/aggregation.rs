@@ -146,6 +146,9 @@ impl Aggregation {
             let slack = rounding + 1e-9 * (1.0 + size);
             let what = |digits: usize| format!("round {round} changes weight {weight} by {step:.digits$}");
             if !self.is_aggregate(&votes, weight, step, slack) {
+                if liars > 0 {
+                    findings.untested(OUTVOTED.name, "a model was not the aggregate of its updates");
+                }
                 let what = format!("{}, which is not the aggregate of its {} updates", what(4), votes.len());
                 return findings.violated(&AGGREGATE, what);
             }

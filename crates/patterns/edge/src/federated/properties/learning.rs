@@ -27,12 +27,15 @@ pub(in crate::federated) struct Learning {
     untrained_loss: f64,
     /// The first model that reached the target, and when.
     reached: Option<(u32, Span)>,
+    /// When the last model was made.
+    trained_at: Time,
 }
 
 impl Learning {
     pub(in crate::federated) fn new(federation: &Fixed<Federation>) -> Self {
         let untrained_loss = federation.untrained().loss;
-        Self { federation: federation.clone(), checkpoints: Checkpoints::default(), untrained_loss, reached: None }
+        let checkpoints = Checkpoints::default();
+        Self { federation: federation.clone(), checkpoints, untrained_loss, reached: None, trained_at: Time::ZERO }
     }
 
     fn model_remark(score: &Score, version: u32) -> Remark {
@@ -58,6 +61,7 @@ impl Monitor<Msg> for Learning {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let Some((before, after)) = self.checkpoints.new_model(world) else { return };
         findings.reached(&TRAINED);
+        self.trained_at = world.now();
         let score = self.federation.task.evaluate(&after.model);
         if !after.model.is_finite() || !score.loss.is_finite() {
             findings.violated(&STABLE, format!("round {} makes a model that is not finite", before.round));
@@ -76,6 +80,13 @@ impl Monitor<Msg> for Learning {
         let Federation { config, task } = &*self.federation;
         let last = world.node(SERVER).disk();
         let score = if last.version == 0 { self.federation.untrained() } else { task.evaluate(&last.model) };
+        let has_stalled = world.now().since(self.trained_at) > self.trained_at.since(Time::ZERO);
+        let lacks_a_client = world.is_up(SERVER) && self.federation.clients().any(|client| !world.is_up(client));
+        if has_stalled && lacks_a_client && !self.federation.is_finished(last) {
+            let warning = "a client is down, and no model was made in the second half of the run; \
+                the server waits for a client until the `deadline`, and a round needs `min_updates`";
+            findings.remark(Remark::warning(&[warning.into()]));
+        }
         findings.remark(task.about());
         findings.remark(Self::model_remark(&score, last.version));
         findings.remark(match self.reached {

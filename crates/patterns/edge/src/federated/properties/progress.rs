@@ -4,7 +4,7 @@ use crate::federated::client::Client;
 use crate::federated::config::Secure;
 use crate::federated::message::{Job, Msg, SERVER};
 use crate::federated::{Federation, LATE_UPDATES};
-use faultlab_check::{Findings, Monitor, Property};
+use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::{Effect, Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -35,6 +35,8 @@ pub(in crate::federated) struct Progress {
     trained_at: Time,
     /// The jobs that the server has given out in this round and still collects.
     asked: OrderedMap<NodeId, Job>,
+    /// How often it has sent a job again.
+    repeats: u64,
 }
 
 impl Progress {
@@ -45,6 +47,7 @@ impl Progress {
             training: OrderedSet::new(),
             trained_at: Time::ZERO,
             asked: OrderedMap::new(),
+            repeats: 0,
         }
     }
 
@@ -114,7 +117,7 @@ impl Monitor<Msg> for Progress {
         }
         for (client, message) in exchange.into_iter().flat_map(Exchange::sent) {
             match message {
-                Msg::Train { job, .. } => _ = self.asked.insert(client, *job),
+                Msg::Train { job, .. } => self.repeats += u64::from(self.asked.insert(client, *job) == Some(*job)),
                 Msg::Unmask(..) => self.asked.clear(),
                 _ => {}
             }
@@ -124,6 +127,11 @@ impl Monitor<Msg> for Progress {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let config = &self.federation.config;
+        let sent = world.stats().kinds().get("train").map_or(0, |counts| counts.sent);
+        if config.model_size.is_some() && 2 * self.repeats > sent {
+            let warning = "most models that the server sent were repeats; make `retry` longer than a transfer takes";
+            findings.remark(Remark::warning(&[warning.into()]));
+        }
         if self.federation.is_finished(world.node(SERVER).disk()) || world.ids().all(|id| world.is_up(id)) {
             return;
         }

@@ -31,6 +31,8 @@ pub(super) struct Seen {
     timeout: Option<Time>,
     /// Whether it ever went from one revision to another without a restart.
     pub(super) has_followed: bool,
+    /// Whether it ever took over a revision older than one with which it had worked.
+    pub(super) has_gone_back: bool,
 }
 
 impl Seen {
@@ -67,6 +69,7 @@ impl Watchman {
             seen.applied = (now, world.steady_clock(node));
             self.applied.extend(seen.running);
             seen.has_followed |= before.running.is_some() && before.incarnation == seen.incarnation;
+            seen.has_gone_back |= seen.running.is_some_and(|running| running < seen.last_well.0);
         }
         if (seen.well, seen.newest) != (before.well, before.newest) {
             seen.changed = now;

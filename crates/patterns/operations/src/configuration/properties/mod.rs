@@ -112,6 +112,8 @@ pub struct Watchman {
     clocks: (Time, Vec<LocalTime>),
     /// When to look next at instances that may have missed a change.
     look_at: Time,
+    /// Whether the centre has withdrawn a good revision by itself.
+    has_withdrawn_good: bool,
 }
 
 impl Watchman {
@@ -127,6 +129,7 @@ impl Watchman {
             traffic: Traffic::default(),
             clocks: Default::default(),
             look_at: Time::ZERO,
+            has_withdrawn_good: false,
             config,
         }
     }
@@ -192,6 +195,11 @@ impl Monitor<Msg> for Watchman {
             }
         } else if running().any(|(node, seen)| has_missed(node) || !seen.has_followed && seen.running < meant(node)) {
             findings.untested(ARRIVE.name, "the run ended while an instance still waited for a change");
+        } else if running().any(|(_, seen)| seen.running.unwrap_or_default() < seen.newest) {
+            findings.untested(ARRIVE.name, "the run ended while an instance could not read its newest revision");
+        }
+        if self.seen.iter().any(|seen| seen.has_gone_back) {
+            findings.untested(FORWARD.name, "an instance restarted with an older revision, and the check excuses that");
         }
         if !self.applied.iter().copied().any(is_withdrawn) {
             findings.untested(ROLLED_BACK.name, "no revision that an instance had run was withdrawn");
@@ -217,6 +225,14 @@ impl Monitor<Msg> for Watchman {
             findings.remark(Remark::warning(&[warning.to_owned()]));
         } else if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_doomed)) {
             let warning = "at the end, instances ran a bad value that had not stopped them yet.";
+            findings.remark(Remark::warning(&[warning.to_owned()]));
+        }
+        if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(Instance::is_blank)) {
+            let warning = "at the end, instances were out of service because they had no readable settings.";
+            findings.remark(Remark::warning(&[warning.to_owned()]));
+        }
+        if self.has_withdrawn_good {
+            let warning = "a good change was withdrawn, because an instance of its stage did not confirm it within `stage_time` plus `stalls_after`.";
             findings.remark(Remark::warning(&[warning.to_owned()]));
         }
     }

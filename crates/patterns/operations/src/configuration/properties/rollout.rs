@@ -10,13 +10,15 @@ use faultlab_core::sim::World;
 
 impl Watchman {
     /// The centre withdraws a revision by itself.
-    pub(super) fn withdrawal(&self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
-        let Write::Release { by: None, .. } = write else { return };
+    pub(super) fn withdrawal(&mut self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
+        let Write::Release { release, by: None, .. } = write else { return };
         // A crash may have taken back the revision that was the cause.
         let Some(stand) = self.account.stand(world.now()).filter(|_| world.stats().writes_lost == 0) else { return };
         let Some((began, clock)) = self.account.begun.get(&(stand.latest, stand.stage)) else { return };
         let lasted = world.now().since(*began).max(world.steady_clock(FIRST).since(*clock));
         let is_good = self.account.find(stand.latest).is_some_and(|entry| entry.release.quality() == Quality::Good);
+        // A centre that has lost its disk begins again with the first revision, and that is no withdrawal.
+        self.has_withdrawn_good |= is_good && release.version > stand.latest;
         let is_early = lasted < (self.config.stage_time + self.config.stalls_after) / 10 * 9;
         if !self.config.check || stand.stage == self.config.last_stage() || is_good && is_early {
             findings.violated(

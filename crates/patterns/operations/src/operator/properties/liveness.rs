@@ -6,6 +6,7 @@
 use super::super::catalog::{Catalog, Event};
 use super::super::controller::Operator;
 use super::super::message::{Change, Msg, STORE};
+use super::super::object::Key;
 use super::super::{Config, Load, Trigger};
 use super::convergence::{CONVERGES, Convergence, READY, unfinished};
 use super::copies::{self, Copies};
@@ -99,7 +100,8 @@ impl Liveness {
             self.changed = now;
             let is_finished = self.convergence.follow(cluster, event, &self.store, now, findings);
             self.work.note(cluster, is_finished, &self.store);
-            self.has_finished_cluster |= is_finished;
+            // A deleted cluster is as wished too, but does not show that a member can become ready.
+            self.has_finished_cluster |= is_finished && self.store.get(Key::Cluster(cluster)).is_some();
         } else if event.object.lease().is_some_and(|lease| lease.renewals == 0) {
             self.elected = now;
         }

@@ -42,6 +42,8 @@ pub(super) struct Service {
     /// Whether the backlog has had to list all its tasks, and whether producers have had to be served.
     has_recovered: bool,
     has_judged: bool,
+    /// Whether an operation has failed or waited in a queue although nothing was wrong.
+    was_overloaded: bool,
 }
 
 /// What a look at a long fault-free period has found.
@@ -72,7 +74,14 @@ impl Service {
             last: Look::default(),
             has_recovered: false,
             has_judged: false,
+            was_overloaded: false,
         }
+    }
+
+    /// How long an operation may take. It takes longer if its producer has not heard of an election.
+    fn bound(&self, world: &World<Msg>, is_outdated: bool) -> Span {
+        let detour = if is_outdated { period(config(world)).times(3) } else { Span::ZERO };
+        detour + config(world).linger.times(2) + world.slowest().times(self.steps)
     }
 
     fn check_producers(&mut self, world: &World<Msg>, before: &Look, findings: &mut Findings) {
@@ -80,8 +89,7 @@ impl Service {
             let (oldest, _) = self.last.waiting.entry(producer).or_insert((op, world.now()));
             *oldest = op.min(*oldest);
         }
-        let detour = if self.last.outdated { period(config(world)).times(3) } else { Span::ZERO };
-        let bound = detour + config(world).linger.times(2) + world.slowest().times(self.steps);
+        let bound = self.bound(world, self.last.outdated);
         for (producer, (op, since)) in self.last.waiting.iter_mut() {
             let stuck = |(old, since): &&(OpId, Time)| old == op || self.served[producer.index()] < *since;
             *since = before.waiting.get(producer).filter(stuck).map_or(*since, |(_, since)| *since);
@@ -125,8 +133,13 @@ impl Monitor<Msg> for Service {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
-            if let HistoryEvent::Return { client, outcome: Outcome::Ok, time, .. } = event {
+            let HistoryEvent::Return { client, outcome, invoked, time, .. } = event else { continue };
+            if *outcome == Outcome::Ok {
                 self.served[client.index()] = *time;
+            }
+            let waited = time.since(*invoked);
+            if *outcome != Outcome::Ok || waited > self.bound(world, true) {
+                self.was_overloaded |= *invoked > self.unable && is_healthy_for(world, self.settled + waited);
             }
         }
         let pause = world.now().since(self.looked);
@@ -170,6 +183,8 @@ impl Monitor<Msg> for Service {
         if !self.has_judged || !can_serve(world) || world.fault_free_since().is_none() {
             findings.untested(SERVED.name, lack);
             findings.untested(STABLE.name, lack);
+        } else if self.was_overloaded {
+            findings.untested(SERVED.name, "producers were overloaded: without a fault, operations failed or queued");
         }
     }
 }
