@@ -94,6 +94,11 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
             (queue.prefetch? > workers).then(|| workers.to_string())
         })
         .gives_up(&["it-recovers"], "messages can wait at a consumer until they time out, and are delivered again"),
+        of_each("queues", &config.queues, "timeout", "it must outlast the slowest work", |_, queue| {
+            let usual = usual_time(config, &queue.consumer, DEPTH);
+            (queue.timeout < usual.times(4)).then(|| format!("\"{}\"", usual.times(10)))
+        })
+        .gives_up(&["it-recovers"], "a message whose work takes longer is delivered again and again"),
         of_each("services", &config.services, "release.converts", "keep data readable for both", |_, service| {
             service.release?.0.converts.then(|| "false".to_owned())
         })

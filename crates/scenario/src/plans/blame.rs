@@ -3,9 +3,9 @@
 //! That a setting *can* break a property does not show that it has. So a setting is blamed only if the run had what makes it harmful,
 //! such as a crash or a wrong clock, before the violation, and if replays of the same seed show that the violation depends on it.
 
-use super::cured::{self, Cured};
+use super::absence;
+use super::cured::Cured;
 use super::explicit::explicit;
-use super::search::Search;
 use super::trial::{self, Replay, Violation};
 use crate::file::own::Common;
 use crate::pattern::tradeoff::{Harmless, Needs};
@@ -21,34 +21,11 @@ type Suspect = (WeakSetting, Weakness);
 
 /// The settings that are to blame, each with the properties that it has cost this run, the earliest first.
 pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
-    let known = weak_settings(file, settings, report);
-    let mut blamed: Vec<WeakSetting> = known.iter().map(|(weak, _)| weak.clone()).collect();
-    if !can_replay(file, &**settings) || without_bug(&**settings).is_some() {
-        return blamed;
-    }
-    for (property, time) in trial::violations(report) {
-        let causes: Vec<_> = known.iter().filter(|(weak, _)| weak.explains(property)).collect();
-        let is_found = blamed[known.len()..].iter().any(|weak| weak.explains(property));
-        if is_found || file.expect.violates.iter().any(|name| name == property) {
-            continue;
-        }
-        let search = Search::new(file, settings, report, property);
-        if causes.is_empty() && time == Time::MAX {
-            blamed.extend(search.obstacle());
-        } else if !causes.is_empty() && causes.iter().all(|(_, weakness)| may_hide_a_timeout(weakness, report)) {
-            // Without a known cause it would be a bug, which other timeouts may only hide.
-            blamed.extend(search.timeouts());
-        }
+    let mut blamed = weak_settings(file, settings, report);
+    if can_replay(file, &**settings) && without_bug(&**settings).is_none() {
+        blamed.extend(absence::causes(file, settings, report, &blamed));
     }
     blamed
-}
-
-/// Whether timeouts may be the true cause behind a weakness that no values of `[config]` are known to cure: it is a time limit, or it
-/// has done harm without any fault. Otherwise they would only make the violation rarer.
-fn may_hide_a_timeout(weakness: &Weakness, report: &RunReport) -> bool {
-    let Weakness::Tradeoff(tradeoff) = weakness else { return false };
-    let has_values = tradeoff.example.is_some() || cured::parse(tradeoff.stated_cure()).is_some();
-    !has_values && !tradeoff.is_about_clocks() && (tradeoff.is_time_limit() || report.troubles.is_empty())
 }
 
 /// A schedule names the events of one run, and real programs take too long.
@@ -57,7 +34,7 @@ fn can_replay(file: &Common, settings: &dyn AnyConfigured) -> bool {
 }
 
 /// Those among the settings that are known to give up a property.
-fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<Suspect> {
+fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
     let mut violations = trial::violations(report);
     if violations.is_empty() {
         return Vec::new();
@@ -101,7 +78,7 @@ fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunR
             Some(cured) => replays.of(&cured).sentence(&suspect.0, &cured.changes(&**settings), &violated),
             None => "No replay has tried this cure.".into(),
         };
-        (WeakSetting { replay: Some(replay), ..suspect.0.clone() }, suspect.1)
+        WeakSetting { replay: Some(replay), ..suspect.0.clone() }
     };
     blamed.iter().map(with_replay).collect()
 }

@@ -144,7 +144,7 @@ pub(super) fn config(settings: &dyn AnyConfigured) -> Table {
 }
 
 /// Changes such as `r = 2, calls.budget = "10%"`; `None` if they are other words.
-pub(super) fn parse(changes: &str) -> Option<Table> {
+fn parse(changes: &str) -> Option<Table> {
     format!("{{ {changes} }}").parse::<Value>().ok()?.try_into().ok()
 }
 

@@ -8,6 +8,7 @@
 //! so that a new one changes nothing about the others. A draw that makes no sense with the rest of the file (fewer servers than
 //! its faults name) is dropped, and the file's own settings stay.
 
+mod absence;
 pub(super) mod blame;
 mod clients;
 mod clocks;
@@ -19,7 +20,6 @@ pub(super) mod order;
 mod outages;
 mod phases;
 mod scale;
-mod search;
 mod settings;
 mod timeouts;
 mod trial;

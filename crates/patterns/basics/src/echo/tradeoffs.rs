@@ -1,6 +1,7 @@
 //! The settings that give up a guarantee, and their cures.
 
 use super::{Config, Delivery, Numbering};
+use faultlab_check::intern;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
@@ -9,6 +10,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         true => Hazard::RunLongerThan(config.give_up),
         false => Hazard::TroubledRunLongerThan(config.give_up),
     };
+    let patient = config.give_up / 4;
     vec![
         Tradeoff::when(config.delivery == Delivery::AtMostOnce, &["delivery", "give_up"])
             .gives_up(&["every-request-is-answered"], "a client asks once, and gives up if a message is lost or late")
@@ -27,5 +29,9 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(&["every-request-is-answered"], "a client gives up if faults, losses or delays last longer")
             .cure("a `give_up` that outlasts them, if they end")
             .only_with(hazard),
+        Tradeoff::when(config.delivery != Delivery::AtMostOnce && config.timeout < patient, &["timeout"])
+            .gives_up(&["every-request-is-answered"], "clients repeat requests that only wait, which adds to the load")
+            .cure(intern(&format!("timeout = \"{patient}\"")))
+            .only_with(Hazard::TroubledRunLongerThan(config.give_up)),
     ]
 }

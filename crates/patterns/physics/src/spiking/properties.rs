@@ -158,6 +158,8 @@ impl Monitor<Msg> for Spikes {
             findings.untested(EQUAL.name, "the machine has only one core");
         } else if self.cores.iter().any(|seen| world.now().since(seen.stepped_at) > length / 4) {
             findings.untested(EQUAL.name, "a core computed nothing in the last quarter of the run");
+        } else if !world.ids().all(|node| world.is_up(node)) {
+            findings.untested(EQUAL.name, "a node was down at the end");
         } else if config.sync == Synchronisation::Free && has_lost_spikes(world.stats()) {
             findings.untested(EQUAL.name, "spikes were lost, and the run ended before that changed any others");
         }

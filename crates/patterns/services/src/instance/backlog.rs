@@ -47,6 +47,8 @@ pub struct Backlog {
     /// Oldest first.
     ready: VecDeque<Message>,
     delivering: Slab<Message>,
+    /// How many of them have failed before, for monitors.
+    pub(crate) redelivering: usize,
     /// Those whose delivery has failed, each with the time of the next.
     failed: VecDeque<(LocalTime, Message)>,
     /// What happened in the last step, for monitors: when each message was stored, and its fate.
@@ -55,7 +57,14 @@ pub struct Backlog {
 
 impl Backlog {
     pub(super) fn new(rules: Delivery) -> Self {
-        Self { rules, ready: VecDeque::new(), delivering: Slab::default(), failed: VecDeque::new(), fates: Vec::new() }
+        Self {
+            rules,
+            ready: VecDeque::new(),
+            delivering: Slab::default(),
+            redelivering: 0,
+            failed: VecDeque::new(),
+            fates: Vec::new(),
+        }
     }
 
     /// Loses all messages.
@@ -89,6 +98,7 @@ impl Backlog {
     /// A delivery has ended.
     fn delivered(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         let mut message = self.delivering.take(id).expect("a delivery ends once");
+        self.redelivering -= usize::from(message.failures > 0);
         if status == Status::Ok {
             self.fates.push((message.stored, Fate::Consumed));
             return ctx.count(CONSUMED, 1);
@@ -148,6 +158,7 @@ impl Instance {
                 return;
             }
             let Some(message) = backlog.ready.pop_front() else { return };
+            backlog.redelivering += usize::from(message.failures > 0);
             let asked = Asked { endpoint: step.endpoint, ..message.asked };
             let need = Need { route: step.route, asked, until: LocalTime::from_nanos(u64::MAX) };
             self.calls.serving = Aside(Some(message.part_of.0));

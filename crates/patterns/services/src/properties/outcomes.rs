@@ -3,6 +3,7 @@
 use crate::instance::{Backlog, Fate, Instance};
 use crate::message::Msg;
 use crate::topology::Topology;
+use crate::{CONSUMED, REDELIVERED};
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::metrics::{Bin, Series};
@@ -133,6 +134,12 @@ impl Tally {
         }
         if !self.queues.is_empty() {
             findings.remark(self.remark_on_queues(&outcomes, world));
+        }
+        let [redelivered, consumed] = [REDELIVERED, CONSUMED].map(|counter| world.stats().note(counter.name));
+        if redelivered > 2 * consumed {
+            let warning =
+                "most deliveries failed or timed out. A queue's `timeout` must outlast the work on a message.";
+            findings.remark(Remark::warning(&[warning.into()]));
         }
         findings.attach(Attachment::new(outcomes));
     }

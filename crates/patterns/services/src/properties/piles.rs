@@ -81,7 +81,9 @@ impl Piles {
         if level.waiting == 0 {
             level.was_empty = world.now();
         }
-        level.waiting = (instance.queued() + instance.calls.waiting_for_connections()) as u64;
+        // A message whose deliveries all time out is nearly always being delivered.
+        let redelivering = instance.backlog().map_or(0, |backlog| backlog.redelivering);
+        level.waiting = (instance.queued() + instance.calls.waiting_for_connections() + redelivering) as u64;
         level.came += u64::from(has_request);
     }
 

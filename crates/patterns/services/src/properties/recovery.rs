@@ -309,7 +309,7 @@ impl Recovery {
     fn judge_backlog(&self, world: &World<Msg>, pile: Option<Pile>, findings: &mut Findings) {
         let Some(Pile { text, is_old, .. }) = pile else { return findings.reached(&RECOVERS) };
         if is_old {
-            findings.unknown(RECOVERS.name, format!("the load is too high even without a fault: {text}"));
+            findings.unknown(RECOVERS.name, format!("the load is too high for the capacity or for the limits, such as `prefetch` or `timeout`, even without a fault: {text}"));
         } else if !self.had_time(world) {
             findings.unknown(RECOVERS.name, format!("the run ends too soon after the last fault: {text}"));
         } else {

@@ -176,6 +176,7 @@ impl Pattern for Log {
             run.has_counted("records_consumed"),
             "no record was consumed",
         );
+        run.need_success(&["transactions-are-atomic"]);
         run.need(&["one-consumer-per-partition"], config.consumers > 1, "there are fewer than two consumers");
         run.need(
             &["no-acknowledged-record-is-lost", "answers-are-true"],

@@ -1,7 +1,8 @@
-//! Causes that no pattern can list, because they depend on the rest of the file.
+//! Why something that a run must reach, such as a first commit, never happened.
 //!
-//! Any timeout can be too short for some network or load, and any run too short for some settings. So replays look for a small change
-//! of the file with which a property is kept.
+//! Any timeout can be too short for some network, and any run too short for some settings. So no pattern lists these causes: replays
+//! look for a small change of the file with which it does happen. Other violations get no such search, because a long timeout also
+//! moves their harm beyond the end of the run.
 
 use super::cured::{self, Cured};
 use super::is_sensible;
@@ -17,11 +18,8 @@ use faultlab_core::sim::End;
 use std::sync::Arc;
 use toml::{Table, Value};
 
-/// A replay for something that never happened stops after so many events. It comes early, if it can come at all.
-const EARLY: u64 = 30_000;
-
-/// A replay for a violation must be complete, so a run with more events than this gets none.
-const AFFORDABLE: u64 = 200_000;
+/// Each replay stops after so many events. What a run must reach comes early, if it can come at all.
+const EVENTS: u64 = 30_000;
 
 /// The factors by which timeouts grow.
 const FACTORS: [u64; 3] = [4, 16, 64];
@@ -29,47 +27,44 @@ const FACTORS: [u64; 3] = [4, 16, 64];
 /// The lengths of longer runs, in seconds.
 const LENGTHS: [u64; 8] = [1, 5, 20, 120, 600, 3_600, 21_600, 86_400];
 
-/// A run that has not kept a property.
-pub(super) struct Search<'s> {
-    original: Cured,
-    report: &'s RunReport,
-    property: &'static str,
-    /// Any change makes a run take another course, which may be good by chance. So a change must help under so many seeds.
-    seeds: u64,
+/// The settings that keep properties from happening, or else the length of the run. Those that are `known` have their causes.
+pub(super) fn causes(
+    file: &Common,
+    settings: &Arc<dyn AnyConfigured>,
+    report: &RunReport,
+    known: &[WeakSetting],
+) -> Vec<WeakSetting> {
+    let mut original = Cured::new(file.clone(), settings.clone());
+    original.file.limits.events = EVENTS;
+    let mut causes: Vec<WeakSetting> = Vec::new();
+    for property in absent(report) {
+        if known.iter().chain(&causes).any(|weak| weak.explains(property)) {
+            continue;
+        }
+        let search = Search { original: &original, report, property };
+        if let Some(cause) = search.smallest_change().or_else(|| search.length()) {
+            // This cure goes further than an earlier one of the same setting.
+            causes.retain(|earlier| earlier.setting != cause.setting);
+            causes.push(cause);
+        }
+    }
+    causes
 }
 
-impl<'s> Search<'s> {
-    pub(super) fn new(
-        file: &Common,
-        settings: &Arc<dyn AnyConfigured>,
-        report: &'s RunReport,
-        property: &'static str,
-    ) -> Self {
-        Self { original: Cured::new(file.clone(), settings.clone()), report, property, seeds: 2 }
-    }
+/// The properties that never happened, against what the file expects.
+fn absent(report: &RunReport) -> impl Iterator<Item = &'static str> {
+    let unmet = report.properties.iter().filter(|property| property.status == Status::Unmet).map(|it| &it.judged);
+    unmet.filter(|judged| judged.standing == PropertyStatus::NeverHappened).map(|judged| judged.claim.name)
+}
 
-    /// For something that never happened: the settings that keep it from happening, or else the length of the run.
-    pub(super) fn obstacle(mut self) -> Option<WeakSetting> {
-        self.original.file.limits.events = EARLY;
-        let candidates = [self.other_timeouts(), self.single_defaults()].concat();
-        self.smallest_change(candidates, "with that, this run never gets so far").or_else(|| self.length())
-    }
+/// A run in which a property never happened.
+struct Search<'s> {
+    original: &'s Cured,
+    report: &'s RunReport,
+    property: &'static str,
+}
 
-    /// For a violation that other seeds have too: the timeouts on which it depends.
-    pub(super) fn timeouts(mut self) -> Option<WeakSetting> {
-        self.seeds = 3;
-        self.original.file.limits.events = 2 * AFFORDABLE;
-        let recurs = |seed| replay(&self.original, seed).violations().any(|(name, _)| name == self.property);
-        if self.report.stats.events > AFFORDABLE || !self.seeds().skip(1).all(recurs) {
-            return None;
-        }
-        self.smallest_change(self.other_timeouts(), "the violation also depends on this timing")
-    }
-
-    fn seeds(&self) -> impl Iterator<Item = u64> {
-        (0..self.seeds).map(|offset| self.report.seed.wrapping_add(offset))
-    }
-
+impl Search<'_> {
     fn config(&self) -> Table {
         cured::config(&*self.original.settings)
     }
@@ -100,14 +95,16 @@ impl<'s> Search<'s> {
         changed.iter().filter(|(_, value)| is_quantity(value)).map(|(key, _)| without(key)).collect()
     }
 
-    /// The first candidate that keeps the property, with only those of its changes that are needed.
-    fn smallest_change(&self, candidates: Vec<Table>, reason: &'static str) -> Option<WeakSetting> {
+    /// The first settings with which it happens, with only those of its changes that are needed.
+    fn smallest_change(&self) -> Option<WeakSetting> {
         let own = self.config();
+        // Any change makes a run take another course, in which it may happen by chance. So the change must help under two seeds.
+        let seeds = [self.report.seed, self.report.seed.wrapping_add(1)];
         let is_cure = |config: &Table| {
             let cured = self.with(config).filter(|_| *config != own);
-            cured.is_some_and(|cured| self.seeds().all(|seed| keeps(&replay(&cured, seed), self.property)))
+            cured.is_some_and(|cured| seeds.iter().all(|seed| has_happened(&replay(&cured, *seed), self.property)))
         };
-        let mut config = candidates.into_iter().find(is_cure)?;
+        let mut config = self.other_timeouts().into_iter().chain(self.single_defaults()).find(is_cure)?;
         for (key, value) in &own {
             let mut fewer = config.clone();
             if fewer.insert(key.clone(), value.clone()).as_ref() != Some(value) && is_cure(&fewer) {
@@ -120,7 +117,7 @@ impl<'s> Search<'s> {
         let keys: Vec<&str> = changed.map(|(key, _)| key.as_str()).collect();
         let setting = weak::written(&keys, &self.original.file, &*self.original.settings);
         let cure = cured.changes(&*self.original.settings).join(", ");
-        (!keys.is_empty()).then(|| self.blame(&cured, setting, reason, &cure))
+        (!keys.is_empty()).then(|| self.blame(&cured, setting, "with that, this run never gets so far", &cure))
     }
 
     fn with(&self, config: &Table) -> Option<Cured> {
@@ -137,7 +134,7 @@ impl<'s> Search<'s> {
                 return None;
             }
             let report = replay(&longer, self.report.seed);
-            if keeps(&report, self.property) {
+            if has_happened(&report, self.property) {
                 let [setting, cure] = [self.report.duration, length].map(|length| format!("duration = \"{length}\""));
                 return Some(self.blame(&longer, setting, "the run ends too early", &cure));
             }
@@ -148,11 +145,10 @@ impl<'s> Search<'s> {
         None
     }
 
-    /// A setting, with all that the run has not kept and a replay with its cure does.
+    /// A setting, with all that never happened and does in a replay with its cure.
     fn blame(&self, cured: &Cured, setting: String, reason: &'static str, cure: &str) -> WeakSetting {
         let replay = replay(cured, self.report.seed);
-        let unmet = self.report.properties.iter().filter(|property| property.status == Status::Unmet);
-        let gives_up = unmet.map(|property| property.judged.claim.name).filter(|name| keeps(&replay, name)).collect();
+        let gives_up = absent(self.report).filter(|name| has_happened(&replay, name)).collect();
         let weak = WeakSetting { setting, gives_up, reason, cure: intern(cure), replay: None };
         let violated: Vec<_> = self.report.violations().map(|(name, _)| name).collect();
         let mut replay = Replay::from_report(&replay);
@@ -166,11 +162,7 @@ fn replay(scenario: &Cured, seed: u64) -> RunReport {
     run::run(&scenario.file, &*scenario.settings, &RunOptions { seed: Some(seed), trace: false }, false)
 }
 
-fn keeps(report: &RunReport, property: &str) -> bool {
-    let judged = report.properties.iter().map(|it| &it.judged).find(|it| it.claim.name == property);
-    match judged.map(|judged| &judged.standing) {
-        Some(PropertyStatus::Happened(_)) => report.why_untested(property).is_none(),
-        Some(PropertyStatus::Held) => report.why_untested(property).is_none() && report.end == End::Finished,
-        _ => false,
-    }
+fn has_happened(report: &RunReport, property: &str) -> bool {
+    let mut properties = report.properties.iter().map(|it| &it.judged);
+    properties.any(|it| it.claim.name == property && matches!(it.standing, PropertyStatus::Happened(_)))
 }
