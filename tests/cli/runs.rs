@@ -53,6 +53,16 @@ fn a_demonstration_passes_because_the_property_breaks() {
 }
 
 #[test]
+fn a_guarantee_that_holds_by_luck_is_named_with_the_setting_that_gives_it_up() {
+    let place =
+        Place::with(&[("lucky.toml", "title = 'T'\npattern = 'lock'\nduration = '2s'\nconfig.fencing = false")]);
+    let ran = place.run(&["run", "lucky.toml", "--no-files"]).exits(code::PASSED);
+    let (held, rest) = ran.out.split_once("! held in this run, but given up by a setting: ").expect(&ran.out);
+    assert!(rest.starts_with("no-addition-is-lost (fencing = false)"), "{rest}");
+    assert!(!held.contains("no-addition-is-lost"), "{held}");
+}
+
+#[test]
 fn a_demonstration_fails_when_the_property_holds() {
     let place = Place::with(&[("once.toml", &DEMONSTRATION.replace("at-least-once", "exactly-once"))]);
     let ran = place.run(&["run", "once.toml", "--no-files"]).exits(code::VIOLATED);

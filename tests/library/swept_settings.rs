@@ -117,7 +117,7 @@ fn the_summary_and_the_card_name_the_setting_and_its_cure() {
     let report = file.run(&RunOptions { trace: true, ..RunOptions::default() });
     let remark = &report.stats.remarks().last().unwrap().text;
     assert!(remark.starts_with("fencing = false gives up no-addition-is-lost"), "{remark}");
-    assert!(remark.ends_with("Cure: fencing = true."), "{remark}");
+    assert!(remark.ends_with("Cure: fencing = true. A replay with this cure has no such violation."), "{remark}");
     let card = file.card(&report.failures[0], "");
     assert!(card.contains("Setting:  fencing = false gives up this property"), "{card}");
     assert_eq!(file.variant("with fencing tokens").unwrap().weak_settings(), []);

@@ -115,7 +115,7 @@ fn a_cure_that_only_changes_the_timing_convicts_nothing() {
     let more = "seed = 6\nconfig = { wait = 0, persistence = 'everysec' }\nfault = [{ at = '1s', crash = 'n1' }]\n\
         workload = { mix.insert = 1, relies_on = ['no-write-is-lost'], pace = { rate = '300/s', arrivals = 'poisson' }, clients = 20 }\n\
         network.link = [{ from = 'n1', to = 'n4', latency = '5ms..25ms' }]";
-    assert_eq!(blamed(&*load("shards", "3s", more), "no-write-is-lost"), ["wait = 0, replicas = 1"]);
+    assert_eq!(blamed(&*load("shards", "3s", more), "no-write-is-lost"), ["wait = 0"]);
 }
 
 #[test]

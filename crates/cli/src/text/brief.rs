@@ -2,7 +2,8 @@
 //! the command ends.
 
 use super::{
-    first_blame, found, head, mark, percent, purpose, quantile, reason, remark, services, throughput, uptime, verdict,
+    by_remark, first_blame, found, head, mark, percent, purpose, quantile, reason, remark, services, throughput,
+    unpromised, unpromised_line, uptime, verdict,
 };
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
@@ -17,7 +18,7 @@ use std::fmt::Write as _;
 /// All that comes before the commands and the verdict.
 pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
     let mut out = head(report, "") + "\n";
-    properties(&mut out, report, first_blame(scenario, report).as_deref());
+    properties(&mut out, scenario, report);
     expectations(&mut out, report);
     out.push('\n');
     if let Some(graph) = report.graph() {
@@ -41,19 +42,21 @@ pub(crate) fn conclusion(report: &RunReport) -> String {
 }
 
 /// What broke, then what is unknown, each with its first example; then the guarantees that hold. Other properties that hold are no news.
-fn properties(out: &mut String, report: &RunReport, blame: Option<&str>) {
+fn properties(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport) {
     let to_break = |property: &&PropertyReport| report.violates.iter().any(|name| name == property.judged.claim.name);
     let with = |status| report.properties.iter().filter(move |property| property.status == status);
     group(out, report, with(Status::Unmet).collect(), &styled(BAD, "✗"));
-    if let Some(blame) = blame {
-        let _ = writeln!(out, "{} {}", styled(BAD, "!"), wrapped(blame, "  "));
+    if let Some(blame) = first_blame(scenario, report) {
+        let _ = writeln!(out, "{} {}", styled(BAD, "!"), wrapped(&blame, "  "));
     }
     group(out, report, with(Status::Met).filter(to_break).collect(), &styled(DIM, "✗"));
     group(out, report, with(Status::Unknown).collect(), &styled(DOUBTFUL, "?"));
     let held =
         with(Status::Met).filter(|property| !to_break(property) && purpose(report, property) == Purpose::Guarantee);
-    let (held, untested): (Vec<&str>, Vec<&str>) =
+    let (mut held, untested): (Vec<&str>, Vec<&str>) =
         held.map(|property| property.judged.claim.name).partition(|name| report.why_untested(name).is_none());
+    let unpromised = unpromised(scenario, report);
+    held.retain(|name| unpromised.iter().all(|(other, _)| other != name));
     // Beside a violation, the names would only distract.
     let has_names = with(Status::Unmet).next().is_none() && report.violates.is_empty();
     if !held.is_empty() {
@@ -66,6 +69,7 @@ fn properties(out: &mut String, report: &RunReport, blame: Option<&str>) {
         let _ = writeln!(out, "{} {}", styled(GOOD, "✓"), wrapped(&text, "  "));
     }
     if has_names {
+        out.push_str(&unpromised_line(unpromised));
         not_tested(out, report, untested);
     }
     let ignored: Vec<&str> = with(Status::Ignored).map(|property| property.judged.claim.name).collect();
@@ -86,13 +90,11 @@ fn with_condition(report: &RunReport, name: &str) -> String {
 }
 
 /// Guarantees that had nothing to judge, by what the run lacked.
-fn not_tested(out: &mut String, report: &RunReport, mut names: Vec<&str>) {
-    let why = |name: &&str| report.why_untested(name).unwrap_or_default();
-    names.order_by_key(why);
-    let groups = names.chunk_by(|one, other| why(one) == why(other));
-    let groups: Vec<String> = groups.map(|group| format!("{} ({})", group.join(", "), why(&group[0]))).collect();
-    if !groups.is_empty() {
-        let _ = writeln!(out, "- {}", wrapped(&format!("not tested: {}", groups.join("; ")), "  "));
+fn not_tested(out: &mut String, report: &RunReport, names: Vec<&str>) {
+    let with_lack = |name| (name, report.why_untested(name).unwrap_or_default().to_owned());
+    if !names.is_empty() {
+        let text = format!("not tested: {}", by_remark(names.into_iter().map(with_lack).collect()));
+        let _ = writeln!(out, "- {}", wrapped(&text, "  "));
     }
 }
 

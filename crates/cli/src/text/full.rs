@@ -1,7 +1,8 @@
 //! A run with all its numbers: every property, bound, kind of message and counter.
 
 use super::{
-    card, found, head, mark, percent, purpose, quantile, reason, remark, replay, services, throughput, uptime, verdict,
+    card, found, head, mark, percent, purpose, quantile, reason, remark, replay, services, throughput, unpromised,
+    unpromised_line, uptime, verdict,
 };
 use crate::layout::{self, wrapped};
 use crate::numbers::{count, moment, thousands};
@@ -19,6 +20,10 @@ pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, 
     let mut out = head(report, &format!(" · {}", count(report.stats.events, "event"))) + "\n";
     let _ = writeln!(out, "{}{}\n", verdict(report.verdict), reason(report));
     properties(&mut out, report, "Guarantees", Purpose::Guarantee);
+    match unpromised_line(unpromised(scenario, report)) {
+        line if line.is_empty() => {}
+        line => out += &(line + "\n"),
+    }
     properties(&mut out, report, "Coverage", Purpose::Coverage);
     properties(&mut out, report, "Self-checks", Purpose::SelfCheck);
     failure(&mut out, scenario, report, &replay(path, options));

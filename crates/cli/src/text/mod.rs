@@ -22,7 +22,8 @@ use super::files;
 use super::layout::{one_line, wrapped};
 use super::numbers::{count, first_of, moment, short, thousands};
 use super::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
-use faultlab_check::{LINEARIZABLE, PropertyStatus, Verdict, Violation};
+use faultlab_check::{Judged, Kind, LINEARIZABLE, PropertyStatus, Verdict, Violation};
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, EVERY_FAULT, Expectation, Orders, PropertyReport, Purpose, RunReport, Status};
@@ -208,6 +209,40 @@ fn self_checks(report: &RunReport) -> &'static [&'static str] {
 /// What a property of this run is for.
 fn purpose(report: &RunReport, property: &PropertyReport) -> Purpose {
     Purpose::of(&property.judged.claim, self_checks(report))
+}
+
+/// The guarantees that hold although a setting gives them up, each with that setting. Recovery is left out: nothing promises it.
+fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static str, String)> {
+    let weak = scenario.weak_settings();
+    let holds = |property: &&PropertyReport| {
+        let Judged { claim, standing } = &property.judged;
+        property.status == Status::Met
+            && *standing == PropertyStatus::Held
+            && claim.kind != Kind::Settles
+            && purpose(report, property) == Purpose::Guarantee
+            && report.why_untested(claim.name).is_none()
+    };
+    let names = report.properties.iter().filter(holds).map(|property| property.judged.claim.name);
+    names.filter_map(|name| Some((name, weak.iter().find(|weak| weak.explains(name))?.setting.clone()))).collect()
+}
+
+/// Names in groups by their remarks: `a, b (one remark); c (another)`.
+fn by_remark(mut names: Vec<(&str, String)>) -> String {
+    names.order_by_key(|(_, remark)| remark.clone());
+    let tell = |group: &[(&str, String)]| {
+        let names: Vec<&str> = group.iter().map(|(name, _)| *name).collect();
+        format!("{} ({})", names.join(", "), group[0].1)
+    };
+    names.chunk_by(|one, other| one.1 == other.1).map(tell).collect::<Vec<_>>().join("; ")
+}
+
+/// The line about guarantees that are [`unpromised`], if there are any.
+fn unpromised_line(unpromised: Vec<(&str, String)>) -> String {
+    if unpromised.is_empty() {
+        return String::new();
+    }
+    let text = format!("held in this run, but given up by a setting: {}", by_remark(unpromised));
+    format!("{} {}\n", styled(DOUBTFUL, "!"), wrapped(&text, "  "))
 }
 
 /// The guarantees that no seed of a sweep has tested.

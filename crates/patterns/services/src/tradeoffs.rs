@@ -99,6 +99,10 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
             (queue.timeout < usual.times(4)).then(|| format!("\"{}\"", usual.times(10)))
         })
         .gives_up(&["it-recovers"], "a message whose work takes longer is delivered again and again"),
+        of_each("services", &config.services, "database.failover", "it needs a replica", |_, service| {
+            (service.database.as_ref()?.failover == Span::MAX).then(|| "\"5s\"".to_owned())
+        })
+        .gives_up(&["it-recovers"], "no replica takes the place of a primary that is gone"),
         of_each("services", &config.services, "release.converts", "keep data readable for both", |_, service| {
             service.release?.0.converts.then(|| "false".to_owned())
         })

@@ -16,7 +16,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .gives_up(LOST, "a server that crashes loses what it has not saved, and may stay or become the primary")
             .cure("persistence = \"always\"")
             .after_a_crash(),
-        Tradeoff::when(config.wait < config.replicas, &["wait", "replicas"])
+        Tradeoff::when(config.wait < config.replicas, &["wait"])
             .gives_up(LOST, "a replica that lacks an acknowledged write can be promoted")
             .cure(intern(&format!("wait = {}; that is as many as there are replicas", config.replicas))),
         Tradeoff::when(config.replicas > 0, &["replicas"])

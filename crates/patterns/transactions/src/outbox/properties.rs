@@ -288,8 +288,8 @@ impl Monitor<Msg> for Promises {
         } else if !self.keeps {
             findings.untested(LOST.name, "there is no outbox, and no crash or loss had hit an event by the end");
         }
-        let mut lost = owed.into_iter().filter(is_lost).peekable();
-        if let Some((deal, events, (bank, since))) = lost.peek().copied() {
+        let lost = owed.into_iter().filter(is_lost);
+        if let Some((deal, events, (bank, since))) = lost.clone().min_by_key(|(_, _, (_, since))| *since) {
             findings.untested("money-is-conserved", "the money of a lost event still counts as on its way");
             let (id, name) = (Id((deal, events.trailing_zeros() as u16)), &self.names[bank.index()]);
             let count: u32 = lost.map(|(_, events, _)| events.count_ones()).sum();

@@ -34,7 +34,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .cure("on_expiry = \"ask\""),
         Tradeoff::when(true, &["keep"])
             .gives_up(FORGOTTEN, "a call that arrives later than this looks like a new one")
-            .cure("a `keep` of more than twice the longest outage, plus `retry_interval` and the scans, because each retry waits twice as long as the last")
+            .cure("a `keep` of more than twice the longest outage or series of losses, plus `timeout_to_fail`, `retry_interval` and the scans, because each retry waits twice as long as the last")
             .only_with(Hazard::RunLongerThan(config.keep)),
         Tradeoff::when(config.keep < Config::default().keep, &["keep"])
             .gives_up(FORGOTTEN, "a node whose clock jumps ahead forgets calls early, and a late one looks new")

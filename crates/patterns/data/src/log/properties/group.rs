@@ -25,6 +25,7 @@ pub(super) struct Group {
     readers: Vec<Reader>,
     partitions: Vec<Progress>,
     repeated: u64,
+    skipped: u64,
 }
 
 /// What is known of a consumer.
@@ -61,7 +62,7 @@ impl Group {
         let partitions = vec![Progress::default(); config.partitions as usize];
         let reader = Reader { reached: vec![0; partitions.len()], ..Reader::default() };
         let readers = vec![reader; config.consumers as usize];
-        Self { config: config.clone(), generation: Generation::default(), readers, partitions, repeated: 0 }
+        Self { config: config.clone(), generation: Generation::default(), readers, partitions, repeated: 0, skipped: 0 }
     }
 
     fn place(&self, consumer: NodeId) -> usize {
@@ -147,6 +148,7 @@ impl Group {
                 .violated(&HANDOVER, about(&format!("although {} has got to {processed}", world.info(by.node).name)));
         }
         self.repeated += processed.min(*next).saturating_sub(*from);
+        self.skipped += from.saturating_sub(processed);
         if *next > processed {
             (self.partitions[index].processed, self.partitions[index].by) = (*next, tenure);
         }
@@ -224,7 +226,8 @@ impl Group {
             .zip(&self.partitions)
             .map(|(ledger, read)| ledger.watermark().saturating_sub(read.processed));
         let (repeated, lag) = (self.repeated, lags.sum());
-        Remark::new("Group", format!("{repeated} offsets processed again, {lag} not read yet"))
+        let skipped = if self.skipped > 0 { format!(", {} skipped", self.skipped) } else { String::new() };
+        Remark::new("Group", format!("{repeated} offsets processed again{skipped}, {lag} not read yet"))
             .with_counts([("repeated", repeated), ("lag", lag)])
     }
 }

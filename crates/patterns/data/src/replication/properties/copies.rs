@@ -2,10 +2,10 @@
 
 use super::attempts::{ANSWER, Attempts, PERSIST};
 use super::succession::{COMPLETE, Succession};
-use super::{Promises, prevailing, surviving};
+use super::{Promises, all_up, prevailing, surviving};
 use crate::keyspace::Op;
-use crate::replication::Replicated;
 use crate::replication::log::{Contents, Position, Term};
+use crate::replication::{FAILOVERS, Replicated};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
@@ -203,6 +203,9 @@ impl<P: Replicated> Monitor<P> for Copies {
     fn end(&mut self, world: &World<P>, findings: &mut Findings) {
         if self.groups.iter().all(|group| misses_nothing_unsaved(world, group)) {
             Harmless::note("persistence", findings);
+        } else if world.stats().note(FAILOVERS.name) == 0 && all_up(world) {
+            // A primary that restarts overwrites whatever its replicas have.
+            Harmless::note("wait", findings);
         }
         if self.successions.is_empty() && self.groups.iter().any(|group| may_lose_last_writes(world, group)) {
             findings.untested("no-write-is-lost", "the run ended in a fault, and only the primary had its last writes");
