@@ -83,8 +83,12 @@ export function evidenceOf({ fails, cured, number }) {
   const failing = new Run(fails);
   const cure = new Run(cured);
   if (number) return { what: number, before: failing.number(number), after: cure.number(number) };
-  const mended = failing.broken.find(({ name }) => cure.standingOf(name) === 'held');
-  return { what: `\`${mended?.name}\``, before: mended ? 'broken' : 'no property is mended', after: mended ? 'holds' : 'no property is mended' };
+  const held = failing.broken.find(({ name }) => cure.standingOf(name) === 'held');
+  // A cure may refuse the very requests that violated a property, which then has nothing to judge.
+  const untested = cure.summary.properties.filter(({ untested }) => untested).map(({ name }) => name);
+  const mended = held ?? failing.broken.find(({ name }) => untested.includes(name));
+  if (!mended) return { what: '', before: 'no property is mended', after: 'no property is mended' };
+  return { what: `\`${mended.name}\``, before: 'broken', after: held ? 'holds' : 'not checked' };
 }
 
 /** What belongs to no page, and what two pages both claim. @param {Catalogue} catalogue */

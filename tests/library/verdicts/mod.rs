@@ -160,6 +160,15 @@ fn a_lost_disk_is_blamed_with_the_setting_that_left_it_the_only_copy() {
 }
 
 #[test]
+fn a_rate_that_the_clients_cannot_send_gives_a_warning() {
+    let warns = |clients| {
+        let file = load("quorum", "1s", &format!("workload = {{ clients = {clients}, pace.rate = '400/s' }}"));
+        file.run(&RunOptions::default()).stats.warnings().any(|warning| warning.contains("raise `clients`"))
+    };
+    assert!(warns(3) && !warns(30));
+}
+
+#[test]
 fn commits_that_overtake_their_syncs_keep_the_money() {
     let file = load("two_phase_commit", "1s", "disk = { barrier = false, sync = '20ms' }");
     assert_eq!(file.run(&RunOptions::default()).violations().next(), None);
@@ -495,6 +504,8 @@ fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
             "rollbacks-hold",
             "rollouts-go-on",
             "no-lease-outlives-its-bound",
+            "revisions-never-go-back",
+            "only-valid-certificates",
         ];
         // How a run ends says nothing about an earlier violation.
         let is_about_the_end = |why: &str| why.contains("run end") || why.contains("the end");

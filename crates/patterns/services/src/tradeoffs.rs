@@ -119,9 +119,12 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
                 "a caller goes on to hold requests back for as long as it remembers the failures",
             )
             .cure("a longer `duration`, or a `breaker` in its place"),
+        Tradeoff::when(services().any(has_runbooks), &["services.*.healing.runbooks"])
+            .gives_up(&["it-recovers"], "a runbook can act on healthy instances, and cause the errors that trigger it")
+            .cure("a `limit` or a `pause` in `healing`, or a narrower `when`"),
         Tradeoff::when(services().any(|service| service.breaks.is_some()), &["services.*.breaks"])
             .gives_up(&["it-recovers"], "instances break by themselves, and fail until they are restarted")
-            .cure("a runbook or a probe that restarts them sooner"),
+            .cure("a runbook or a deep probe that restarts them sooner"),
         Tradeoff::when(services().any(releases_errors), &["services.*.release.errors"])
             .gives_up(&["it-recovers"], "the new version fails requests until it is rolled back")
             .cure("a `canary` whose checks notice these errors"),
@@ -247,6 +250,10 @@ fn endless_calls(config: &Config) -> Tradeoff {
     when_any([(shared, is_endless(calls)), of_services, of_endpoints])
         .gives_up(&["it-recovers"], "a call without a timeout holds its worker for as long as no answer comes")
         .cure(intern(&format!("calls.timeout = \"{seconds}s\"; a call with its own `timeout` needs it there")))
+}
+
+fn has_runbooks(service: &Service) -> bool {
+    service.healing.as_ref().is_some_and(|healing| !healing.runbooks.is_empty())
 }
 
 fn releases_errors(service: &Service) -> bool {

@@ -32,7 +32,7 @@ fn aftermath(graph: &CallGraph, cause: &Cause) -> Option<String> {
     let failed = Numbers::over(&graph.users().slices[..end]).errors.sum();
     let services = cause.path.iter().filter(|node| **node != USERS).map(|node| &graph.nodes[*node]);
     let (held_back, name) = services.map(|node| (Numbers::over(&node.slices[end..]).held_back, &node.name)).max()?;
-    let is_worse = cause.effect == Effect::Failed && held_back > 4 * failed.max(1);
+    let is_worse = cause.effect == Effect::Failed && held_back > failed.max(4);
     is_worse.then(|| format!(" Afterwards a breaker or a limit held back {} to {name}.", count(held_back, "request")))
 }
 

@@ -23,6 +23,7 @@ pub struct Premises<'r> {
     pub(crate) on_unsound_disks: Vec<&'static str>,
     pub(crate) had_healthy_period: bool,
     pub(crate) are_all_up: bool,
+    pub(crate) has_serial_clients: bool,
     pub(crate) untested: Untested,
 }
 
@@ -65,6 +66,11 @@ impl Premises<'_> {
         let mut properties = self.on_unsound_disks.clone();
         properties.retain(|name| !others.contains(name) && !name.ends_with("-when-healthy"));
         self.need(&properties, false, UNSOUND_DISK);
+    }
+
+    /// Each client sends one operation at a time. The run has a warning if a `rate` makes operations wait in the clients.
+    pub fn clients_are_serial(&mut self) {
+        self.has_serial_clients = true;
     }
 
     /// Whether a node has noted this counter.

@@ -264,8 +264,16 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
     let has_lost_early = !file.disk.barrier && ran.stats.writes_lost > 0;
     let on_unsound_disks = holding.filter(|_| ran.rolled_back.is_some() || has_lost_early).collect();
     let are_all_up = ran.are_all_up;
-    let mut premises =
-        Premises { stats: &ran.stats, length, properties, on_unsound_disks, had_healthy_period, are_all_up, untested };
+    let mut premises = Premises {
+        stats: &ran.stats,
+        length,
+        properties,
+        on_unsound_disks,
+        had_healthy_period,
+        are_all_up,
+        has_serial_clients: false,
+        untested,
+    };
     settings.premises(&mut premises);
     premises.need_healthy_period(&when_healthy);
     // A healthy beginning does not show that the system works again after its last fault.
@@ -273,7 +281,10 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
     premises.need(&when_healthy, has_healthy_end, "the run ended during a fault, or too soon after one");
     premises.need(&["served-when-healthy"], ran.stats.stuck() == 0, "operations were stuck at the end");
     premises.need_all_servers(&["work-ends-when-healthy"]);
-    let untested = premises.untested;
+    let Premises { untested, has_serial_clients, .. } = premises;
+    if has_serial_clients && has_healthy_end && are_all_up {
+        warn_of_waiting_operations(settings, &mut ran.stats);
+    }
     if untested.0.iter().any(|(_, why)| *why == UNSOUND_DISK) {
         let loss = match &ran.rolled_back {
             Some(node) => format!("{node} lost confirmed writes in a crash"),
@@ -283,6 +294,15 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
         ran.stats.add_remark(Remark::warning(&[warning]));
     }
     ran.stats.attach([Attachment::new(untested)]);
+}
+
+/// Too few clients for a `rate` look like servers that are overloaded.
+fn warn_of_waiting_operations(settings: &dyn AnyConfigured, stats: &mut Stats) {
+    let clients = || settings.nodes().iter().filter(|node| node.client).count() as u64;
+    if stats.open() > 10 && stats.open() > 4 * clients() {
+        let warning = "operations piled up in the clients, which send one at a time. So the numbers may show their limit and not that of the servers: raise `clients` in [workload].";
+        stats.add_remark(Remark::warning(&[warning.into()]));
+    }
 }
 
 /// A regression expects a violation of a property that may exist only in its test. Without the test that stays unknown.

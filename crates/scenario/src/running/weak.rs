@@ -166,7 +166,8 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
             let stops = |fault: &&FaultTable| {
                 let loses = fault.drop.is_some() || fault.degrade.as_ref().is_some_and(|link| link.loss.is_some());
                 let cuts = fault.partition.is_some() || fault.one_way.is_some();
-                fault.crash.is_some() || fault.pause.is_some() || cuts || loses
+                let has_no_disk = fault.disk_error.is_some() || fault.disk_full.is_some() || fault.stall.is_some();
+                fault.crash.is_some() || fault.pause.is_some() || fault.clog.is_some() || cuts || loses || has_no_disk
             };
             let lasts = |fault: &FaultTable| fault.lasts.is_none_or(|lasts| fault.at + lasts >= file.duration);
             file.fault.iter().filter(stops).any(lasts)

@@ -208,6 +208,7 @@ impl Pattern for Echo {
     }
 
     fn premises(config: &Config, run: &mut Premises) {
+        run.clients_are_serial();
         run.need_operations_except(&[]);
         run.need(&["every-request-is-answered"], run.stats.stuck() == 0, properties::STILL_WAITING);
         run.need_success(&["a-reply-echoes-its-request"]);

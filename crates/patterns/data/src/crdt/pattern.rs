@@ -155,6 +155,7 @@ impl Pattern for Crdt {
     }
 
     fn premises(_: &Config, run: &mut Premises) {
+        run.clients_are_serial();
         run.need_operations_except(&[]);
         run.need(
             &["updates-arrive-in-causal-order", "same-updates-same-value", "no-update-is-lost", "replicas-converge"],

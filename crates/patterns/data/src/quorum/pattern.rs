@@ -126,6 +126,7 @@ impl Pattern for Quorum {
     }
 
     fn premises(config: &Config, run: &mut Premises) {
+        run.clients_are_serial();
         run.need_operations_except(&["work-ends-when-healthy"]);
         run.need_success(&["quorums-are-complete"]);
         let has_hints = !config.hint_window.is_zero();

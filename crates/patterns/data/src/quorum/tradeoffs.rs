@@ -23,6 +23,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let lost = if config.has_vector_clocks() { &LOST[..3] } else { LOST };
     let stale = if by_time { STALE } else { &STALE[..1] };
     let never_refills = config.anti_entropy.is_zero() && config.profile.is_some();
+    let after_a_join = Hazard::RunLongerThan(config.join.iter().map(|join| join.at).min().unwrap_or_default());
     vec![
         Tradeoff::when(!config.sync_every.is_zero(), &["sync_every"])
             .gives_up(lost, "replicas confirm a write before it is on disk, and a crash loses it")
@@ -49,13 +50,13 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .only_with(Hazard::RunLongerThan(config.reap_after.unwrap_or_default())),
         Tradeoff::when(config.join.iter().any(|join| !join.bootstrap), &["join.bootstrap"])
             .gives_up(lost, "a server replaces a replica without having its keys")
-            .cure("bootstrap = true in each `join`"),
+            .cure("bootstrap = true in each `join`").only_with(after_a_join),
         Tradeoff::when(config.sloppy && !config.join.is_empty(), &["sloppy", "join"])
             .gives_up(lost, "a hint can reach the old replica after the new one has copied its keys")
-            .cure("sloppy = false"),
+            .cure("sloppy = false").only_with(after_a_join),
         Tradeoff::when(by_time && !config.join.is_empty(), &["join"])
             .gives_up(&["linearizable"], "a read repairs the old replicas, and the next read asks the new ones")
-            .cure("no joins, or the pattern `raft`"),
+            .cure("no joins, or the pattern `raft`").only_with(after_a_join),
         Tradeoff::when(by_time && config.timestamps == Timestamps::Coordinator, &["conflicts", "timestamps"])
             .gives_up(
                 MISORDERED,

@@ -8,7 +8,7 @@ use faultlab_scenario::{Hazard, Tradeoff};
 /// A column of the data may decide the number of `clients`.
 pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
     let rate = config.learning_rate.get();
-    let updates = config.goal.or(config.per_round).unwrap_or(clients);
+    let updates = config.buffer.or(config.goal).or(config.per_round).unwrap_or(clients);
     let are_too_many = |updates: u32| config.liars as usize > config.tolerated(updates as usize);
     // A mean and a buffer have tradeoffs of their own.
     let liars_win = |updates| config.rule != Rule::Mean && config.buffer.is_none() && are_too_many(updates);
@@ -38,7 +38,7 @@ pub(super) fn of(config: &Config, load: &Load, clients: u32) -> Vec<Tradeoff> {
             .gives_up(&["liars-are-outvoted", "model-does-not-diverge"], "every false update moves a mean")
             .cure(robust_rule),
         Tradeoff::when(
-            liars_win(updates),
+            liars_win(updates) || is_trim_too_small && are_too_many(updates),
             match (config.goal, config.per_round) {
                 _ if is_trim_too_small => &["liars", "trim"],
                 (Some(_), _) => &["liars", "goal"],

@@ -138,7 +138,7 @@ impl Tally {
         let [redelivered, consumed] = [REDELIVERED, CONSUMED].map(|counter| world.stats().note(counter.name));
         if redelivered > 2 * consumed {
             let warning =
-                "most deliveries failed or timed out. A queue's `timeout` must outlast the work on a message.";
+                "most deliveries failed: the consumer refused or failed them, or exceeded the queue's `timeout`.";
             findings.remark(Remark::warning(&[warning.into()]));
         }
         findings.attach(Attachment::new(outcomes));

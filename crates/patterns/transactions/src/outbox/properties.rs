@@ -174,7 +174,7 @@ impl Promises {
                             .violated(&LOST, format!("the broker has accepted event {}, but has not kept it", Id(*id)));
                     }
                     if seen.committed.is_none() {
-                        let text = format!("the broker has event {}, but {:?} is not committed", Id(*id), id.0);
+                        let text = format!("the broker has event {}, but {:?} is not committed yet", Id(*id), id.0);
                         findings.violated(&PHANTOM, text);
                     }
                 }

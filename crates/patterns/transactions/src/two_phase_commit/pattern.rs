@@ -132,6 +132,7 @@ impl Pattern for TwoPhaseCommit {
     }
 
     fn premises(config: &Config, run: &mut Premises) {
+        run.clients_are_serial();
         run.need_operations_except(&[]);
         run.need(&["a-yes-vote-binds"], config.phases == super::config::Phases::Two, "there are three phases");
         run.need(

@@ -161,6 +161,7 @@ impl Pattern for Raft {
     }
 
     fn premises(config: &Config, run: &mut Premises) {
+        run.clients_are_serial();
         run.need(
             &[
                 "election-safety",
