@@ -226,9 +226,11 @@ impl Group {
             .zip(&self.partitions)
             .map(|(ledger, read)| ledger.watermark().saturating_sub(read.processed));
         let (repeated, lag) = (self.repeated, lags.sum());
-        let skipped = if self.skipped > 0 { format!(", {} skipped", self.skipped) } else { String::new() };
-        Remark::new("Group", format!("{repeated} offsets processed again{skipped}, {lag} not read yet"))
-            .with_counts([("repeated", repeated), ("lag", lag)])
+        let text = match self.skipped {
+            0 => format!("{repeated} offsets processed again, {lag} not read yet"),
+            skipped => format!("{repeated} offsets processed again, {skipped} skipped, {lag} not read yet"),
+        };
+        Remark::new("Group", text).with_counts([("repeated", repeated), ("lag", lag)])
     }
 }
 

@@ -130,8 +130,10 @@ impl Observer {
         if let Some((key, dot, value)) = gone.first().filter(|_| self.judges_unseen) {
             findings.violated(&SEEN, format!("{text}, such as `put {key}={value}` of c{}", dot.client));
         } else if !gone.is_empty() {
-            let cure = "To judge it, add no-write-is-lost to `relies_on` in [workload].";
-            findings.remark(Remark::warning(&[format!("{} would be violated. {cure}", SEEN.name)]));
+            let name = SEEN.name;
+            let warning =
+                format!("{name} would be violated. To judge it, add no-write-is-lost to `relies_on` in [workload].");
+            findings.remark(Remark::warning(&[warning]));
         }
         findings.remark(Remark::new("Conflicts", text).with_counts([("overwritten", gone.len() as u64)]));
     }
