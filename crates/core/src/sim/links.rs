@@ -23,7 +23,8 @@ impl Links {
     pub(super) fn choose(&self, candidates: &[Candidate<'_>], rng: &mut Stream) -> (Vec<NodeId>, Vec<NodeId>) {
         let mut from = self.from.choose(candidates, rng);
         let mut taken = vec![false; candidates.len()];
-        from.iter().for_each(|node| taken[node.index()] = true);
+        // The rest is what the other side leaves, so it takes no node away from that.
+        from.iter().filter(|_| self.from != Targets::Rest).for_each(|node| taken[node.index()] = true);
         let mut to = self.to.choose_beside(&taken, candidates, rng);
         if self.from == Targets::Rest {
             from.retain(|node| !to.contains(node));

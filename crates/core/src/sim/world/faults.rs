@@ -2,7 +2,7 @@
 
 use super::handle::code;
 use super::{Event, World};
-use crate::actor::{Input, Protocol};
+use crate::actor::{Effect, Input, Protocol};
 use crate::engine::trace::{Outcome, RecordId, RecordKind};
 use crate::engine::{NodeId, Span};
 use crate::sim::fault::Action;
@@ -121,7 +121,9 @@ impl<P: Protocol> World<P> {
         let resets = self.resets(node);
         let host = &mut self.hosts[node.index()];
         let lost_writes = host.wreck(self.seed, self.on_crash, wipe);
-        self.stats.writes_lost += lost_writes;
+        // A node that is still at work already sees the writes that have not reached its disk.
+        let not_begun = host.deferred.iter().filter(|effect| matches!(effect, Effect::Write { .. })).count();
+        self.stats.writes_lost += lost_writes + not_begun as u64;
         host.node.crash(host.disk.synced.clone());
         host.up = false;
         host.pauses = 0;
