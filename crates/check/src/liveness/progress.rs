@@ -17,7 +17,7 @@ const NAME: &str = "progress-after-faults";
 #[doc(hidden)]
 pub const PROGRESS: Property = Property {
     name: NAME,
-    claim: "Operations complete again within a bound once no fault begins or ends any more",
+    claim: "At least one operation succeeds within a bound once no fault begins or ends any more",
     why: "An inert cluster breaks no safety property; this is what tells it from a healthy one.",
     kind: Kind::Settles,
 };

@@ -181,6 +181,7 @@ impl AnyScenario for Loaded {
         let must_happen = |claim: &Property| claim.name == property && claim.kind == Kind::Sometimes;
         if !self.weak_settings().iter().any(|weak| weak.explains(property))
             && !self.settings.properties().iter().any(must_happen)
+            && property != faultlab_check::PROGRESS.name
         {
             return Vec::new();
         }

@@ -54,6 +54,8 @@ pub enum Hazard {
     TroubledRunLongerThan(Span),
     /// A crash wipes a disk.
     LostDisk,
+    /// A clock is set during the run.
+    SetClocks,
 }
 
 /// The key of a setting that a monitor has seen to do no harm in a run. A replay alone may convict it, because a cure that changes the
@@ -127,6 +129,6 @@ impl Tradeoff {
     }
 
     pub(crate) fn is_about_clocks(&self) -> bool {
-        matches!(self.hazard, Some(Hazard::DriftingClocks | Hazard::WrongClocks))
+        matches!(self.hazard, Some(Hazard::DriftingClocks | Hazard::WrongClocks | Hazard::SetClocks))
     }
 }

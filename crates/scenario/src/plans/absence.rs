@@ -1,10 +1,11 @@
-//! Why something that a run must reach, such as a first commit, never happened.
+//! Why something that a run must reach, such as a first commit or progress after its faults, never happened.
 //!
 //! Any timeout can be too short for some network, and any run too short for some settings. So no pattern lists these causes: replays
 //! look for a small change of the file with which it does happen. Other violations get no such search, because a long timeout also
 //! moves their harm beyond the end of the run.
 
 use super::cured::{self, Cured};
+use super::evidence::AFFORDABLE_EVENTS;
 use super::is_sensible;
 use super::timeouts::{Timeouts, USUAL};
 use super::trial::Replay;
@@ -12,13 +13,13 @@ use crate::file::own::Common;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{self, RunOptions, RunReport, Status};
 use crate::running::weak::{self, WeakSetting};
-use faultlab_check::{PropertyStatus, intern};
+use faultlab_check::{Judged, PROGRESS, PropertyStatus, intern};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use std::sync::Arc;
 use toml::{Table, Value};
 
-/// Each replay stops after so many events. What a run must reach comes early, if it can come at all.
+/// Each replay stops after so many events. What a run must reach comes early, if it can come at all and follows no fault.
 const EVENTS: u64 = 30_000;
 
 /// The factors by which timeouts grow.
@@ -35,14 +36,13 @@ pub(super) fn causes(
     known: &[WeakSetting],
 ) -> Vec<WeakSetting> {
     let mut original = Cured::new(file.clone(), settings.clone());
-    original.file.limits.events = EVENTS;
     let mut causes: Vec<WeakSetting> = Vec::new();
     for property in absent(report) {
         if known.iter().chain(&causes).any(|weak| weak.explains(property)) {
             continue;
         }
-        let search = Search { original: &original, report, property };
-        if let Some(cause) = search.smallest_change().or_else(|| search.length()) {
+        original.file.limits.events = if property == PROGRESS.name { AFFORDABLE_EVENTS } else { EVENTS };
+        for cause in (Search { original: &original, report, property }).causes() {
             // This cure goes further than an earlier one of the same setting.
             causes.retain(|earlier| earlier.setting != cause.setting);
             causes.push(cause);
@@ -54,7 +54,11 @@ pub(super) fn causes(
 /// The properties that never happened, against what the file expects.
 fn absent(report: &RunReport) -> impl Iterator<Item = &'static str> {
     let unmet = report.properties.iter().filter(|property| property.status == Status::Unmet).map(|it| &it.judged);
-    unmet.filter(|judged| judged.standing == PropertyStatus::NeverHappened).map(|judged| judged.claim.name)
+    let is_absent = |judged: &&Judged| match judged.standing {
+        PropertyStatus::Broken(_) => judged.claim.name == PROGRESS.name,
+        _ => judged.standing == PropertyStatus::NeverHappened,
+    };
+    unmet.filter(is_absent).map(|judged| judged.claim.name)
 }
 
 /// A run in which a property never happened.
@@ -65,6 +69,19 @@ struct Search<'s> {
 }
 
 impl Search<'_> {
+    /// A setting that makes the work slow and the timeout that it exceeds are both causes.
+    fn causes(&self) -> Vec<WeakSetting> {
+        let mut causes = Vec::from_iter(self.smallest_change(self.single_defaults()));
+        // The file bounds the time for progress, so neither more patience nor a longer run helps.
+        if self.property != PROGRESS.name {
+            causes.extend(self.smallest_change(self.other_timeouts()));
+            // Beside another cause, a much longer run would only wait for luck.
+            let tries = if causes.is_empty() { LENGTHS.len() } else { 1 };
+            causes.extend(self.length(tries));
+        }
+        causes
+    }
+
     fn config(&self) -> Table {
         cured::config(&*self.original.settings)
     }
@@ -95,8 +112,8 @@ impl Search<'_> {
         changed.iter().filter(|(_, value)| is_quantity(value)).map(|(key, _)| without(key)).collect()
     }
 
-    /// The first settings with which it happens, with only those of its changes that are needed.
-    fn smallest_change(&self) -> Option<WeakSetting> {
+    /// The first of these settings with which it happens, with only those of its changes that are needed.
+    fn smallest_change(&self, choices: Vec<Table>) -> Option<WeakSetting> {
         let own = self.config();
         // Any change makes a run take another course, in which it may happen by chance. So the change must help under two seeds.
         let seeds = [self.report.seed, self.report.seed.wrapping_add(1)];
@@ -104,7 +121,7 @@ impl Search<'_> {
             let cured = self.with(config).filter(|_| *config != own);
             cured.is_some_and(|cured| seeds.iter().all(|seed| has_happened(&replay(&cured, *seed), self.property)))
         };
-        let mut config = self.other_timeouts().into_iter().chain(self.single_defaults()).find(is_cure)?;
+        let mut config = choices.into_iter().find(is_cure)?;
         for (key, value) in &own {
             let mut fewer = config.clone();
             if fewer.insert(key.clone(), value.clone()).as_ref() != Some(value) && is_cure(&fewer) {
@@ -117,7 +134,11 @@ impl Search<'_> {
         let keys: Vec<&str> = changed.map(|(key, _)| key.as_str()).collect();
         let setting = weak::written(&keys, &self.original.file, &*self.original.settings);
         let cure = cured.changes(&*self.original.settings).join(", ");
-        (!keys.is_empty()).then(|| self.blame(&cured, setting, "with that, this run never gets so far", &cure))
+        let reason = match self.property == PROGRESS.name {
+            true => "with that, no operation completes in time after the faults",
+            false => "with that, this run never gets so far",
+        };
+        (!keys.is_empty()).then(|| self.blame(&cured, setting, reason, &cure))
     }
 
     fn with(&self, config: &Table) -> Option<Cured> {
@@ -125,10 +146,11 @@ impl Search<'_> {
         is_sensible(&self.original.file, &*settings).then(|| Cured::new(self.original.file.clone(), settings))
     }
 
-    fn length(&self) -> Option<WeakSetting> {
+    fn length(&self, tries: usize) -> Option<WeakSetting> {
         let mut longer = self.original.clone();
-        for length in LENGTHS.map(Span::from_secs).into_iter().filter(|length| *length >= self.report.duration.times(2))
-        {
+        let lengths =
+            LENGTHS.map(Span::from_secs).into_iter().filter(|length| *length >= self.report.duration.times(2));
+        for length in lengths.take(tries) {
             longer.file.duration = length;
             if !is_sensible(&longer.file, &*longer.settings) {
                 return None;

@@ -89,6 +89,18 @@ impl Cured {
         cured
     }
 
+    pub(super) fn without_faults(&self) -> Self {
+        let mut cured = self.clone();
+        postpone(&mut cured.file, |_| true);
+        cured
+    }
+
+    pub(super) fn with_seed(&self, seed: u64) -> Self {
+        let mut cured = self.clone();
+        cured.file.seed = seed;
+        cured
+    }
+
     /// How many of its faults never begin.
     pub(super) fn postponed(&self) -> usize {
         self.file.fault.iter().filter(|fault| fault.at > self.file.duration).count()

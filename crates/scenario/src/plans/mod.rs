@@ -13,6 +13,7 @@ pub(super) mod blame;
 mod clients;
 mod clocks;
 mod cured;
+mod evidence;
 pub(super) mod explicit;
 mod faults;
 mod moments;

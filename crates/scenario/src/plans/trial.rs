@@ -25,6 +25,31 @@ pub(super) fn violations(report: &RunReport) -> Vec<Violation> {
     violations
 }
 
+/// The operations of a run that have ended or are stuck, and those of them that did not succeed.
+#[derive(Clone, Copy)]
+pub(super) struct Operations {
+    all: u64,
+    failed: u64,
+}
+
+impl Operations {
+    pub(super) fn of(report: &RunReport) -> Self {
+        let failed = report.stats.unsuccessful();
+        Self { all: report.stats.ok + failed, failed }
+    }
+
+    /// A sentence, if at least two in a hundred more of these fail than `before`, and chance does not explain it.
+    pub(super) fn price(self, before: Self) -> Option<String> {
+        let expected = (before.failed * self.all).checked_div(before.all)?;
+        let more = self.failed.checked_sub(expected)?;
+        let is_clear = more * 50 >= self.all && more > 3 * (self.failed + expected).isqrt();
+        is_clear.then(|| {
+            let [now, then] = [self, before].map(|it| (it.failed * 100 + it.all / 2) / it.all);
+            format!("It has a price: even without faults, {now}% of the operations fail, instead of {then}%.")
+        })
+    }
+}
+
 /// What a replay has shown.
 pub(super) struct Replay {
     pub(super) violations: Vec<Violation>,
@@ -32,6 +57,7 @@ pub(super) struct Replay {
     pub(super) untested: Vec<(&'static str, &'static str)>,
     /// When it reached its limit of events.
     pub(super) judged_until: Time,
+    pub(super) operations: Operations,
 }
 
 impl Replay {
@@ -46,7 +72,7 @@ impl Replay {
         let undecided =
             report.properties.iter().filter(|it| it.status == Status::Unknown && report.end == End::Finished);
         untested.extend(undecided.map(|property| (property.judged.claim.name, "undecided")));
-        Self { violations: violations(report), untested, judged_until }
+        Self { violations: violations(report), untested, judged_until, operations: Operations::of(report) }
     }
 
     /// Whether it means anything that it has kept a property. A check that may miss what a lost disk does has seen the original violation.

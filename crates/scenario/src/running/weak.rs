@@ -157,11 +157,12 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
             };
             let is_wrong =
                 |clock: &ClockTable| !clock.offset.is_zero() || clock.drift != Drift::NONE && has_client(&clock.node);
-            let is_set = draws(Random::ClockStep) || file.fault.iter().any(|fault| fault.clock_step.is_some());
+            let is_set = has(file, settings, Hazard::SetClocks);
             let client_drifts =
                 file.fault.iter().flat_map(|fault| &fault.clock_drift).any(|drift| has_client(&drift.who));
             is_set || client_drifts || file.clock.iter().any(is_wrong) || has(file, settings, Hazard::DriftingClocks)
         }
+        Hazard::SetClocks => draws(Random::ClockStep) || file.fault.iter().any(|fault| fault.clock_step.is_some()),
         Hazard::LastingFault => {
             let stops = |fault: &&FaultTable| {
                 let loses = fault.drop.is_some() || fault.degrade.as_ref().is_some_and(|link| link.loss.is_some());
@@ -222,16 +223,20 @@ fn drifts(file: &Common, mut nodes: Vec<NodeInfo>) -> Vec<i64> {
     drifts
 }
 
+/// Of the values that one key stands for, so many are named.
+const MOST_NAMED: usize = 6;
+
 /// Settings with their values, and the profile if it is their origin.
 pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
-    // Of several services, a `*` means one whose value is not the default.
+    // Of several services, a `*` means those whose value is not the default.
     let one = |key: &&str| {
         let changed = key.contains('*').then(|| settings.tables());
-        match changed.iter().flatten().chain(&tables).find_map(|table| value(table, key)) {
-            Some((key, value)) => format!("{key} = {value}"),
-            None => format!("no {key}"),
-        }
+        let found = changed.iter().flatten().chain(&tables).map(|table| values(table, key)).find(|it| !it.is_empty());
+        let Some(found) = found else { return format!("no {key}") };
+        let mut named = Vec::from_iter(found.iter().take(MOST_NAMED).map(|(key, value)| format!("{key} = {value}")));
+        named.extend((found.len() > MOST_NAMED).then(|| "…".to_owned()));
+        named.join(", ")
     };
     let text = keys.iter().map(one).collect::<Vec<_>>().join(", ");
     let is_written = keys.iter().any(|key| file.writes("config", key) || file.writes("workload", key));
@@ -243,19 +248,31 @@ pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured
     }
 }
 
-/// The first value under a key with dots, and that key with a name in the place of each `*`.
-fn value<'t>(table: &'t Table, key: &str) -> Option<(String, &'t Value)> {
-    let Some((first, rest)) = key.split_once('.') else { return Some((key.to_owned(), table.get(key)?)) };
-    table.iter().filter(|(name, _)| first == "*" || *name == first).find_map(|(name, inner)| {
-        let (key, value) = value_within(inner, rest)?;
-        Some((format!("{name}.{key}"), value))
-    })
+/// The values under a key with dots, each with that key and a name in the place of each `*`.
+fn values<'t>(table: &'t Table, key: &str) -> Vec<(String, &'t Value)> {
+    let Some((first, rest)) = key.split_once('.') else {
+        return Vec::from_iter(table.get(key).map(|value| (key.to_owned(), value)));
+    };
+    let inner = table.iter().filter(|(name, _)| first == "*" || *name == first);
+    inner.flat_map(|(name, inner)| below(name, values_within(inner, rest))).collect()
 }
 
-/// The same in a table, or in the entries of a list.
-fn value_within<'t>(inner: &'t Value, key: &str) -> Option<(String, &'t Value)> {
-    match inner {
-        Value::Array(entries) => entries.iter().find_map(|entry| value_within(entry, key)),
-        _ => value(inner.as_table()?, key),
+/// The same in a table, or in the entries of a list. If several entries have the key, each is named by its target or its place.
+fn values_within<'t>(inner: &'t Value, key: &str) -> Vec<(String, &'t Value)> {
+    let entries = match inner {
+        Value::Table(table) => return values(table, key),
+        Value::Array(entries) => entries,
+        _ => return Vec::new(),
+    };
+    let mut found = Vec::from_iter(entries.iter().enumerate().map(|(place, it)| (place, values_within(it, key))));
+    found.retain(|(_, values)| !values.is_empty());
+    if found.len() == 1 {
+        return found.swap_remove(0).1;
     }
+    let name = |place: usize| entries[place].get("to").and_then(Value::as_str).map_or(place.to_string(), str::to_owned);
+    found.into_iter().flat_map(|(place, values)| below(&name(place), values)).collect()
+}
+
+fn below<'t>(name: &str, values: Vec<(String, &'t Value)>) -> Vec<(String, &'t Value)> {
+    values.into_iter().map(|(key, value)| (format!("{name}.{key}"), value)).collect()
 }
