@@ -157,3 +157,53 @@ fn the_path_of_a_cause_goes_through_the_caller_that_gives_up_or_waits_most() {
     let cause = &self::summary(&(text + &fault("slow = { who = 'db', work = 50 }")))["causes"][0];
     assert_eq!((&cause["effect"], &cause["path"]), (&json!("slowed"), &json!(["gw", "orders", "db"])), "{cause}");
 }
+
+/// The first cause of a run in words.
+fn cause(duration: &str, more: &str) -> String {
+    let summary = summary(&format!("title = 'T'\npattern = 'services'\nduration = '{duration}'\n{more}"));
+    summary["causes"][0]["text"].as_str().unwrap().to_owned()
+}
+
+#[test]
+#[ignore = "long"]
+fn a_cause_names_the_breaker_that_outlasts_it() {
+    let more = "config.calls.breaker = { failures = 3, cooldown = '30s' }\nconfig.services = { shop.calls = ['db'], db = {} }\n\
+        fault = [{ at = '5s', for = '1s', errors.who = 'db' }]";
+    assert!(cause("20s", more).contains("Afterwards a breaker"));
+    let replaced = "config.calls.breaker = { failures = 3, cooldown = '30s' }\n\
+        config.services = { shop.calls = ['db'], db = { instances = 2, database.failover = '1s' } }\n\
+        fault = [{ at = '5s', crash = 'db-1' }]";
+    assert!(cause("20s", replaced).contains("While instances could serve, a breaker"));
+}
+
+#[test]
+#[ignore = "long"]
+fn an_instance_that_stays_down_hides_no_later_fault() {
+    let file = |time: &str, work: u32| {
+        format!(
+            "config.services.api = {{ instances = 3, workers = 2, time = '{time}' }}\nconfig.calls.retries = 2\n\
+            fault = [{{ at = '2s', crash = 'api-1' }}, {{ at = '10s', for = '10s', slow = {{ who = 'api', work = {work} }} }}]"
+        )
+    };
+    let harmless = cause("30s", &file("20ms", 6));
+    assert!(harmless.contains("its work took about 6 times as long") && !harmless.contains("down"), "{harmless}");
+    let both = cause("30s", &file("28ms", 2));
+    assert!(both.contains("was down from 2 s") && both.contains("was slow from 10 s to 20 s"), "{both}");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_fault_that_misses_a_bound_is_the_cause_although_some_requests_fail_anyway() {
+    let more = "config.services = { web = { calls = ['db', 'pay'], workers = 100 }, db.errors = '3%', pay.instances = 2 }\n\
+        config.calls = { retries = 1, retry_on = ['refused', 'reset'], retry_elsewhere = true, backoff = '300ms' }\n\
+        expect.latency_p99 = '<= 200ms'\nfault = [{ at = '5s', for = '5s', crash = 'pay-1' }]";
+    assert!(cause("20s", more).starts_with("pay was down from 5 s"));
+}
+
+#[test]
+#[ignore = "long"]
+fn a_partition_lasts_longer_than_its_callers_send() {
+    let more = "config.services = { api = { workers = 20, calls = [{ to = 'db', timeout = 'none' }] }, db = {} }\n\
+        fault = [{ at = '5s', for = '10s', partition = ['api', 'db'] }]";
+    assert!(cause("40s", more).starts_with("db was cut off from callers from 5 s to 15 s"));
+}

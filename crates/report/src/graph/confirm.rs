@@ -69,7 +69,8 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     }
     rank(&mut all, graph, evidence);
     for Ranked { cause, .. } in &mut all {
-        take_phases(graph, cause);
+        take_phases(graph, cause, &evidence.suspects);
+        add_hidden_phases(graph, cause, &evidence.suspects);
     }
     let worded = |(rank, it): (usize, Ranked)| Cause {
         text: sentence::of(graph, &it.cause, rank > 0 && it.is_doubtful),
@@ -153,7 +154,7 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
     let health = target.health?;
     let service = match target.services[..] {
         [service] => service,
-        [_, callee] if health == Health::Network => callee,
+        [_, callee] if matches!(health, Health::Network | Health::CutOff) => callee,
         _ => return None,
     };
     let times = || suspect.targets(graph).map(|(during, _)| during);
@@ -171,13 +172,41 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
     is_seen.then_some(Cause { service, phases, effect, path, text: String::new() })
 }
 
-/// Gives a cause the troubles that the run itself showed. If it showed none, its picture gets those of the cause.
-fn take_phases(graph: &mut CallGraph, cause: &mut Cause) {
-    if let Some(own) = graph.causes.iter().find(|own| own.service == cause.service) {
+/// Gives a cause the troubles that the run itself showed, unless a minor fault is among them. If it showed none, its picture gets those
+/// of the cause.
+fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
+    let aimed = || suspects.iter().filter(|it| it.is_aimed_at(graph, cause));
+    let is_minor = |phase: &Phase| {
+        let mut minor = aimed().filter(|it| !it.is_major).flat_map(|it| it.targets(graph));
+        minor.any(|(_, target)| target.health == Some(phase.health))
+            && aimed().any(|it| it.is_major)
+            && cause.phases.iter().all(|it| it.health != phase.health)
+    };
+    let own = graph.causes.iter().find(|own| own.service == cause.service);
+    if let Some(own) = own.filter(|own| !own.phases.iter().any(is_minor)) {
         return cause.phases.clone_from(&own.phases);
     }
     for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent) {
         let health = &mut graph.nodes[cause.service].health[phase.slices.clone()];
         health.iter_mut().filter(|health| !health.is_trouble()).for_each(|health| *health = phase.health);
     }
+}
+
+/// Adds what the numbers do not show of the major faults. A slice has only one health, so an instance that is away hides any other
+/// trouble. A short fault is dropped beside its long aftermath, and a partition shows only while callers still send.
+fn add_hidden_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
+    let faults = suspects.iter().filter(|it| it.is_major).filter_map(|it| from_fault(graph, it, Effect::None));
+    for phase in faults.filter(|it| it.service == cause.service).flat_map(|it| it.phases) {
+        let is_same = |known: &Phase| known.health == phase.health;
+        let middle = phase.slices.start + phase.slices.len() / 2;
+        let shows = |known: &Phase| is_same(known) || !known.health.is_absence() && known.slices.contains(&middle);
+        if !cause.phases.iter().any(shows) {
+            cause.phases.push(phase);
+        } else if phase.health == Health::CutOff && !phase.is_intermittent {
+            for known in cause.phases.iter_mut().filter(|known| is_same(known)) {
+                known.slices.end = known.slices.end.max(phase.slices.end);
+            }
+        }
+    }
+    cause.phases.order_by_key(|phase| phase.slices.start);
 }

@@ -53,8 +53,9 @@ impl Controls {
     pub fn text(&self) -> String {
         let is_any_broken = self.faults.iter().any(|it| !it.breaks.is_empty());
         let counts = (self.bad >= FEWEST).then(|| self.counts());
-        // The counts of an only fault say enough.
-        let bounds = (is_any_broken && (counts.is_none() || self.faults.len() > 1)).then(|| self.bounds());
+        // The counts of an only fault say enough, if they show its harm.
+        let is_plain = counts.is_some() && self.faults.len() == 1 && excess(self.bad, self.without_faults) > 0;
+        let bounds = (is_any_broken && !is_plain).then(|| self.bounds());
         Vec::from_iter(counts.into_iter().chain(bounds)).join(" ")
     }
 
@@ -84,6 +85,10 @@ impl Controls {
                 text += &format!("; with all but it: {}", thousands(*without));
             }
             text.push('.');
+        }
+        let apart: u64 = self.faults.iter().map(|it| it.alone.saturating_sub(self.without_faults)).sum();
+        if self.faults.len() > 1 && excess(self.bad, self.without_faults + 2 * apart) > 0 {
+            text += " The faults do most of their harm together.";
         }
         text
     }
@@ -145,13 +150,13 @@ impl CallGraph {
         let mut runs = Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some(run.clone()))]) };
         let healthy = runs.with(|_| false)?;
         let adds_failures = excess(bad_requests(run, None), bad_requests(&healthy, None)) > 0;
-        // Failures that the system has anyway matter more than the delay that a fault adds.
-        let fails_anyway = bad_requests(run, None) >= FEWEST.max(run.invoked / 100);
-        let late_after = late_after(run, &healthy).filter(|_| !adds_failures && !fails_anyway);
-        let bad = |run: &Stats| bad_requests(run, late_after);
         let missed_anyway = missed(&healthy);
         let mut broken = missed(run);
         broken.retain(|bound| !missed_anyway.contains(bound));
+        // Failures that the system has anyway matter more than the delay that a fault adds, unless that breaks a bound.
+        let fails_anyway = bad_requests(run, None) >= FEWEST.max(run.invoked / 100) && broken.is_empty();
+        let late_after = late_after(run, &healthy).filter(|_| !adds_failures && !fails_anyway);
+        let bad = |run: &Stats| bad_requests(run, late_after);
         let is_counted = bad(run) >= FEWEST;
         if !is_counted && (broken.is_empty() || self.faults_to_try(run.events).is_empty()) {
             return None;

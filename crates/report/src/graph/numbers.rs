@@ -40,6 +40,8 @@ pub struct Numbers {
     pub requests: u64,
     /// Those of them that were retries.
     pub retries: u64,
+    /// Those of them that were hedges.
+    pub hedges: u64,
     /// Those of them that met a partition, and one more if messages waited behind one.
     pub cut: u64,
     /// Requests that callers did not send because of a breaker or a limit.
@@ -112,6 +114,7 @@ impl Numbers {
         for slice in slices {
             all.requests += slice.requests;
             all.retries += slice.retries;
+            all.hedges += slice.hedges;
             all.cut += slice.cut;
             all.held_back += slice.held_back;
             all.pool_waits += slice.pool_waits;

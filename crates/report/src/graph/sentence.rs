@@ -1,7 +1,9 @@
 //! A cause in words.
 
-use super::health::{awaited, is_rest_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects};
-use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, USERS, background, network};
+use super::health::{
+    awaited, is_rest_saturated, is_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects,
+};
+use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 
@@ -26,14 +28,32 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String 
     format!("{} {}, {effect}.{}", service.name, phases.join(" and "), aftermath(graph, cause).unwrap_or_default())
 }
 
-/// A breaker that opens for a short trouble can cost far more than the trouble.
+/// A breaker that opens for a short trouble, or for that of one instance, can cost far more than the trouble.
 fn aftermath(graph: &CallGraph, cause: &Cause) -> Option<String> {
+    let start = cause.phases.iter().map(|phase| phase.slices.start).min()?;
     let end = cause.phases.iter().map(|phase| phase.slices.end).max()?;
-    let failed = Numbers::over(&graph.users().slices[..end]).errors.sum();
+    let culprit = &graph.nodes[cause.service];
+    let could_serve = |slice: &usize| {
+        let (health, numbers) = (culprit.health[*slice], &culprit.slices[*slice]);
+        let is_partly_away = matches!(health, Health::Down | Health::Paused) && numbers.instances > 0;
+        !health.is_trouble() || is_partly_away && !is_saturated(numbers)
+    };
+    let held_back = |node: &Service| {
+        let meanwhile: u64 = (start..end).filter(could_serve).map(|slice| node.slices[slice].held_back).sum();
+        (meanwhile, Numbers::over(&node.slices[end..]).held_back)
+    };
     let services = cause.path.iter().filter(|node| **node != USERS).map(|node| &graph.nodes[*node]);
-    let (held_back, name) = services.map(|node| (Numbers::over(&node.slices[end..]).held_back, &node.name)).max()?;
-    let is_worse = cause.effect == Effect::Failed && held_back > failed.max(4);
-    is_worse.then(|| format!(" Afterwards a breaker or a limit held back {} to {name}.", count(held_back, "request")))
+    let ((meanwhile, afterwards), name) =
+        services.map(|node| (held_back(node), &node.name)).max_by_key(|((one, other), _)| one + other)?;
+    let other_failures = Numbers::over(&graph.users().slices[..end]).errors.sum().saturating_sub(meanwhile);
+    if cause.effect != Effect::Failed || meanwhile + afterwards <= other_failures.max(4) {
+        return None;
+    }
+    let (when, requests) = match afterwards >= meanwhile {
+        true => ("Afterwards", afterwards),
+        false => ("While instances could serve,", meanwhile + afterwards),
+    };
+    Some(format!(" {when} a breaker or a limit held back {} to {name}.", count(requests, "request")))
 }
 
 /// Whether its callers did without the answers that failed, so that at most it has made them wait.
@@ -59,13 +79,17 @@ fn backlog(graph: &CallGraph, cause: &Cause) -> String {
 fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     let slices = &graph.nodes[service].slices[phase.slices.clone()];
     let numbers = Numbers::over(slices);
-    let share = |part: u64| percent(part, numbers.ended());
+    // A trouble that comes and goes has its share of the requests of those times.
+    let all = slices.iter().zip(&graph.nodes[service].health[phase.slices.clone()]);
+    let troubled: Vec<Numbers> = all.filter(|(_, health)| **health == phase.health).map(|(it, _)| it.clone()).collect();
+    let own = if phase.is_intermittent && !troubled.is_empty() { Numbers::over(&troubled) } else { numbers.clone() };
+    let share = |part: u64| percent(part, own.ended());
     let what = match phase.health {
         Health::CutOff => "was cut off from callers".to_owned(),
         Health::Backlog => "had a backlog".to_owned(),
-        Health::Failing => format!("failed {} of its requests", share(numbers.own_errors)),
-        Health::Rejecting => format!("rejected {} of its requests", share(numbers.errors.overloaded)),
-        Health::TimingOut => format!("answered {} of its requests too late", share(numbers.errors.timeout)),
+        Health::Failing => format!("failed {} of its requests", share(own.own_errors)),
+        Health::Rejecting => format!("rejected {} of its requests", share(own.errors.overloaded)),
+        Health::TimingOut => format!("answered {} of its requests too late", share(own.errors.timeout)),
         Health::Network => "had messages lost or delayed by the network".to_owned(),
         Health::HeldBack => "had calls held back by its callers".to_owned(),
         Health::OutOfMemory => "ran out of memory".to_owned(),
@@ -77,7 +101,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     let to =
         if phase.slices.end == graph.slices() { "the end".into() } else { seconds(graph.start_of(phase.slices.end)) };
     let often = if phase.is_intermittent { " at times" } else { "" };
-    let mut notes = notes(graph, phase.health, slices, &numbers);
+    let mut notes = notes(graph, service, phase.health, slices, &numbers);
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
@@ -99,13 +123,15 @@ fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterato
     (USERS + 1..graph.nodes.len()).filter(is_job).filter(has_sent).map(|job| graph.nodes[job].name.as_str())
 }
 
-fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
+fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     let mut notes = Vec::new();
     // In the slice in which a fault begins or ends, an instance counts as both serving and out.
     let middle = &slices[slices.len() / 2];
     let out = middle.down + middle.paused;
-    if matches!(health, Health::Down | Health::Paused) && out > 0 && middle.instances > 0 {
-        notes.push(format!("{out} of {} instances", out + middle.instances));
+    let most = graph.nodes[service].slices.iter().map(|slice| slice.instances).max().unwrap_or(0);
+    let all = if slices.len() > 2 { out + middle.instances } else { most.min(out + middle.instances) };
+    if matches!(health, Health::Down | Health::Paused) && out > 0 && all > out {
+        notes.push(format!("{out} of {all} instances"));
     }
     if health == Health::Down && middle.instances > 0 {
         // A saturated service exhausts any pool, and a larger one would only add to its load.
@@ -155,6 +181,8 @@ fn notes(graph: &CallGraph, health: Health, slices: &[Numbers], numbers: &Number
     }
     if numbers.retries * 4 > numbers.requests {
         notes.push(format!("{} of its requests were retries", percent(numbers.retries, numbers.requests)));
+    } else if numbers.hedges * 4 > numbers.requests {
+        notes.push(format!("{} of its requests were hedges", percent(numbers.hedges, numbers.requests)));
     } else if numbers.queue > 0 {
         notes.push(format!("queue up to {}", thousands(numbers.queue)));
     }

@@ -178,6 +178,7 @@ impl Observer {
                     let numbers = &mut self.services[callee(route)].now;
                     numbers.requests += 1;
                     numbers.retries += retries;
+                    numbers.hedges += u64::from(context.0.attempt == Nth::Hedge);
                     numbers.cut += u64::from(world.is_cut(node, to) || world.is_cut(to, node));
                     let numbers = self.between(from, callee(route));
                     numbers.requests += 1;
