@@ -246,6 +246,18 @@ impl<'c> Topology<'c> {
         cluster
     }
 
+    /// The instances that call through a mesh, each with the proxies that it may use.
+    pub(crate) fn callers_in_mesh(&self) -> Vec<(NodeId, Vec<NodeId>)> {
+        let uses_proxy = |service: &u32| self.table(*service).called().any(|name| mesh::is_proxy(self.config, name));
+        let with_proxies = |service: u32| {
+            let sidecars = self.sidecars(service).map(|sidecars| self.instances(sidecars));
+            self.instances(service).into_iter().enumerate().map(move |(place, node)| {
+                (node, sidecars.as_ref().map_or_else(|| self.proxies(), |all| vec![all[place]]))
+            })
+        };
+        (0..self.names.len() as u32).filter(uses_proxy).flat_map(with_proxies).collect()
+    }
+
     /// The proxies of a mesh.
     fn proxies(&self) -> Vec<NodeId> {
         let is_proxy = |service: &u32| mesh::is_proxy(self.config, self.names[*service as usize]);

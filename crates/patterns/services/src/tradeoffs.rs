@@ -73,11 +73,10 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
             call_keys(config, "balancer", never_moves).into_iter().chain([("call.balancer", never_moves(&load.call))]),
         )
         .gives_up(&["it-recovers"], "callers keep their connections, so an instance that returns or is new stays idle")
-        .cure("calls.max_connection_age = \"5s\""),
+        .cure("a `balancer` that chooses for each request; `max_connection_age` also moves connections, but can spread them unevenly"),
         when_any(call_keys(config, "pool", keeps_old_primary))
             .gives_up(&["it-recovers"], "after a failover, pooled connections keep sending writes to the old primary")
-            .cure("`close_on_error = true` or a `lifetime` in the `pool`")
-            .after_a_crash(),
+            .cure("`close_on_error = true` or a `lifetime` in the `pool`"),
         of_each("services", &config.services, "probe.deep", "a shallow probe does not wait", |_, service| {
             service.probe?.0.deep.then(|| "false".to_owned())
         })
@@ -99,6 +98,11 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
             (queue.timeout < usual.times(4)).then(|| format!("\"{}\"", usual.times(10)))
         })
         .gives_up(&["it-recovers"], "a message whose work takes longer is delivered again and again"),
+        of_each("queues", &config.queues, "timeout", "it need only outlast the slowest work", |_, queue| {
+            let enough = usual_time(config, &queue.consumer, DEPTH).times(10).max(Span::from_secs(1));
+            (queue.timeout > enough.times(4)).then(|| format!("\"{enough}\""))
+        })
+        .gives_up(&["it-recovers"], "a delivery that is lost keeps its place in `prefetch` for that long"),
         of_each("services", &config.services, "database.failover", "it needs a replica", |_, service| {
             (service.database.as_ref()?.failover == Span::MAX).then(|| "\"5s\"".to_owned())
         })

@@ -15,6 +15,7 @@
 //! Monitors read messages from [`World::last_exchange`]. What no message shows, such as a timeout, they read from the node's
 //! [events](crate::events).
 
+mod bypass;
 mod callers;
 mod instances;
 mod nodes;

@@ -1,10 +1,11 @@
 //! One monitor hands each step to the checks for its node, so that a request costs nothing for the properties of controllers.
 
 use super::Step;
+use super::bypass;
 use super::callers::{self, Caller};
 use super::instances::{self, Requests};
 use super::outcomes::Tally;
-use super::piles::Piles;
+use super::piles::{Began, Piles};
 use super::recovery::{ANSWERED, RECOVERS, Recovery};
 use super::releases::{self, Release, Users};
 use super::scaling::{self, Autoscaler};
@@ -20,6 +21,7 @@ use crate::topology::Topology;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::Input;
 use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
 use std::sync::Arc;
@@ -46,6 +48,7 @@ pub(crate) struct Nodes {
     tally: Tally,
     answered: bool,
     subjects: Subjects,
+    callers_in_mesh: Vec<(NodeId, Vec<NodeId>)>,
     /// How the file of the curve was read.
     curve: Option<Arc<str>>,
 }
@@ -58,7 +61,8 @@ impl Nodes {
             nodes.service_of.resize(same[0].0.index() + same.len(), nodes.services.len());
             nodes.services.push(same[0].1.clone());
         }
-        nodes.recovery = Recovery::new(&nodes.services);
+        nodes.callers_in_mesh = topology.callers_in_mesh();
+        nodes.recovery = Recovery::new(&nodes.services, curve.is_some());
         let period = nodes.services.iter().filter_map(|service| service.load.as_ref()?.0.every).max();
         nodes.piles = Piles::new(curve.is_some(), period);
         nodes
@@ -143,10 +147,15 @@ impl Monitor<Msg> for Nodes {
         }
         self.subjects.note_untested(world.stats(), findings);
         self.healing.end(world, findings);
+        bypass::note(&self.callers_in_mesh, world, findings);
         let pile = self.piles.highest(world, self.recovery.disturbed());
-        self.tally.finish(world, pile.as_ref().map(|pile| pile.node), findings);
-        if let Some(pile) = &pile {
+        let lasting = pile.as_ref().filter(|pile| pile.began == Began::Early);
+        self.tally.finish(world, lasting.map(|pile| pile.node), findings);
+        if let Some(pile) = lasting {
             findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
+        }
+        if let Some(why) = self.recovery.disturbed().and_then(|_| self.piles.doubt(world)) {
+            findings.untested(RECOVERS.name, why);
         }
         if let Some(remark) = releases::unfinished(world) {
             findings.untested(RECOVERS.name, "the run ends before a release is done");

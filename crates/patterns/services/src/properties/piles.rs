@@ -8,6 +8,7 @@ use crate::message::Msg;
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use std::cmp::Reverse;
 
 /// The moments at which all levels are noted, in percent of the run.
 const MARKS: [u64; 3] = [50, 75, 90];
@@ -23,6 +24,8 @@ struct Level {
     came: u64,
     /// The last moment at which nothing waited, unless that is so just now.
     was_empty: Time,
+    /// Which start of the instance this is. Only the levels at the marks have it.
+    incarnation: u32,
 }
 
 /// An instance that does not keep up.
@@ -34,6 +37,17 @@ pub(super) struct Pile {
     pub(super) is_growing: bool,
     /// Whether it began before the first fault or release.
     pub(super) is_old: bool,
+    pub(super) began: Began,
+}
+
+/// When a pile began. Only an early one shows that the capacity is too low.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Began {
+    Early,
+    /// In the last quarter of the run, and after a fault or a release.
+    Late,
+    /// The same in the last tenth.
+    InLastTenth,
 }
 
 /// The levels of all instances, by node.
@@ -92,25 +106,58 @@ impl Piles {
         self.now.resize(world.len(), Level::default());
         let marks = self.marks.get_or_insert_with(|| marks(world.until(), self.period));
         while marks.get(self.at_marks.len()).is_some_and(|mark| world.now() >= *mark) {
-            self.at_marks.push(self.now.clone());
+            let with_start = |(node, level): (NodeId, &Level)| Level { incarnation: world.incarnation(node), ..*level };
+            self.at_marks.push(world.ids().zip(&self.now).map(with_start).collect());
         }
         self.next_mark = marks.get(self.at_marks.len()).copied().unwrap_or(Time::MAX);
+    }
+
+    /// Why it says little if no pile grows at the end of a run.
+    pub(super) fn doubt(&self, world: &World<Msg>) -> Option<&'static str> {
+        let [_, three_quarters, nine_tenths] = &self.at_marks[..] else { return None };
+        let [_, last_quarter, _] = self.marks?;
+        world.ids().filter(|node| redelivery(world, *node).is_none()).find_map(|node| {
+            let [before, lately, now] = [three_quarters, nine_tenths, &self.now].map(|levels| levels[node.index()]);
+            let is_long = |level: Level| level.waiting >= (now.came - before.came).isqrt().max(20);
+            let is_dropped = |level: Level| is_long(level) && level.incarnation != world.incarnation(node);
+            let has_stayed = now.was_empty < last_quarter;
+            if is_queue(world, node) && (is_dropped(before) || is_dropped(lately)) {
+                Some("a crash near the end has dropped a backlog")
+            } else if world.is_up(node)
+                && has_stayed
+                && is_long(now)
+                && now.waiting * 10 >= before.waiting.max(lately.waiting) * 9
+            {
+                Some("requests or messages still wait at the end, and their number hardly falls")
+            } else {
+                None
+            }
+        })
     }
 
     /// The highest pile at the end of a run that was disturbed at this moment.
     pub(super) fn highest(&mut self, world: &World<Msg>, disturbed: Option<Time>) -> Option<Pile> {
         self.catch_up(world);
         let [half, three_quarters, nine_tenths] = &self.at_marks[..] else { return None };
-        let [_, last_quarter, _] = self.marks?;
+        let [middle, last_quarter, last_tenth] = self.marks?;
+        let began = |node: &NodeId| match self.now[node.index()].was_empty {
+            time if time < last_quarter => Began::Early,
+            time if time < last_tenth => Began::Late,
+            _ => Began::InLastTenth,
+        };
         let is_disturbed_late = disturbed.is_some_and(|time| time.as_nanos() > world.until().as_nanos() / 20);
         let is_old = |was_empty: Time| disturbed.is_none_or(|time| was_empty.as_nanos() < time.as_nanos() / 2);
         let is_pile = |node: &NodeId| {
-            let Level { waiting, came, was_empty } = self.now[node.index()];
+            let Level { waiting, came, was_empty, .. } = self.now[node.index()];
             // By chance a queue grows to about the square root of what comes to it. A bounded one stays as long as it was.
             let came_lately = came - three_quarters[node.index()].came;
             let is_long = waiting >= came_lately.isqrt().max(5);
+            // What a crash has dropped since a mark is no part of this pile.
+            let is_dropped =
+                |level: Level, mark: Time| level.incarnation != world.incarnation(*node) && was_empty > mark;
+            let left = |level: Level, mark: Time| if is_dropped(level, mark) { 0 } else { level.waiting };
+            let earlier = left(half[node.index()], middle);
             // Messages that wait for another delivery are a stock that scatters by its square root, and never empties.
-            let earlier = half[node.index()].waiting;
             let scatter = if redelivery(world, *node).is_some() { 4 * earlier.isqrt() } else { 0 };
             // A large pile, as a slow start leaves it, must not hide that it still grows.
             let has_grown = waiting > earlier + scatter.max((earlier / 10).min(came_lately.isqrt()));
@@ -120,9 +167,15 @@ impl Piles {
                 is_disturbed_late && !is_old(was_empty) && waiting + (came - lately.came).isqrt() < lately.waiting;
             // A curve may end in a quiet time. The messages that this does not work off would be there when the next peak comes.
             let is_left = self.has_curve && is_queue(world, *node) && scatter == 0 && waiting * 50 > came;
-            world.is_up(*node) && was_empty < last_quarter && is_long && (has_grown || is_left) && !drains
+            let is_steep = waiting > left(lately, last_tenth) + scatter + (4 * (came - lately.came).isqrt()).max(20);
+            let grows = match began(node) {
+                Began::Early => (has_grown || is_left) && !drains,
+                _ => is_steep && !is_old(was_empty),
+            };
+            world.is_up(*node) && is_long && grows
         };
-        let node = world.ids().filter(is_pile).max_by_key(|node| self.now[node.index()].waiting)?;
+        let node =
+            world.ids().filter(is_pile).max_by_key(|node| (Reverse(began(node)), self.now[node.index()].waiting))?;
         let Level { waiting, was_empty, .. } = self.now[node.index()];
         let what = if is_queue(world, node) { "messages" } else { "requests" };
         let mut text =
@@ -132,6 +185,12 @@ impl Piles {
             text +=
                 &format!(" (most for another delivery, so their number may still settle: try a duration of {settled})");
         }
-        Some(Pile { text, node, is_growing: waiting > nine_tenths[node.index()].waiting, is_old: is_old(was_empty) })
+        Some(Pile {
+            text,
+            node,
+            is_growing: was_empty > last_tenth || waiting > nine_tenths[node.index()].waiting,
+            is_old: is_old(was_empty),
+            began: began(&node),
+        })
     }
 }

@@ -1,25 +1,28 @@
 //! Whether the services work again at the end of a run.
 //!
 //! The last tenth of the run is compared with a baseline: the operations that ended before the first fault or release. Some services always
-//! fail a few requests, and a few operations prove little. So the property breaks only if chance cannot explain the difference.
+//! fail a few requests, and a few operations prove little. So the property breaks only if chance cannot explain the difference. After a
+//! cold start or a peak only the last quarter of that time is the baseline, or those failures would excuse lasting damage.
 //!
 //! An operation without a timeout may never end, so those that have waited for very long count as well: as many as begin in a tenth of the
 //! run. Otherwise a service whose callers all wait for ever would seem to work.
 
-use super::piles::Pile;
-use crate::client::Client;
-use crate::config::Service;
-use crate::instance::Instance;
+mod caveats;
+mod doubts;
+mod sample;
+
+use super::piles::{Began, Pile};
+use crate::config::{OwnLoad, Service};
 use crate::message::Msg;
 use crate::{CONSUMED, DEAD_LETTERS, OWN_FAILURES, OWN_REQUESTS};
 use faultlab_check::{Findings, Kind, Property, Remark};
 use faultlab_core::actor::Counter;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::distribution::log2;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use sample::{Ended, SURPRISE, Sample};
 
 pub(super) const RECOVERS: Property = Property {
     name: "it-recovers",
@@ -35,59 +38,8 @@ pub(super) const ANSWERED: Property = Property::sometimes(
     "A run in which nothing succeeds proves nothing.",
 );
 
-/// A difference is no chance if it arises less than once in 2^20 runs.
-const SURPRISE: u128 = 20;
-
 /// So many operations more may be open by chance, although the load is not too high.
 const FLUCTUATION: u64 = 20;
-
-/// Some operations.
-#[derive(Clone, Copy, Debug, Default)]
-struct Sample {
-    all: u64,
-    failed: u64,
-}
-
-impl Sample {
-    fn add(&mut self, succeeded: bool) {
-        self.all += 1;
-        self.failed += u64::from(!succeeded);
-    }
-
-    /// The same with operations that never end.
-    fn with_stuck(self, stuck: u64) -> Self {
-        Self { all: self.all + stuck, failed: self.failed + stuck }
-    }
-
-    fn succeeded(self) -> u64 {
-        self.all - self.failed
-    }
-
-    /// Whether these operations succeed less than nine tenths as often as those of the baseline.
-    fn is_below(self, baseline: Self) -> bool {
-        let product = |one: u64, other: u64| u128::from(one) * u128::from(other);
-        10 * product(self.succeeded(), baseline.all) < 9 * product(baseline.succeeded(), self.all)
-    }
-
-    /// Whether they do, and chance does not explain it. As in Fisher's exact test, the probability is that of dealing all failures
-    /// to the two samples in just this way.
-    fn is_clearly_below(self, baseline: Self) -> bool {
-        if !self.is_below(baseline) {
-            return false;
-        }
-        let all_ways = log_ways(self.all + baseline.all, self.failed + baseline.failed);
-        let these_ways = log_ways(self.all, self.failed) + log_ways(baseline.all, baseline.failed);
-        all_ways > these_ways + (SURPRISE << 32)
-    }
-}
-
-/// The binary logarithm of the number of ways to choose some of all things, in units of 2^-32.
-fn log_ways(all: u64, some: u64) -> u128 {
-    let factors = 0..some.min(all - some);
-    let above: u128 = factors.clone().map(|step| log2((all - step).into())).sum();
-    let below: u128 = factors.map(|step| log2((step + 1).into())).sum();
-    above - below
-}
 
 /// The operations of the first and of the last part of a run.
 #[derive(Default)]
@@ -97,6 +49,10 @@ pub(super) struct Recovery {
     last_release: Option<Time>,
     /// When the first service begins a load of its own.
     first_load: Option<Time>,
+    /// The own loads that last only for a while.
+    batches: Vec<OwnLoad>,
+    /// Whether the load of the clients follows a curve.
+    has_curve: bool,
     /// Whether instances break by themselves, at any time.
     breaks: bool,
     /// How long it takes at most until an instance that starts gets requests.
@@ -109,6 +65,11 @@ pub(super) struct Recovery {
     last: Sample,
     /// The baseline and the last tenth of each endpoint that clients ask.
     endpoints: Vec<[Sample; 2]>,
+    ended: Ended,
+    /// When the baseline ended, if it has.
+    baseline_end: Option<Time>,
+    /// Whether an early part of it was much worse than its end, and so is left out.
+    is_baseline_cut: bool,
     /// The [work without clients](background) up to the end of the baseline, and up to the last tenth.
     background: [Option<[Sample; 2]>; 2],
     /// How many operations had begun when the baseline ended.
@@ -127,6 +88,15 @@ fn tenth(world: &World<Msg>) -> Span {
     world.until().since(Time::ZERO) / 10
 }
 
+/// So long before a moment, or the beginning of the run.
+fn earlier(moment: Time, by: Span) -> Time {
+    Time::from_nanos(moment.as_nanos().saturating_sub(by.as_nanos()))
+}
+
+fn has_fault_struck(world: &World<Msg>) -> bool {
+    world.fault_effects().any(|effect| effect.met > 0)
+}
+
 /// The requests of the services' own loads so far, and the messages of queues that have met their fate.
 fn background(world: &World<Msg>) -> [Sample; 2] {
     let count = |counter: Counter| world.stats().note(counter.name);
@@ -137,19 +107,9 @@ fn background(world: &World<Msg>) -> [Sample; 2] {
     ]
 }
 
-/// The longest that a circuit breaker stays open.
-fn longest_rest(world: &World<Msg>) -> Span {
-    let routes = world.ids().filter_map(|node| {
-        let of_instance = world.actor::<Instance>(node).map(|instance| &instance.calls.routes);
-        of_instance.or_else(|| world.actor::<Client>(node).map(|client| &client.calls.routes))
-    });
-    let breakers = routes.flat_map(|routes| routes.iter()).filter_map(|route| route.plan.breaker);
-    breakers.map(|breaker| breaker.rest).max().unwrap_or(Span::ZERO)
-}
-
 impl Recovery {
     /// Watches a graph of these services.
-    pub(super) fn new(services: &[Service]) -> Self {
+    pub(super) fn new(services: &[Service], has_curve: bool) -> Self {
         let releases = services.iter().filter_map(|service| Some(Time::ZERO + service.release.as_ref()?.0.at));
         let loads = services.iter().filter_map(|service| service.load).filter(|load| !load.0.from.is_zero());
         let loads = loads.map(|load| Time::ZERO + load.0.from);
@@ -162,6 +122,8 @@ impl Recovery {
             last_release: releases.max(),
             breaks: services.iter().any(|service| service.breaks.is_some()),
             first_load: loads.min(),
+            batches: services.iter().filter_map(|it| Some(it.load?.0)).filter(|load| load.lasts.is_some()).collect(),
+            has_curve,
             startup: services.iter().map(startup).max().unwrap_or(Span::ZERO),
             ..Self::default()
         }
@@ -187,6 +149,9 @@ impl Recovery {
     /// Takes in what a client saw of an endpoint.
     pub(super) fn saw(&mut self, event: &HistoryEvent<Msg>, endpoint: usize, world: &World<Msg>) {
         self.endpoints.resize(self.endpoints.len().max(endpoint + 1), Default::default());
+        if self.baseline_end.is_none() && self.is_disturbed(world) {
+            self.end_baseline(world.now());
+        }
         let HistoryEvent::Return { invoked, outcome, time, .. } = *event else {
             self.began.push((world.now(), world.stats().open(), endpoint));
             if !self.is_disturbed(world) {
@@ -200,6 +165,7 @@ impl Recovery {
             return;
         };
         let succeeded = outcome == Outcome::Ok;
+        self.ended.add(time, endpoint, succeeded);
         self.in_a_row = if succeeded { 0 } else { self.in_a_row + 1 };
         let in_a_row = self.endpoint_in_a_row.entry(endpoint).or_default();
         *in_a_row = if succeeded { 0 } else { *in_a_row + 1 };
@@ -225,6 +191,25 @@ impl Recovery {
         }
     }
 
+    /// Ends the baseline now. If an earlier quarter of it was clearly worse, only the last one counts.
+    #[cold]
+    fn end_baseline(&mut self, now: Time) {
+        let quarter = |number: u64| Time::ZERO + (now.since(Time::ZERO) / 4).times(number);
+        let periods = [0, 1, 2, 3].map(|number| quarter(number)..quarter(number + 1));
+        let apart = periods.clone().map(|period| self.ended.by_endpoint(period, self.endpoints.len()));
+        let of_endpoints = self.endpoints.iter_mut().enumerate();
+        let of_endpoints =
+            of_endpoints.map(|(place, [baseline, _])| (baseline, apart.each_ref().map(|all| all[place])));
+        let together = (&mut self.baseline, periods.map(|period| self.ended.within(period)));
+        for (baseline, [earlier @ .., last]) in of_endpoints.chain([together]) {
+            if earlier.iter().any(|quarter| quarter.is_clearly_below(last)) {
+                *baseline = last;
+                self.is_baseline_cut = true;
+            }
+        }
+        self.baseline_end = Some(now);
+    }
+
     /// How long each open operation has waited.
     fn waits<'a>(&'a self, world: &'a World<Msg>) -> impl Iterator<Item = Span> + 'a {
         let began = world.open_ops().filter_map(|(_, op)| self.began.get(op.0 as usize - 1));
@@ -243,50 +228,6 @@ impl Recovery {
         endpoints
     }
 
-    /// The end looks good. That shows nothing if it may be turning bad, or if an endpoint may be doing badly.
-    fn note_open_outcome(&self, world: &World<Msg>, findings: &mut Findings) {
-        let late = Time::ZERO + tenth(world).times(9);
-        let may_be_worse = |[baseline, last]: &[Sample; 2]| {
-            last.is_below(if baseline.all > 0 { *baseline } else { Sample { all: 1, failed: 0 } })
-        };
-        // A rare endpoint may have no operation in the last tenth.
-        let may_be_dead = |(endpoint, failures): (&usize, &u64)| *failures > 0 && self.endpoints[*endpoint][1].all == 0;
-        let endpoints = self.endpoints_within(self.usual, world);
-        if endpoints.iter().any(|[_, last]| last.failed > 0) && world.last_fault_change() > Some(late) {
-            findings.untested(RECOVERS.name, "the run ends too soon after the last fault");
-        } else if endpoints.iter().any(may_be_worse) || self.endpoint_in_a_row.iter().any(may_be_dead) {
-            findings.untested(RECOVERS.name, "some operations fail or wait at the end, and only a longer run can tell");
-        }
-    }
-
-    /// Clients do not see what becomes of a batch job or of a message in a queue.
-    fn note_background(&self, world: &World<Msg>, findings: &mut Findings) {
-        let [Some(baseline), Some(before)] = self.background else { return };
-        let names = ["requests of a service's own `load` failed", "messages of queues were given up as dead letters"];
-        for (index, total) in background(world).into_iter().enumerate() {
-            let failed = total.failed - before[index].failed;
-            let last = Sample { all: (total.all - before[index].all).max(failed), failed };
-            let expected = if baseline[index].all > 0 { baseline[index] } else { Sample { all: 1, failed: 0 } };
-            if last.is_below(expected) {
-                findings.untested(RECOVERS.name, "clients are served at the end, but work that they do not see fails");
-                let warning = format!("in the last tenth of the run, {failed} of {} {}.", last.all, names[index]);
-                findings.remark(Remark::warning(&[warning]));
-            }
-        }
-    }
-
-    /// Whether operations piled up before anything had happened: their number grew by half in the second half of the baseline. In a short
-    /// baseline it is enough that it grew, and that more are open than have ended, or a tenth have failed.
-    fn was_overloaded(&self) -> bool {
-        let open = |place: usize| self.began.get(place).map_or(0, |(_, open, _)| *open);
-        let halfway = open(self.undisturbed / 2);
-        let last = open(self.undisturbed.saturating_sub(1));
-        let is_failing = self.baseline.failed * 10 > self.baseline.all && last * 4 > self.baseline.all;
-        is_failing && last > halfway.max(FLUCTUATION)
-            || last > halfway + halfway / 2 + FLUCTUATION
-            || last > self.baseline.all.max(halfway + FLUCTUATION / 2)
-    }
-
     /// Whether no operation has begun for much longer than chance explains: all clients of a closed loop wait.
     fn has_come_to_a_halt(&self, world: &World<Msg>) -> bool {
         let Some((latest, ..)) = self.began.last() else { return false };
@@ -294,21 +235,15 @@ impl Recovery {
         world.now().since(*latest) > mean_gap.max(self.longest).times(SURPRISE as u64)
     }
 
-    /// Whether instances could start and breakers could close between the last change and the last tenth.
-    fn had_time(&self, world: &World<Msg>) -> bool {
-        let release = self.last_release.filter(|at| *at <= world.now());
-        let has_restarts = world.ids().any(|node| world.is_up(node) && world.incarnation(node) > 0)
-            || world.stats().note("oom_kills") > 0;
-        let startup = if has_restarts || release.is_some() { self.startup } else { Span::ZERO };
-        let needed = world.on_slowest_clock(startup + longest_rest(world)) + self.usual;
-        let changed = world.last_fault_change().max(release);
-        changed.is_none_or(|changed| changed + needed <= Time::ZERO + tenth(world).times(9))
-    }
-
     /// The verdict if the operations succeed: there may still be a pile that grows.
     fn judge_backlog(&self, world: &World<Msg>, pile: Option<Pile>, findings: &mut Findings) {
-        let Some(Pile { text, is_old, .. }) = pile else { return findings.reached(&RECOVERS) };
-        if is_old {
+        let Some(Pile { text, is_old, began, .. }) = pile else { return findings.reached(&RECOVERS) };
+        let has_own_cause = self.has_curve || !self.batches.is_empty();
+        if began == Began::InLastTenth || began == Began::Late && (has_own_cause || !self.had_time(world)) {
+            findings.untested(RECOVERS.name, "a backlog grows at the end, and only a longer run can tell");
+            findings.remark(Remark::warning(&[format!("{text}.")]));
+            findings.reached(&RECOVERS);
+        } else if is_old {
             findings.unknown(RECOVERS.name, format!("the load is too high for the capacity or for the limits, such as `prefetch` or `timeout`, even without a fault: {text}"));
         } else if !self.had_time(world) {
             findings.unknown(RECOVERS.name, format!("the run ends too soon after the last fault: {text}"));
@@ -333,15 +268,14 @@ impl Recovery {
         }
         // Without a baseline that worked, only a good end says anything.
         let has_baseline = self.baseline.succeeded() > 0;
-        let expected = if has_baseline { self.baseline } else { Sample { all: 1, failed: 0 } };
+        let expected = if has_baseline { self.baseline } else { Sample::PERFECT };
         let works = self.last.all > 0 && !last.is_below(expected);
         // A rare endpoint may be dead although most operations succeed.
         let samples = self.endpoints_within(self.usual.max(self.lately).times(2), world);
         let mut endpoints = names.iter().zip(&samples).filter(|_| works);
         let broken = endpoints.find(|(_, [baseline, last])| last.is_clearly_below(*baseline));
         if works && broken.is_none() {
-            self.note_open_outcome(world, findings);
-            self.note_background(world, findings);
+            self.note_caveats(world, findings);
             return self.judge_backlog(world, pile, findings);
         }
         let hangs = self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);
@@ -353,14 +287,22 @@ impl Recovery {
             (self.was_overloaded(), "operations piled up even before the first fault"),
             (self.baseline.failed > self.baseline.succeeded(), "most operations failed even before the first fault"),
             (!self.had_time(world), "the run ends too soon after the last fault"),
+            (
+                self.has_worked_until_a_batch(world, expected),
+                "the services worked until a batch job began near the end",
+            ),
+            (
+                self.has_worked_under_less_load(world, expected),
+                "the services worked after the release, until the load rose",
+            ),
             (!is_clear && broken.is_none(), "there are too few operations to tell a failure from chance"),
         ];
         match doubts.into_iter().find(|(applies, _)| *applies) {
             Some((_, why)) => findings.unknown(RECOVERS.name, why),
             None => {
                 let seen = match broken {
-                    Some((name, samples)) => format!("{name} has not recovered: ") + &describe(*samples, 0),
-                    None => describe([self.baseline, self.last], stuck),
+                    Some((name, samples)) => format!("{name} has not recovered: ") + &self.describe(*samples, 0),
+                    None => self.describe([self.baseline, self.last], stuck),
                 };
                 self.fail(world, seen, findings);
             }
@@ -369,18 +311,20 @@ impl Recovery {
 
     /// The run ends badly. That is a failure to recover only if something has struck the services.
     fn fail(&self, world: &World<Msg>, seen: String, findings: &mut Findings) {
-        if self.is_disturbed_by_settings(world) || world.fault_effects().any(|effect| effect.met > 0) {
+        if self.is_disturbed_by_settings(world) || has_fault_struck(world) {
             findings.violated(&RECOVERS, seen);
         } else {
             findings.unknown(RECOVERS.name, format!("no fault had an effect, and yet {seen}"));
         }
     }
-}
 
-fn describe([baseline, last]: [Sample; 2], stuck: u64) -> String {
-    let mut text = format!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
-    if stuck > 0 {
-        text += &format!(", and {stuck} from before that still wait");
+    fn describe(&self, [baseline, last]: [Sample; 2], stuck: u64) -> String {
+        let mut text =
+            format!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
+        if stuck > 0 {
+            text += &format!(", and {stuck} from before that still wait");
+        }
+        let when = if self.is_baseline_cut { "just before the first fault or release" } else { "at first" };
+        text + &format!("; {when} {} of {} did", baseline.succeeded(), baseline.all)
     }
-    text + &format!("; at first {} of {} did", baseline.succeeded(), baseline.all)
 }

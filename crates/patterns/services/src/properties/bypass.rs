@@ -1,0 +1,36 @@
+//! Faults of links that the calls in a mesh do not use.
+//!
+//! A proxy is a node of its own. So a partition between two services leaves the way from the caller's proxy to the other one open.
+
+use super::recovery::RECOVERS;
+use crate::message::Msg;
+use faultlab_check::{Findings, Remark};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::fault::Action;
+use faultlab_core::sim::{World, names};
+
+/// Warns of the first fault that separates a caller from another service, and leaves out the caller's proxies.
+pub(super) fn note(callers: &[(NodeId, Vec<NodeId>)], world: &World<Msg>, findings: &mut Findings) {
+    let service = |node: NodeId| {
+        let name = world.info(node).name.as_str();
+        names::family(name).unwrap_or(name)
+    };
+    for (place, fault) in world.faults().iter().enumerate() {
+        if !matches!(fault.action, Action::Partition(_) | Action::OneWay(_) | Action::Window(..)) {
+            continue;
+        }
+        let targets = || world.fault_targets(place).iter().flatten().copied();
+        let is_bypassed = |(caller, proxies): &&(NodeId, Vec<NodeId>)| {
+            targets().any(|node| node == *caller)
+                && targets().all(|node| !proxies.contains(&node))
+                && targets().any(|node| !world.info(node).client && service(node) != service(*caller))
+        };
+        if let Some((caller, proxies)) = callers.iter().find(is_bypassed) {
+            let (word, caller, proxy) = (fault.action.word(), service(*caller), service(proxies[0]));
+            findings.untested(RECOVERS.name, "the calls in a mesh went around a fault");
+            return findings.remark(Remark::warning(&[format!(
+                "`{word}` does not affect the calls of {caller}, because {proxy} makes them. Name {proxy} in the fault too."
+            )]));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! Why a bad end may not be a failure to recover.
+
+use super::sample::Sample;
+use super::{FLUCTUATION, Recovery, earlier, has_fault_struck, tenth};
+use crate::client::Client;
+use crate::instance::Instance;
+use crate::message::Msg;
+use faultlab_core::engine::{Span, Time};
+use faultlab_core::sim::World;
+use std::ops::Range;
+
+/// The longest that a circuit breaker stays open.
+fn longest_rest(world: &World<Msg>) -> Span {
+    let routes = world.ids().filter_map(|node| {
+        let of_instance = world.actor::<Instance>(node).map(|instance| &instance.calls.routes);
+        of_instance.or_else(|| world.actor::<Client>(node).map(|client| &client.calls.routes))
+    });
+    let breakers = routes.flat_map(|routes| routes.iter()).filter_map(|route| route.plan.breaker);
+    breakers.map(|breaker| breaker.rest).max().unwrap_or(Span::ZERO)
+}
+
+impl Recovery {
+    /// Whether operations piled up before anything had happened: their number grew by half in the second half of the baseline. In a short
+    /// baseline it is enough that it grew, and that more are open than have ended, or a tenth have failed.
+    pub(super) fn was_overloaded(&self) -> bool {
+        let open = |place: usize| self.began.get(place).map_or(0, |(_, open, _)| *open);
+        let halfway = open(self.undisturbed / 2);
+        let last = open(self.undisturbed.saturating_sub(1));
+        let is_failing = self.baseline.failed * 10 > self.baseline.all && last * 4 > self.baseline.all;
+        is_failing && last > halfway.max(FLUCTUATION)
+            || last > halfway + halfway / 2 + FLUCTUATION
+            || last > self.baseline.all.max(halfway + FLUCTUATION / 2)
+    }
+
+    /// Whether instances could start and breakers could close between the last change and the last tenth.
+    pub(super) fn had_time(&self, world: &World<Msg>) -> bool {
+        let release = self.last_release.filter(|at| *at <= world.now());
+        let has_restarts = world.ids().any(|node| world.is_up(node) && world.incarnation(node) > 0)
+            || world.stats().note("oom_kills") > 0;
+        let startup = if has_restarts || release.is_some() { self.startup } else { Span::ZERO };
+        let needed = world.on_slowest_clock(startup + longest_rest(world)) + self.usual;
+        let changed = world.last_fault_change().max(release);
+        changed.is_none_or(|changed| changed + needed <= Time::ZERO + tenth(world).times(9))
+    }
+
+    /// Whether a batch job runs in the last tenth, and the services worked just before it began.
+    pub(super) fn has_worked_until_a_batch(&self, world: &World<Msg>, expected: Sample) -> bool {
+        let late = tenth(world).times(9);
+        self.batches.iter().any(|batch| {
+            let Some(active) = batch.next_active(late).filter(|active| Time::ZERO + *active < world.until()) else {
+                return false;
+            };
+            let passed = (active - batch.from).as_nanos();
+            let within = Span::from_nanos(batch.every.map_or(passed, |every| passed % every.as_nanos()));
+            let began = Time::ZERO + (active - within);
+            let pause = batch.every.zip(batch.lasts).map(|(every, lasts)| every - lasts.min(every));
+            let before =
+                self.ended.within(earlier(began, pause.map_or(Span::MAX, |it| it / 2).min(tenth(world)))..began);
+            before.all > 0 && !before.is_below(expected)
+        })
+    }
+
+    /// Whether the services worked after their releases, until the curve brought more load. A fault has a control run for this.
+    pub(super) fn has_worked_under_less_load(&self, world: &World<Msg>, expected: Sample) -> bool {
+        let Some(release) = self.last_release.filter(|_| self.has_curve && !has_fault_struck(world)) else {
+            return false;
+        };
+        let tenths = (0..10).map(|number| Time::ZERO + tenth(world).times(number));
+        let mut periods = tenths.filter(|start| *start >= release).map(|start| start..start + tenth(world));
+        let load = |period: Range<Time>| self.began.iter().filter(|(time, ..)| period.contains(time)).count();
+        let Some(last) = periods.next_back().map(load) else { return false };
+        let works = |sample: Sample| sample.all > 0 && !sample.is_below(expected);
+        let good = periods.rfind(|period| works(self.ended.within(period.clone()))).map(load);
+        good.is_some_and(|good| last > good + 3 * good.isqrt())
+    }
+}
