@@ -208,14 +208,16 @@ fn a_later_write_of_its_author_does_not_excuse_a_dropped_sibling() {
 }
 
 #[test]
-#[ignore = "long"]
-fn a_cause_names_the_breaker_that_outlasts_it() {
-    let more = "config.calls.breaker = { failures = 3, cooldown = '30s' }\nconfig.services = { shop.calls = ['db'], db = {} }\n\
-        fault = [{ at = '5s', for = '1s', errors.who = 'db' }]";
+fn a_crash_during_work_loses_the_writes_of_that_work() {
+    let more = "nodes.work = '100ms'\ndisk.sync = '0s'\nnetwork.latency = '1ms'\nworkload.clients = 1\n\
+        operation = [{ at = '1s', client = 'c1', ask = 'echo 1' }]\nfault = [{ at = '1050ms', crash = 'server' }]";
+    assert_eq!(load("echo", "2s", more).run(&RunOptions::default()).stats.writes_lost, 1);
+}
 
-    let report = load("services", "20s", more).run(&RunOptions { trace: true, ..RunOptions::default() });
-    let cause = &report.graph().unwrap().causes[0].text;
-    assert!(cause.contains("Afterwards a breaker"), "{cause}");
+#[test]
+fn the_rest_leaves_nodes_for_a_random_target() {
+    let more = "fault = [{ at = '1s', for = '1s', one_way = { from = 'rest', to = 'random' } }]";
+    assert!(!load("raft", "3s", more).run(&RunOptions::default()).faults[0].is_idle());
 }
 
 #[test]
@@ -293,10 +295,10 @@ fn a_cure_that_only_trades_one_weakness_for_another_refutes_nothing() {
 }
 
 #[test]
-fn a_setting_that_does_harm_only_after_a_later_fault_is_not_blamed() {
+fn a_setting_that_does_the_same_harm_after_a_later_fault_is_named_second() {
     let later =
         "config.reads = 'local'\ndisk.lying_sync = 'all'\nfault = [{ at = '2s', for = '100ms', crash = 'all' }]";
-    assert_eq!(blamed(&*load("raft", "4s", later), "reads-are-fresh"), ["reads = \"local\""]);
+    assert_eq!(blamed(&*load("raft", "4s", later), "reads-are-fresh"), ["reads = \"local\"", "lying_sync"]);
 }
 
 #[test]

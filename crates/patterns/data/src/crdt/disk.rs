@@ -28,6 +28,8 @@ pub enum Record {
     /// A change, and the client and request that caused it here. They are one record, so that a crash keeps both or neither.
     Change(Arc<Change>, Option<(NodeId, (u64, Dot))>),
     Snapshot(Arc<Change>),
+    /// The count of starts goes on from here.
+    Starts(u32),
 }
 
 impl Disk {
@@ -42,6 +44,7 @@ impl Durable for Disk {
     fn apply(&mut self, record: &Record) {
         match record {
             Record::Start => self.starts += 1,
+            Record::Starts(starts) => self.starts = *starts,
             Record::Change(change, session) => {
                 self.journal.push(change.clone());
                 self.sessions.extend(*session);
@@ -55,6 +58,7 @@ impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Start => f.write_str("start"),
+            Self::Starts(starts) => write!(f, "go on from start {starts}"),
             Self::Change(change, _) => change.fmt(f),
             Self::Snapshot(state) => write!(f, "snapshot of {state}"),
         }

@@ -172,8 +172,12 @@ impl Monitor<Msg> for Spikes {
         let rate = counted as f64 * 1e9 / (reached - skipped).as_nanos() as f64 / f64::from(config.neurons);
         let slowdown = world.now().as_nanos() as f64 / reached.as_nanos() as f64;
         let after = if skipped.is_zero() { String::new() } else { format!(" after the first {skipped}") };
+        // A core that has stopped holds the biological time back, while the others may go on.
+        let beyond: u64 = self.counts[steps as usize..].iter().sum();
+        let later =
+            if beyond * 10 > spikes { format!(" ({beyond} of them later, on faster cores)") } else { String::new() };
         let text = format!(
-            "{reached} of biological time, at a slowdown of {slowdown:.2}; {spikes} spikes, {rate:.1} Hz{after}; {} differ from one core",
+            "{reached} of biological time, at a slowdown of {slowdown:.2}; {spikes} spikes{later}, {rate:.1} Hz{after}; {} differ from one core",
             self.wrong
         );
         let counts = [("steps", steps), ("spikes", spikes), ("wrong", self.wrong)];

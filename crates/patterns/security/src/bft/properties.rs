@@ -3,6 +3,7 @@
 use super::Config;
 use super::evidence::{Evidence, Offence, name};
 use super::message::{Certificate, Change, Height, Msg, Statement, Step};
+use super::validator::Validator;
 use super::validator_set::Conduct;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
@@ -188,11 +189,17 @@ impl Monitor<Msg> for Safety {
         }
         let stall_ms = self.longest_stall.max(last_wait).as_nanos() / 1_000_000;
         let stall = Span::from_millis(stall_ms);
+        let positions = world.ids().filter_map(|node| Some(world.actor::<Validator>(node)?.position()));
+        let open = positions.filter(|(height, _)| *height as usize > blocks).map(|(_, round)| round).max();
+        let since = match open.unwrap_or(0) {
+            0 => String::new(),
+            rounds => format!(" and {rounds} more at the next height"),
+        };
         let text = match self.fork {
             Some(_) => format!("height {blocks} before the fork, after {}", count(failed, "failed round")),
             None if self.chain.is_empty() => format!("no block was committed in {stall}"),
             None => format!(
-                "height {blocks}, after {}; the longest time without a block was {stall}",
+                "height {blocks}, after {}{since}; the longest time without a block was {stall}",
                 count(failed, "failed round")
             ),
         };

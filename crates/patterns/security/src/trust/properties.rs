@@ -205,7 +205,10 @@ impl Monitor<Msg> for Mesh {
                 .untested(AUTHENTIC.name, "proxies accepted certificates that had expired by the authority's clock");
         }
         if self.withdrawn.is_none() && self.config.withdraw_at.is_some() {
-            findings.untested(WITHDRAWN.name, "the run ended before the control plane withdrew the permission");
+            findings.untested(
+                WITHDRAWN.name,
+                "the permission was never withdrawn: the control plane was away, or the run too short",
+            );
         } else if self.withdrawn.is_none() {
             findings.untested(WITHDRAWN.name, "no permission was withdrawn");
         } else if self.has_leaked {

@@ -24,7 +24,7 @@ const LOST: Property = Property::always(
 );
 const PHANTOM: Property = Property::always(
     "no-event-without-its-change",
-    "The broker has no event of a change that was not committed",
+    "The broker has no event of a change before that is committed",
     "Otherwise consumers act on a change that never happened.",
 );
 const ONCE: Property = Property::always(

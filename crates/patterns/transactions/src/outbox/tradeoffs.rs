@@ -35,5 +35,9 @@ pub(super) fn of_load(load: &Load) -> Tradeoff {
     let keys: &'static [&'static str] = if has_one_bank { &["deals.spread"] } else { &["deals.local"] };
     Tradeoff::when(has_one_bank || load.deals.local == Share::ALWAYS, keys)
         .gives_up(&["an-event-takes-effect"], "a transfer within one bank has no event")
-        .cure("two or more banks, and deals = { spread = 2 } in [workload]")
+        .cure(if has_one_bank {
+            "two or more banks, and deals = { spread = 2 } in [workload]"
+        } else {
+            "a `local` share below 100%"
+        })
 }

@@ -2,7 +2,7 @@
 
 use super::config::{Config, Isolation};
 use super::vary::turns_back_late;
-use faultlab_scenario::Tradeoff;
+use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     vec![
@@ -27,5 +27,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.isolation == Isolation::None && turns_back_late(config), &["isolation"])
             .gives_up(&["nothing-is-overdrawn"], "others spend a credit that a compensation then takes back")
             .cure("isolation = \"semantic-lock\""),
+        Tradeoff::when(true, &["retry_interval"])
+            .gives_up(
+                &["served-when-healthy"],
+                "a call is repeated at a stored time, which a clock that is set back reaches late",
+            )
+            .cure("right clocks")
+            .only_with(Hazard::SetClocks),
     ]
 }

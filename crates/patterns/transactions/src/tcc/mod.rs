@@ -54,7 +54,7 @@ faultlab_kit::counters! {
     TRIES_TIMED_OUT = "tries_timed_out";
     /// tries that arrived after their cancel and were rejected
     HANGING_TRIES = "hanging_tries";
-    /// cancels that arrived before their try
+    /// cancels that found no reservation, because their try was refused or had not arrived
     EMPTY_CANCELS = "empty_cancels";
     /// reservations that a participant found expired
     EXPIRIES = "expiries";

@@ -15,6 +15,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.tick.is_some_and(|tick| tick > spread), &["tick", "election_timeout"])
             .gives_up(ELECTED, "the servers time out at the same tick, and can split their votes for ever")
             .cure("a `tick` that is much shorter than the range of `election_timeout`"),
+        Tradeoff::when(
+            config.tick.is_some_and(|tick| tick >= config.election_timeout.min),
+            &["tick", "election_timeout"],
+        )
+        .gives_up(&["work-ends-when-healthy"], "a heartbeat waits for a tick, so followers keep losing their leader")
+        .cure("a `tick` that is much shorter than `election_timeout`"),
         Tradeoff::when(config.tick.is_none() && spread.is_zero(), &["election_timeout"])
             .gives_up(ELECTED, "all servers wait equally long, and can split their votes for ever")
             .cure("a range for `election_timeout`, such as \"150ms..300ms\""),

@@ -6,6 +6,7 @@ use crate::crdt::message::Msg;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::Outcome;
 
 use crate::crdt::Answer;
@@ -66,6 +67,16 @@ impl Observer {
             let warning =
                 format!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
             findings.remark(Remark::warning(&[warning]));
+        }
+        let mut requests =
+            Vec::from_iter(self.made.values().filter(|it| all.seen().contains(it.event.dot)).map(|it| it.request));
+        requests.order_by_key(|request| *request);
+        let twice = requests.chunk_by(|one, other| one == other).filter(|same| same.len() > 1).count() as u64;
+        if twice > 0 && !self.derailed {
+            findings.untested(TRUE.name, "a replica forgot a request in a restart, and applied it again");
+            findings.remark(Remark::warning(&[format!(
+                "updates that took effect twice, because a replica forgot their requests in a restart: {twice}. With `durable = true` it remembers them."
+            )]));
         }
         if !self.derailed {
             findings.remark(Remark::new("Updates", text).with_counts(counts));

@@ -110,6 +110,11 @@ impl Replica {
 
 impl Actor<Msg> for Replica {
     fn on_start(&mut self, ctx: &mut Context<Msg>) {
+        // A real replica draws its identity at random. One that has lost the count of its starts goes on from the time, which is more.
+        let millis = ctx.steady().as_nanos() / 1_000_000;
+        if !self.config.durable && ctx.disk().starts == 0 && millis > 0 {
+            ctx.write(Record::Starts(millis as u32));
+        }
         ctx.write(Record::Start);
         let life = if self.config.durable || self.config.has(Bug::ReusedIdentity) { 1 } else { ctx.disk().starts };
         self.identity = Identity::new(ctx.id().0, life);

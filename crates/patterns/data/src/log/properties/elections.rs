@@ -31,7 +31,11 @@ fn flaw(config: &Config, partition: Partition, before: &Metadata, after: &Metada
         if config.syncs() { changed(before, after, |old, new| old.formatted != new.formatted) } else { restarted };
     let (candidates, earlier) = (new.isr | new.eligible, old.isr | old.eligible);
     let (moved, unclean) = (new.leader != old.leader, new.leader.is_some_and(|leader| !earlier.contains(leader.0)));
-    let needed = if config.eligible_leaders && !unclean { config.min_isr().min((earlier - emptied).len()) } else { 1 };
+    // A broker that has just lost its records is no candidate any more, so its election drops the others like any unclean one.
+    let drops_others =
+        unclean || config.unclean_election && new.leader.is_some_and(|leader| emptied.contains(leader.0));
+    let needed =
+        if config.eligible_leaders && !drops_others { config.min_isr().min((earlier - emptied).len()) } else { 1 };
     let flaws = [
         (!(new.isr - after.live).is_empty(), "a dead broker is in sync"),
         (new.leader.is_some_and(|leader| !new.isr.contains(leader.0)), "the leader is not in sync"),

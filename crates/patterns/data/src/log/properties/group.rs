@@ -230,6 +230,14 @@ impl Group {
             0 => format!("{repeated} offsets processed again, {lag} not read yet"),
             skipped => format!("{repeated} offsets processed again, {skipped} skipped, {lag} not read yet"),
         };
+        // A few records are always on their way to the followers.
+        let hidden: u64 = ledgers.iter().map(Ledger::uncommitted).sum();
+        let is_many = hidden > 20 && hidden * 20 > ledgers.iter().map(Ledger::watermark).sum();
+        let text = if is_many {
+            format!("{text}; {hidden} more cannot be read, because they are not committed")
+        } else {
+            text
+        };
         Remark::new("Group", text).with_counts([("repeated", repeated), ("lag", lag)])
     }
 }

@@ -51,6 +51,11 @@ impl Ledger {
         end(&self.entries[..self.committed])
     }
 
+    /// How many offsets lie above the high watermark.
+    pub(super) fn uncommitted(&self) -> Offset {
+        end(&self.entries) - self.watermark()
+    }
+
     /// The entries that begin within these offsets.
     pub(super) fn between(&self, from: Offset, next: Offset) -> impl Iterator<Item = &Entry> {
         let first = self.entries.partition_point(|entry| entry.offset < from);

@@ -177,7 +177,11 @@ impl Records {
                 reordered += u64::from(place.copies > 0 && place.overtaken);
             }
         }
-        let fate = if self.config.acks == Acks::None { "sent records missing" } else { "acknowledged records lost" };
+        let fate = match self.config.acks {
+            Acks::None => "sent records missing",
+            _ if self.config.transactions => "committed records lost",
+            _ => "acknowledged records lost",
+        };
         Remark::new("Log", format!("{lost} of {reported} {fate}, {duplicated} duplicated, {reordered} out of order"))
             .with_counts([("reported", reported), ("lost", lost), ("duplicated", duplicated), ("reordered", reordered)])
     }
