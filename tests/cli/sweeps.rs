@@ -25,6 +25,16 @@ duration = "2s"
 const SWEEP: &str = "out/raft/double/sweep";
 
 #[test]
+#[ignore = "long"]
+fn a_sweep_names_the_causes_of_other_seeds_too() {
+    let text = "title = 'T'\npattern = 'two_phase_commit'\nduration = '15s'\nconfig.termination = 'coordinator'\n\
+        fault = [{ at = '2s', partition = ['coordinator', 'bank1'] }]";
+    let place = Place::with(&[("s.toml", text)]);
+    let out = place.run(&["sweep", "s.toml", "--seeds", "20", "--mix", "written"]).exits(code::VIOLATED).out;
+    assert!(out.contains("phases = \"two\" gives up") && out.contains("failing seeds: termination = "), "{out}");
+}
+
+#[test]
 fn a_sweep_names_what_it_varied_and_the_setting_behind_a_failure() {
     let text = "title = 'T'\npattern = 'echo'\nduration = '2s'\nconfig.delivery = 'at-least-once'";
     let place = Place::with(&[("s.toml", text)]);

@@ -114,6 +114,8 @@ struct Row {
     outcome: Result<RunReport, Exit>,
     /// What it means that a self-check broke.
     blame: Option<String>,
+    /// The guarantees that hold although a setting gives them up.
+    unpromised: Vec<(&'static str, String)>,
     /// Whether the run was found to be repeatable; passed if this was not checked.
     verified: Exit,
     /// The same for a CI system, if it is asked for.
@@ -193,11 +195,14 @@ fn one(
         Err(_) => Exit::Passed,
     };
     let blame = outcome.as_ref().ok().and_then(|done| text::first_blame(&*done.scenario, &done.report));
-    Ok(Row { path, outcome: outcome.map(|done| done.report), blame, verified, ci })
+    let unpromised = outcome.as_ref().map(|done| text::unpromised(&*done.scenario, &done.report)).unwrap_or_default();
+    Ok(Row { path, outcome: outcome.map(|done| done.report), blame, unpromised, verified, ci })
 }
 
 fn runs(rows: &[Row]) -> Vec<Run<'_>> {
-    rows.iter().map(|row| Run { report: row.outcome.as_ref().ok(), blame: row.blame.as_deref() }).collect()
+    rows.iter()
+        .map(|row| Run { report: row.outcome.as_ref().ok(), blame: row.blame.as_deref(), unpromised: &row.unpromised })
+        .collect()
 }
 
 /// What is printed after several runs: how many came to which verdict, and where their files are.

@@ -1,5 +1,6 @@
 //! A sweep on one screen: what broke and which seed shows it best, then the numbers, and the verdict last.
 
+use super::explanation::OtherCause;
 use super::{IDLE, Shown, head, measure, share};
 use crate::catalogue;
 use crate::layout::{FACT, fact, wrapped};
@@ -9,7 +10,7 @@ use crate::run::CARDS;
 use crate::text::{command, never_tested_in_words, plan_options, verdict};
 use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_scenario::Class;
+use faultlab_scenario::{Class, WeakSetting};
 use faultlab_search::explore::tally::{OurFault, Property, Tally, Verdicts};
 use std::cmp::Reverse;
 use std::fmt::Write as _;
@@ -93,18 +94,24 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
             let text = format!("{} ({})", example.seen, options.trim_start());
             let _ = writeln!(out, "    {}", styled(DIM, &wrapped(&text, "    ")));
         }
-        if let Some(disk) =
-            shown.explanation.cards.iter().find(|card| card.property == *name).and_then(|card| card.disk.as_ref())
-        {
+        let Some(card) = shown.explanation.card(name) else { continue };
+        if let Some(disk) = &card.disk {
             let _ = writeln!(out, "    {}", wrapped(disk, "    "));
         }
         // One setting often gives up several properties.
-        for weak in shown.explanation.weak_settings(name) {
+        let mut tell = |weak: &WeakSetting| {
             let text = match named.contains(&weak.reason) {
                 true => format!("{} gives up this property too.", weak.setting),
                 false => weak.sentences("this property"),
             };
             named.push(weak.reason);
+            text
+        };
+        for weak in &card.weak {
+            let _ = writeln!(out, "    {}", wrapped(&tell(weak), "    "));
+        }
+        for OtherCause { weak, seeds, tried } in &card.others {
+            let text = format!("In {seeds} of the first {tried} failing seeds: {}", tell(weak));
             let _ = writeln!(out, "    {}", wrapped(&text, "    "));
         }
     }

@@ -28,8 +28,27 @@ pub(super) struct Card {
     pub(super) text: String,
     /// The settings of that plan that are to blame.
     pub(super) weak: Vec<WeakSetting>,
+    /// Those that are to blame only under other seeds.
+    pub(super) others: Vec<OtherCause>,
     /// For real programs: under which file system it broke.
     pub(super) disk: Option<String>,
+}
+
+/// A setting that is to blame under some of the first failing seeds.
+pub(super) struct OtherCause {
+    pub(super) weak: WeakSetting,
+    pub(super) seeds: usize,
+    pub(super) tried: usize,
+}
+
+/// Each seed takes several replays, so no more are examined once their runs have this many events.
+const MOST_EVENTS: u64 = 300_000;
+
+impl Card {
+    /// The settings that are to blame under any seed that was examined.
+    pub(super) fn all_weak(&self) -> impl Iterator<Item = &WeakSetting> {
+        self.weak.iter().chain(self.others.iter().map(|other| &other.weak))
+    }
 }
 
 impl Explanation {
@@ -53,9 +72,9 @@ impl Explanation {
         }
     }
 
-    /// The settings that give up a property that broke.
-    pub(super) fn weak_settings(&self, property: &str) -> &[WeakSetting] {
-        self.cards.iter().find(|card| card.property == property).map_or(&[], |card| &card.weak)
+    /// The card of a property that broke first under some seed.
+    pub(super) fn card(&self, property: &str) -> Option<&Card> {
+        self.cards.iter().find(|card| card.property == property)
     }
 
     /// The varied settings for people, table by table, for a sweep of so many seeds.
@@ -85,9 +104,46 @@ fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally)
         let replay = text::replay(file, &text::plan_options(example, &order));
         let weak = plan.blamed_settings(name);
         let disk = Scenario::of(&*plan).and_then(Scenario::disk).map(String::from);
-        Some(Card { property: name.to_owned(), text: text::card(&*plan, &report, failure, &replay), weak, disk })
+        let others = other_causes(scenario, orders, name, tally.samples(name), &weak);
+        Some(Card {
+            property: name.to_owned(),
+            text: text::card(&*plan, &report, failure, &replay),
+            weak,
+            others,
+            disk,
+        })
     };
     properties.into_iter().filter_map(|(name, property)| card(name, property.fewest_events.as_ref()?)).collect()
+}
+
+/// Different seeds can violate a property for different reasons, and the shortest run need not have the usual one.
+fn other_causes(
+    scenario: &dyn AnyScenario,
+    orders: Orders,
+    property: &str,
+    samples: &[Example],
+    known: &[WeakSetting],
+) -> Vec<OtherCause> {
+    // Real programs take too long.
+    if Scenario::of(scenario).is_some() {
+        return Vec::new();
+    }
+    let mut events = 0;
+    let affordable = samples.iter().take_while(|sample| {
+        events += sample.events;
+        events <= MOST_EVENTS
+    });
+    let blame = |sample: &Example| scenario.draw(sample.class, orders, sample.seed).blamed_settings(property);
+    let blamed = Vec::from_iter(affordable.map(blame));
+    let mut others: Vec<OtherCause> = Vec::new();
+    for weak in blamed.iter().flatten().filter(|weak| known.iter().all(|it| it.reason != weak.reason)) {
+        match others.iter_mut().find(|other| other.weak.reason == weak.reason) {
+            Some(other) => other.seeds += 1,
+            None => others.push(OtherCause { weak: weak.clone(), seeds: 1, tried: blamed.len() }),
+        }
+    }
+    others.order_by_key(|other| std::cmp::Reverse(other.seeds));
+    others
 }
 
 fn doubts(scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> BTreeMap<String, String> {

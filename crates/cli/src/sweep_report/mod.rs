@@ -77,7 +77,7 @@ impl Shown<'_> {
             Summary { version: self.version.into(), verdict: self.verdict(), ..self.tally.summary(self.subject) };
         let mut weak_settings = Vec::new();
         for card in &self.explanation.cards {
-            for WeakSetting { setting, reason, cure, replay, .. } in &card.weak {
+            for WeakSetting { setting, reason, cure, replay, .. } in card.all_weak() {
                 weak_settings.push(Cause {
                     property: &card.property,
                     setting,
@@ -307,7 +307,13 @@ fn line(shown: &Shown<'_>) -> String {
     let names: Vec<_> = shown.tally.properties().iter().filter(|(_, property)| property.broken > 0).collect();
     for (place, (name, property)) in names.into_iter().enumerate() {
         let _ = write!(out, "{}{name} {}", if place == 0 { ": " } else { ", " }, thousands(property.broken));
-        let weak: Vec<&str> = shown.explanation.weak_settings(name).iter().map(|weak| weak.setting.as_str()).collect();
+        let weak: Vec<&str> = shown
+            .explanation
+            .card(name)
+            .iter()
+            .flat_map(|card| card.all_weak())
+            .map(|weak| weak.setting.as_str())
+            .collect();
         if !weak.is_empty() {
             let _ = write!(out, " (given up by {})", weak.join("; "));
         }

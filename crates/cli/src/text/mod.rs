@@ -212,7 +212,7 @@ fn purpose(report: &RunReport, property: &PropertyReport) -> Purpose {
 }
 
 /// The guarantees that hold although a setting gives them up, each with that setting. Recovery is left out: nothing promises it.
-fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static str, String)> {
+pub(super) fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static str, String)> {
     let weak = scenario.weak_settings();
     let holds = |property: &&PropertyReport| {
         let Judged { claim, standing } = &property.judged;
@@ -223,7 +223,9 @@ fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static s
             && report.why_untested(claim.name).is_none()
     };
     let names = report.properties.iter().filter(holds).map(|property| property.judged.claim.name);
-    names.filter_map(|name| Some((name, weak.iter().find(|weak| weak.explains(name))?.setting.clone()))).collect()
+    let settings =
+        |name| Vec::from_iter(weak.iter().filter(|weak| weak.explains(name)).map(|weak| weak.setting.as_str()));
+    names.map(|name| (name, settings(name).join("; "))).filter(|(_, settings)| !settings.is_empty()).collect()
 }
 
 /// Names in groups by their remarks: `a, b (one remark); c (another)`.
@@ -236,13 +238,15 @@ fn by_remark(mut names: Vec<(&str, String)>) -> String {
     names.chunk_by(|one, other| one.1 == other.1).map(tell).collect::<Vec<_>>().join("; ")
 }
 
-/// The line about guarantees that are [`unpromised`], if there are any.
+/// What is said about guarantees that are [`unpromised`], if there are any.
+fn unpromised_in_words(unpromised: Vec<(&str, String)>) -> Option<String> {
+    (!unpromised.is_empty()).then(|| format!("held in this run, but given up by a setting: {}", by_remark(unpromised)))
+}
+
+/// The same as a line.
 fn unpromised_line(unpromised: Vec<(&str, String)>) -> String {
-    if unpromised.is_empty() {
-        return String::new();
-    }
-    let text = format!("held in this run, but given up by a setting: {}", by_remark(unpromised));
-    format!("{} {}\n", styled(DOUBTFUL, "!"), wrapped(&text, "  "))
+    let line = |text: String| format!("{} {}\n", styled(DOUBTFUL, "!"), wrapped(&text, "  "));
+    unpromised_in_words(unpromised).map(line).unwrap_or_default()
 }
 
 /// The guarantees that no seed of a sweep has tested.

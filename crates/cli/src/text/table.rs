@@ -1,7 +1,7 @@
 //! Several runs as a table: a row of numbers for each, and below it what broke.
 
 use super::columns::{Column, columns, fit};
-use super::{causes, first_warning, setting, verdict, warnings};
+use super::{causes, first_warning, setting, unpromised_in_words, verdict, warnings};
 use crate::files;
 use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
@@ -47,6 +47,8 @@ pub(crate) struct Run<'a> {
     pub(crate) report: Option<&'a RunReport>,
     /// What it means that a self-check broke.
     pub(crate) blame: Option<&'a str>,
+    /// The guarantees that hold although a setting gives them up, each with that setting.
+    pub(crate) unpromised: &'a [(&'static str, String)],
 }
 
 /// A table of runs, which can be printed in parts while they run.
@@ -158,12 +160,17 @@ impl<'a> Table<'a> {
         let is_new = |remark: &&Remark| !reports[..row].iter().any(|earlier| earlier.stats.remarks().contains(remark));
         let remarks = report.stats.remarks().iter().filter(is_shown).filter(is_new);
         notes.extend(remarks.map(|remark| marked(DIM, " ", &remark.text)));
-        let cured = if self.file.is_some() { cured(report, reports) } else { Vec::new() };
+        let mut cured = if self.file.is_some() { cured(report, reports) } else { Vec::new() };
+        let lucky: Vec<_> = run.unpromised.iter().filter(|(name, _)| cured.contains(name)).cloned().collect();
+        cured.retain(|name| lucky.iter().all(|(other, _)| other != name));
         if !cured.is_empty() {
             let verb = if cured.len() == 1 { "holds" } else { "hold" };
             notes.push(marked(GOOD, "✓", &format!("{} {verb}", cured.join(", "))));
         }
-        match (report.verdict, causes(report).join(", ")) {
+        notes.extend(unpromised_in_words(lucky).map(|text| marked(DOUBTFUL, "!", &text)));
+        let is_missing = |name: &String| report.violates.contains(name);
+        let cause = |name: String| if is_missing(&name) { format!("{name} (a violation was expected)") } else { name };
+        match (report.verdict, Vec::from_iter(causes(report).into_iter().map(cause)).join(", ")) {
             (_, causes) if causes.is_empty() => {}
             (Verdict::Fail, causes) => notes.push(marked(BAD, "✗", &causes)),
             (Verdict::Unknown, causes) => notes.push(marked(DOUBTFUL, "?", &causes)),

@@ -30,8 +30,13 @@ pub struct Tally {
     untested: BTreeMap<String, u64>,
     /// For each property the first seed under which it was unknown.
     first_unknown: BTreeMap<String, (u64, Class)>,
+    /// For each property the first few seeds under which it was the first to break.
+    samples: BTreeMap<String, Vec<Example>>,
     our_fault: Option<OurFault>,
 }
+
+/// How many failing seeds of each property are kept.
+const SAMPLES: usize = 8;
 
 /// How one measure is spread over seeds.
 #[derive(Clone, Debug, Default)]
@@ -143,6 +148,11 @@ impl Tally {
         self.warnings.commonest_first()
     }
 
+    /// The first few seeds under which a property was the first to break.
+    pub fn samples(&self, property: &str) -> &[Example] {
+        self.samples.get(property).map_or(&[], Vec::as_slice)
+    }
+
     /// The first seed under which a property was unknown, and its class.
     pub fn first_unknown(&self, property: &str) -> Option<(u64, Class)> {
         self.first_unknown.get(property).copied()
@@ -173,6 +183,10 @@ impl Tally {
         }
         if property.first.is_none() {
             property.first = Some(example());
+        }
+        let samples = entry(&mut self.samples, &first.property);
+        if samples.len() < SAMPLES {
+            samples.push(example());
         }
     }
 
