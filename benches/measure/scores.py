@@ -62,7 +62,7 @@ def mutants() -> Rows:
 
 @functools.cache
 def false_alarms() -> str:
-    return run("cargo bench --profile release --locked --bench false_alarms -- 7000 210 10", ROOT, codes=(0, 1)).output
+    return run("cargo bench --profile release --locked --bench false_alarms -- 11000 228 10", ROOT, codes=(0, 1)).output
 
 
 def drawn_files() -> Rows:
