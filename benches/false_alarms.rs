@@ -5,14 +5,18 @@
 //! ```
 //!
 //! It draws FILES files of each pattern, from the number FIRST on, and sweeps each with SEEDS seeds. It prints each file that raises an
-//! alarm, with the command that repeats it, and then the counts. After each pattern it names the settings that no file had.
+//! alarm, with the command that repeats it, and then the counts. At the end it names the settings that no file had.
 
 #[path = "../tests/library/drawn_files/faults.rs"]
 mod faults;
 #[path = "../tests/library/drawn_files/file.rs"]
 mod file;
+#[path = "../tests/library/drawn_files/schema.rs"]
+mod schema;
 #[path = "../tests/library/drawn_files/search.rs"]
 mod search;
+#[path = "../tests/library/drawn_files/turns.rs"]
+mod turns;
 #[path = "../tests/library/drawn_files/undrawn.rs"]
 mod undrawn;
 #[path = "../tests/library/drawn_files/values.rs"]
@@ -38,10 +42,14 @@ fn main() -> ExitCode {
     }
     let numbers = u64::from(first)..u64::from(first) + u64::from(files);
     let mut counts = Counts::default();
-    for pattern in patterns::ALL.iter().filter(|it| names.is_empty() || names.iter().any(|name| name == it.name())) {
+    let mut chosen = patterns::ALL.to_vec();
+    chosen.retain(|pattern| names.is_empty() || names.iter().any(|name| name == pattern.name()));
+    for pattern in &chosen {
         search(*pattern, numbers.clone(), seeds.into(), &mut counts, &mut |file| println!("{file}"));
-        let undrawn = undrawn::undrawn(*pattern, numbers.clone().map(|number| file::draw(*pattern, number)));
-        eprintln!("after {}: {counts}\n  never drawn: {}", pattern.name(), Vec::from_iter(undrawn).join(" "));
+        eprintln!("after {}: {counts}", pattern.name());
+    }
+    for setting in undrawn::undrawn(&chosen, numbers) {
+        eprintln!("never drawn: {setting}");
     }
     println!("# {counts}");
     if counts.alarms == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }

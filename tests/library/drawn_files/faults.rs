@@ -31,13 +31,19 @@ const FAULTS: &[&str] = &[
     "clog = { from = 'ONE', to = 'OTHER', both_ways = true, release = 'random' }",
     "degrade = { from = 'random', loss = '30%' }",
     "degrade = { to = 'ONE', latency = '50ms..300ms', duplicate = '10%', reorder = '30%', reorder_delay = '0s..1s' }",
+    "degrade = { from = 'ONE', both_ways = true, latency = '1s' }",
     "bandwidth = { from = 'ONE', rate = '10kB/s', queue = '4kB' }",
+    "bandwidth = { to = 'ONE', both_ways = true, rate = '1kB/s' }",
     "drop = { kind = 'KIND', count = 2 }",
     "drop = { from = 'ONE', every = 2 }",
     "delay = { kind = 'KIND', nth = 2, by = '50ms..3s' }",
-    "duplicate = '20%'",
+    "delay = { from = 'ONE', to = 'OTHER', count = 3, by = '1s' }",
+    "delay = { every = 5, by = '0s..500ms' }",
+    "duplicate = { share = '20%' }",
+    "duplicate = { kind = 'KIND', to = 'ONE', nth = 1 }",
     "late_copy = { kind = 'KIND', share = '30%', by = '2s' }",
     "corrupt = { share = '10%' }",
+    "corrupt = { from = 'ONE', to = 'OTHER', both_ways = true, share = '50%' }",
     "corrupt_silently = { share = '1%' }",
     "slow = { who = 'random', disk = 10 }",
     "slow = { who = 'ONE', work = 5 }",
@@ -75,7 +81,16 @@ const NEMESIS_SETTINGS: &[(&str, &str)] = &[
 ];
 
 impl File<'_> {
-    pub(super) fn draw_fault(&mut self, duration: Span, rng: &mut Stream) {
+    /// Kinds take turns as the first fault of a file, since some are valid for a single pattern.
+    pub(super) fn draw_faults(&mut self, number: u64, duration: Span, rng: &mut Stream) {
+        let mut fault = FAULTS[(number % FAULTS.len() as u64) as usize];
+        for _ in 0..rng.one_of(&[0, 1, 1, 1, 2, 3]) {
+            self.draw_fault(fault, duration, rng);
+            fault = rng.one_of(FAULTS);
+        }
+    }
+
+    fn draw_fault(&mut self, fault: &str, duration: Span, rng: &mut Stream) {
         let at = duration.times(1 + rng.below(6)) / 10;
         let lasts = duration / rng.one_of(&[100, 30, 10, 5]);
         let times = match rng.below(10) {
@@ -87,7 +102,7 @@ impl File<'_> {
             ),
             _ => format!("at = '{at}', for = '{lasts}'"),
         };
-        let fault = self.with_names(rng.one_of(FAULTS), rng);
+        let fault = self.with_names(fault, rng);
         self.try_entry("fault", &format!("{{ {times}, {fault} }}"));
     }
 

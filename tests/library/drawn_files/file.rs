@@ -1,7 +1,7 @@
 //! A whole scenario file, drawn from its number.
 
 use super::faults::has_lasting_fault;
-use super::values::Schema;
+use super::schema::Schema;
 use faultlab::engine::Span;
 use faultlab::engine::random::{Domain, Stream};
 use faultlab::engine::trace::RecordKind;
@@ -51,6 +51,9 @@ const SURROUNDINGS: &[(&str, &str, u64, &[&str])] = &[
     ("nodes", "work", 3, &["'10us'", "'100us'", "'100us'", "'1ms'", "'1ms'", "'5ms'"]),
 ];
 
+/// The names of regions, and how each is selected.
+const REGIONS: &[(&str, &str)] = &[("far", "region = 'far'"), ("zone-1", "zone = 1"), ("machine-1", "machine = 1")];
+
 /// What may be special about the links of a node that lies far from the others.
 const LINKS: &[&str] = &[
     "latency = '5ms'",
@@ -68,7 +71,9 @@ pub(crate) fn draw(pattern: &dyn AnyPattern, number: u64) -> String {
     let head =
         format!("title = '{name} {number}'\npattern = '{name}'\nduration = '{duration}'\nlimits.events = {EVENTS}");
     let mut file = File { pattern, table: head.parse().unwrap() };
-    file.draw_settings(rng);
+    let schema = Schema(pattern.schema().to_value());
+    file.draw_settings(&schema, rng);
+    file.draw_turn(&schema, number, rng);
     for (table, setting, rarity, values) in SURROUNDINGS {
         if rng.below(*rarity) == 0 {
             file.try_setting(table, setting, value(rng.one_of(values)));
@@ -83,9 +88,7 @@ pub(crate) fn draw(pattern: &dyn AnyPattern, number: u64) -> String {
     if rng.below(10) == 0 {
         file.draw_nemesis(rng);
     }
-    for _ in 0..rng.one_of(&[0, 0, 1, 1, 2, 3]) {
-        file.draw_fault(duration, rng);
-    }
+    file.draw_faults(number, duration, rng);
     if rng.below(10) == 0 {
         file.draw_operations(duration, rng);
     }
@@ -110,8 +113,7 @@ pub(super) struct File<'p> {
 
 impl File<'_> {
     /// About four settings of `[config]`, and two of `[workload]`. Half of the files name a profile, if there is one.
-    fn draw_settings(&mut self, rng: &mut Stream) {
-        let schema = Schema(self.pattern.schema().to_value());
+    fn draw_settings(&mut self, schema: &Schema, rng: &mut Stream) {
         for (table, wanted) in [("config", 4), ("workload", 2)] {
             let mut settings = schema.settings(table);
             // Other settings name services, so those come first.
@@ -119,11 +121,11 @@ impl File<'_> {
             for (name, setting) in settings.iter().filter(|(name, _)| *name != "bug") {
                 let drawn = match name.as_str() {
                     "services" if setting["type"] == "object" => {
-                        self.draw_services(&schema, rng);
+                        self.draw_services(schema, rng);
                         continue;
                     }
                     "queues" => {
-                        self.draw_queue(&schema, setting, rng);
+                        self.draw_queue(schema, setting, rng);
                         continue;
                     }
                     "data" if table == "workload" => {
@@ -223,8 +225,9 @@ impl File<'_> {
     /// One node lies far from the others.
     fn draw_region(&mut self, rng: &mut Stream) {
         let node = self.draw_node(rng);
-        self.try_setting("regions", "far", vec![node].into());
-        let link = format!("[{{ from = {{ region = 'far' }}, to = '*', both_ways = true, {} }}]", rng.one_of(LINKS));
+        let (region, from) = rng.one_of(REGIONS);
+        self.try_setting("regions", region, vec![node].into());
+        let link = format!("[{{ from = {{ {from} }}, to = '*', both_ways = true, {} }}]", rng.one_of(LINKS));
         self.try_setting("network", "link", value(&link));
     }
 
@@ -262,15 +265,14 @@ impl File<'_> {
         self.try_setting("expect", "ignores", ignores.into());
     }
 
-    fn try_change(&mut self, change: impl FnOnce(&mut Table)) {
+    /// Keeps a change if the file is valid with it, and tells whether it is.
+    pub(super) fn try_change(&mut self, change: impl FnOnce(&mut Table)) -> bool {
         let mut changed = self.table.clone();
         change(&mut changed);
-        self.keep_if_valid(changed);
-    }
-
-    fn keep_if_valid(&mut self, changed: Table) {
-        if self.pattern.load("drawn", &changed.to_string()).is_ok() {
+        let is_valid = self.pattern.load("drawn", &changed.to_string()).is_ok();
+        if is_valid {
             self.table = changed;
         }
+        is_valid
     }
 }

@@ -3,18 +3,30 @@
 use faultlab::check::Verdict;
 use faultlab::explore::outcome::Outcome;
 use faultlab::patterns;
-use faultlab::scenario::{self, Class, Orders};
+use faultlab::scenario::{self, AnyScenario, Class, Orders};
+
+fn load(pattern: &str, duration: &str, rest: &str) -> Box<dyn AnyScenario> {
+    let text = format!("title = 'A known case'\npattern = '{pattern}'\nduration = '{duration}'\n{rest}");
+    scenario::load(patterns::ALL, "case.toml", &text).unwrap_or_else(|error| panic!("{error}"))
+}
 
 fn run(pattern: &str, duration: &str, rest: &str, class: Class, seed: u64) -> Outcome {
-    let text = format!("title = 'A known case'\npattern = '{pattern}'\nduration = '{duration}'\n{rest}");
-    let scenario = scenario::load(patterns::ALL, "case.toml", &text).unwrap_or_else(|error| panic!("{error}"));
-    Outcome::of(&*scenario, class, Orders::default(), seed)
+    Outcome::of(&*load(pattern, duration, rest), class, Orders::default(), seed)
 }
 
 #[track_caller]
 fn passes(pattern: &str, duration: &str, rest: &str) {
     let outcome = run(pattern, duration, rest, Class::Written, 1);
     assert_eq!(outcome.verdict, Verdict::Pass, "{:?} {:?}", outcome.first, outcome.unknown);
+}
+
+/// The run has a violation, and a setting whose text begins like this is blamed for the first.
+#[track_caller]
+fn is_explained_by(setting: &str, pattern: &str, duration: &str, rest: &str, class: Class, seed: u64) {
+    let plan = load(pattern, duration, rest).draw(class, Orders::default(), seed);
+    let first = run(pattern, duration, rest, class, seed).first.expect("a violation");
+    let blamed = plan.blamed_settings(&first.property);
+    assert!(blamed.iter().any(|weak| weak.setting.starts_with(setting)), "{}: {blamed:?}", first.property);
 }
 
 #[test]
@@ -226,4 +238,44 @@ fn failures_that_begin_by_themselves_after_a_fault_are_no_failure_to_recover() {
     let file = "config.services = { shop.limit = '20/s', idle = {} }\nworkload.curve = { 0s = '5/s', 5s = '100/s' }\n\
         workload.ask.shop = 1\nfault = [{ at = '4s', for = '100ms', pause = 'idle' }]";
     assert_eq!(run("services", "20s", file, Class::Written, 1).unknown, ["it-recovers"]);
+}
+
+#[test]
+fn a_coarse_tick_is_blamed_for_split_votes() {
+    let file = "config = { op_timeout = '600ms', snapshot_keep = 10000, tick = '2s' }\nworkload.pace.think = '0s..2ms'\n\
+        network = { latency = '100us..500us', loss = '0.1%' }\nclock = [{ node = 'n1', offset = '50ms', drift = '200ppm' }]\n\
+        fault = [{ at = '18s', pause = { one = 'pre-candidate' } }]";
+    is_explained_by("tick", "raft", "30s", file, Class::Calm, 11_066_000_007);
+}
+
+#[test]
+fn a_coarse_tick_is_blamed_for_late_heartbeats() {
+    let file = "config = { check_quorum = false, profile = 'hashicorp', snapshot_keep = 500, tick = '2s' }\n\
+        workload.pace.rate = '10/s'\nnetwork.duplicate = '0%'\nclock = [{ node = 'all', offset = '10m', drift = '-200ppm' }]";
+    is_explained_by("tick", "raft", "300s", file, Class::Swarm, 12_053_000_009);
+}
+
+#[test]
+fn a_disk_with_two_weaknesses_is_blamed_for_a_lost_record() {
+    let file = "config = { concurrency = 'parallel', coordination = 'orchestrated', refuse = '5%', scan_interval = '4s..6s', business.price = 50 }\n\
+        workload = { deals.spread = 3, pace.rate = '20/s' }\nnetwork = { latency = '100ms..200ms', fifo = true }\n\
+        disk = { sync = '50ms', barrier = false, lying_sync = 'all' }\nlimits.events = 60000";
+    is_explained_by("[disk] barrier", "saga", "60s", file, Class::Storm, 11_115_000_008);
+}
+
+#[test]
+fn a_clock_that_is_set_back_is_blamed_for_a_late_retry() {
+    let file = "config.retry_limit = 0\nworkload.pace.think = '40ms..160ms'\ndisk.sync = '50ms'\n\
+        network = { latency = '100us..500us', loss = '0%', bandwidth = '12MB/s', queue = '16kB' }\n\
+        nemesis = { kinds = ['pause', 'isolate', 'restart'], phase = [{ for = '1s', kinds = [] }, { for = '1s', kinds = ['crash'] }] }\n\
+        fault = [{ at = '36s', for = '12s', clock_step = { who = 'random', by = '10m' } }]";
+    is_explained_by("a wrong clock", "saga", "60s", file, Class::Faults, 11_158_000_005);
+}
+
+#[test]
+fn the_timeout_of_a_queue_is_blamed_for_places_that_lost_deliveries_keep() {
+    let file = "config.services = { shop.calls = ['orders'], billing = {} }\n\
+        config.queues.orders = { consumer = 'billing', prefetch = 4, capacity = 1000000 }\n\
+        fault = [{ at = '2s', for = '300ms', drop = { from = 'orders', every = 2 } }]";
+    is_explained_by("queues.orders.timeout", "services", "10s", file, Class::Written, 1);
 }

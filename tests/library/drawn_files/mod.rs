@@ -6,12 +6,15 @@
 mod faults;
 mod file;
 mod known;
+mod schema;
 mod search;
+mod turns;
 mod undrawn;
 mod values;
 
 use faultlab::patterns;
 use search::{Counts, search};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 fn assert_no_alarm(numbers: Range<u64>, seeds: u64) {
@@ -38,13 +41,14 @@ fn a_drawn_file_repeats_exactly() {
     assert_eq!(file::draw(&patterns::lock::Lock, 7), file::draw(&patterns::lock::Lock, 7));
 }
 
-/// The bench prints the same for each pattern.
+/// The bench prints the same list.
 #[test]
 #[ignore = "long"]
 fn drawn_files_have_every_setting_that_their_pattern_allows() {
-    let lock = &patterns::lock::Lock;
-    let undrawn = undrawn::undrawn(lock, (0..500).map(|number| file::draw(lock, number)));
-    let of_real_programs = "bytes call corrupt_file damage file grace kill log peer port reset terminate";
-    let of_other_patterns = "corrupt_silently errors fast groups machine partition_by_phase ring zone";
-    assert_eq!(undrawn, of_real_programs.split(' ').chain(of_other_patterns.split(' ')).map(str::to_owned).collect());
+    let of_real_programs = "corrupt_file corrupt_file.damage corrupt_file.file corrupt_file.who grace kill peer port reset \
+        terminate upon.bytes upon.call upon.file upon.log";
+    let mut refused = BTreeSet::from_iter(of_real_programs.split(' ').map(|key| format!("fault.[].{key}")));
+    // The outbox shares its table of deals with the saga, and refuses this kind.
+    refused.insert("outbox: workload.deals.surety".to_owned());
+    assert_eq!(undrawn::undrawn(patterns::ALL, 0..turns::ROUND), refused);
 }

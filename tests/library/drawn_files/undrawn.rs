@@ -1,28 +1,30 @@
 //! The settings that no drawn file has, so that a gap of the generator shows.
 
-use super::values::Schema;
+use super::file;
+use super::schema::Schema;
 use faultlab::scenario::AnyPattern;
 use std::collections::BTreeSet;
-use toml::{Table, Value};
+use std::ops::Range;
+use toml::Table;
 
-/// These say how to name, judge or repeat a run, and not what happens in it.
-const NO_SETTINGS: &[&str] = &["about", "seed", "expect", "check", "schedule", "variants", "change", "bug"];
-
-/// The keys in the schema of a pattern that none of these files has in any table.
-pub(crate) fn undrawn(pattern: &dyn AnyPattern, files: impl Iterator<Item = String>) -> BTreeSet<String> {
-    let mut keys = Schema(pattern.schema().to_value()).keys_except(NO_SETTINGS);
-    for file in files {
-        remove_keys(&file.parse::<Table>().unwrap().into(), &mut keys);
+/// The paths of the settings that none of these files has. Those of `[config]` and `[workload]` begin with their pattern.
+pub(crate) fn undrawn(patterns: &[&dyn AnyPattern], numbers: Range<u64>) -> BTreeSet<String> {
+    let (mut all, mut drawn) = (BTreeSet::new(), BTreeSet::new());
+    for pattern in patterns {
+        let schema = Schema(pattern.schema().to_value());
+        let mut seen = BTreeSet::new();
+        for number in numbers.clone() {
+            let file = file::draw(*pattern, number).parse::<Table>().unwrap().into();
+            schema.visit(&file, &schema.0, &mut |setting| _ = seen.insert(std::ptr::from_ref(setting)));
+        }
+        for setting in schema.all_settings() {
+            let path = setting.path.join(".");
+            let name = if setting.is_own() { format!("{}: {path}", pattern.name()) } else { path };
+            if seen.contains(&std::ptr::from_ref(setting.schema)) {
+                drawn.insert(name.clone());
+            }
+            all.insert(name);
+        }
     }
-    keys
-}
-
-fn remove_keys(value: &Value, keys: &mut BTreeSet<String>) {
-    for (key, inner) in value.as_table().into_iter().flatten() {
-        keys.remove(key);
-        remove_keys(inner, keys);
-    }
-    for inner in value.as_array().into_iter().flatten() {
-        remove_keys(inner, keys);
-    }
+    &all - &drawn
 }

@@ -4,10 +4,10 @@
 //! drawn around the default: from a tenth of it to ten times as much.
 
 use super::file::value;
+use super::schema::{Schema, choices, is_required, properties};
 use faultlab::engine::random::Stream;
 use faultlab::engine::{Span, SpanRange};
 use serde_json::Value as Json;
-use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Factors by which a value differs from its default, in tenths.
@@ -17,53 +17,7 @@ const FACTORS: [u64; 7] = [1, 3, 5, 20, 20, 40, 100];
 const CURVES: &[&str] =
     &["{ 0s = '5/s', 2s = '60/s' }", "{ 1s = '40/s', 3s = '0/s', 8s = '20/s' }", r#""time,rate\n0,10\n2,50\n5,20\n""#];
 
-/// The schema of one pattern.
-pub(super) struct Schema(pub(super) Json);
-
 impl Schema {
-    /// The definition that a schema refers to, with its name.
-    fn resolve<'s>(&'s self, mut schema: &'s Json) -> (&'s str, &'s Json) {
-        let mut name = "";
-        loop {
-            if let Some(target) = schema["$ref"].as_str() {
-                name = target.rsplit('/').next().unwrap();
-                schema = &self.0["definitions"][name];
-            } else if schema["allOf"].is_array() {
-                schema = &schema["allOf"][0];
-            } else {
-                return (name, schema);
-            }
-        }
-    }
-
-    /// The settings of `[config]` or `[workload]`, each with its schema.
-    pub(super) fn settings(&self, table: &str) -> Vec<(&String, &Json)> {
-        let (_, table) = self.resolve(&self.0["properties"][table]);
-        table["properties"].as_object().into_iter().flatten().collect()
-    }
-
-    /// The keys of all its tables, except these and those within them.
-    pub(super) fn keys_except(&self, left_out: &[&str]) -> BTreeSet<String> {
-        let mut keys = BTreeSet::new();
-        let mut seen = BTreeSet::new();
-        let mut open = vec![&self.0];
-        while let Some(schema) = open.pop() {
-            let (name, schema) = self.resolve(schema);
-            if !schema.is_object() || !name.is_empty() && !seen.insert(name) {
-                continue;
-            }
-            for (key, setting) in schema["properties"].as_object().into_iter().flatten() {
-                if !left_out.contains(&key.as_str()) {
-                    keys.insert(key.clone());
-                    open.push(setting);
-                }
-            }
-            open.extend(["anyOf", "oneOf"].iter().flat_map(|choice| schema[choice].as_array()).flatten());
-            open.extend([&schema["items"], &schema["additionalProperties"]]);
-        }
-        keys
-    }
-
     /// A value for a setting; `None` if its schema does not say enough, as for a name.
     pub(super) fn draw(&self, setting: &Json, rng: &mut Stream) -> Option<Value> {
         self.draw_near(setting, &setting["default"], rng)
@@ -85,10 +39,10 @@ impl Schema {
             "Curve" => return Some(value(rng.one_of(CURVES))),
             _ => {}
         }
-        if let Some(choices) = schema["anyOf"].as_array().or(schema["oneOf"].as_array()) {
+        if choices(schema).next().is_some() {
             // A table that may also be written as one text is drawn as the table.
-            let choices = choices.iter().filter(|choice| choice["type"] != "null" && !choice["type"].is_array());
-            return self.draw_near(pick(&choices.collect::<Vec<_>>(), rng)?, default, rng);
+            let forms = choices(schema).filter(|choice| choice["type"] != "null" && !choice["type"].is_array());
+            return self.draw_near(pick(&forms.collect::<Vec<_>>(), rng)?, default, rng);
         }
         if let Some(words) = schema["enum"].as_array() {
             return Value::try_from(pick(words, rng)?).ok();
@@ -118,27 +72,31 @@ impl Schema {
 
     /// A table with its required settings and a few others.
     fn table(&self, schema: &Json, rng: &mut Stream) -> Table {
-        let settings = schema["properties"].as_object().into_iter().flatten();
-        let count = settings.clone().count() as u64;
-        let required = |name: &str| schema["required"].as_array().into_iter().flatten().any(|other| other == name);
+        let count = properties(schema).count() as u64;
         let mut table = Table::new();
-        for (name, setting) in settings {
-            if required(name) || rng.below(count + 2) < 3 {
-                let drawn = match name.as_str() {
-                    // Raft's changes of members name servers.
-                    "to" | "add" | "add_learner" | "remove" if self.resolve(setting).1["minimum"].is_null() => {
-                        Some(format!("n{}", 1 + rng.below(7)).into())
-                    }
-                    "members" if setting["items"]["type"] == "string" => Some(value("['n1', 'n2', 'n4']")),
-                    "reads" if setting["items"]["type"] == "string" => Some(value("['shop']")),
-                    "owner" => Some(rng.one_of(&["shop", "scale"]).into()),
-                    "origin" => Some("Deployment/shop".into()),
-                    _ => self.draw(setting, rng),
-                };
-                table.extend(drawn.map(|value| (name.clone(), value)));
+        for (name, setting) in properties(schema) {
+            if is_required(schema, name) || rng.below(count + 2) < 3 {
+                table.extend(self.draw_setting(name, setting, rng).map(|value| (name.clone(), value)));
             }
         }
         table
+    }
+
+    /// A value for the setting with this key, also if it names something else in the file.
+    pub(super) fn draw_setting(&self, key: &str, setting: &Json, rng: &mut Stream) -> Option<Value> {
+        match key {
+            "one_of" => Some(value(rng.one_of(&["{ cart = 1 }", "{ cart = 9, database = 1 }"]))),
+            "calls" if setting["type"] == "array" || setting["type"][0] == "array" => Some(value("['cart']")),
+            // Raft's changes of members name servers.
+            "to" | "add" | "add_learner" | "remove" if self.resolve(setting).1["minimum"].is_null() => {
+                Some(format!("n{}", 1 + rng.below(7)).into())
+            }
+            "members" if setting["items"]["type"] == "string" => Some(value("['n1', 'n2', 'n4']")),
+            "reads" if setting["items"]["type"] == "string" => Some(value("['shop']")),
+            "owner" => Some(rng.one_of(&["shop", "scale"]).into()),
+            "origin" => Some("Deployment/shop".into()),
+            _ => self.draw(setting, rng),
+        }
     }
 
     /// A few settings of the table with this name among the definitions.
