@@ -141,8 +141,22 @@ impl Study {
         let outcome = outcome(&*self.scenario, seed);
         mutant.differs += u64::from(outcome.digest != original.digest);
         mutant.missing.retain(|property| outcome.sometimes.get(property) != Some(&true));
+        if let Some(first) = &outcome.first {
+            self.tell_blame(mutant, seed, &first.property);
+        }
         if let Some(property) = noticed(&outcome) {
             mutant.found = Found::By(property, seed);
+        }
+    }
+
+    /// The mistake is in the code, so a card that blames a setting would mislead.
+    fn tell_blame(&self, mutant: &Mutant, seed: u64, property: &str) {
+        // Blame takes several replays.
+        mutation::activate(mutant.number, self.original[seed as usize].places * 2_000 + 1_000_000);
+        let plan = self.scenario.draw(Mix::default().class(seed), Orders::default(), seed);
+        let blamed = panic::catch_unwind(panic::AssertUnwindSafe(|| plan.blamed_settings(property)));
+        for weak in blamed.unwrap_or_default() {
+            eprintln!("`{}` is blamed for `{property}` under seed {seed} of {}", weak.setting, mutant.name);
         }
     }
 }
