@@ -346,7 +346,7 @@ fn write_explicit(
 fn print(path: &Path, arguments: &Arguments, done: &Done, first: bool) -> super::Result<()> {
     let Done { scenario, report, took, folder, broken, cut, .. } = done;
     if arguments.json {
-        return output::data(&json(path, report));
+        return output::data(&json(path, &**scenario, report));
     }
     if arguments.quiet {
         return output::result(&text::line(path, report));
@@ -400,14 +400,14 @@ fn unique(folder: PathBuf, names: &mut OrderedSet<PathBuf>) -> PathBuf {
     free
 }
 
-fn json(path: &Path, report: &RunReport) -> String {
+fn json(path: &Path, scenario: &dyn AnyScenario, report: &RunReport) -> String {
     #[derive(serde::Serialize)]
     struct Line<'a> {
         file: String,
         #[serde(flatten)]
-        summary: &'a text::Data<'a>,
+        summary: text::Json<'a>,
     }
 
-    let line = Line { file: path.display().to_string(), summary: &text::summary(report) };
+    let line = Line { file: path.display().to_string(), summary: text::Json::of(scenario, report) };
     crate::json::line(&line)
 }

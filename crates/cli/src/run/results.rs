@@ -77,7 +77,8 @@ fn write_rest(
         programs: Vec<programs::Described>,
     }
 
-    let summary = crate::json::pretty(&Summary { data: text::summary(report), programs: programs::describe(scenario) });
+    let data = text::Json::of(scenario, report);
+    let summary = crate::json::pretty(&Summary { data, programs: programs::describe(scenario) });
     batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
     if !report.failures.is_empty() {
         let cards: Vec<String> =

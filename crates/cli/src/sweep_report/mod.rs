@@ -16,7 +16,7 @@ use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
-use faultlab_scenario::{Class, WeakSetting};
+use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
 use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts, Warning};
 use std::collections::BTreeMap;
@@ -49,7 +49,7 @@ struct Json<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     varied: Option<&'a [String]>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    weak_settings: Vec<Cause<'a>>,
+    weak_settings: Vec<text::Cause<'a>>,
     /// Why properties were unknown.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     doubts: &'a BTreeMap<String, String>,
@@ -60,32 +60,13 @@ struct Json<'a> {
     untested: Vec<&'a str>,
 }
 
-/// A setting that gives up a property that broke.
-#[derive(serde::Serialize)]
-struct Cause<'a> {
-    property: &'a str,
-    setting: &'a str,
-    reason: &'a str,
-    cure: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    replay: Option<&'a str>,
-}
-
 impl Shown<'_> {
     fn summary(&self) -> Json<'_> {
         let summary =
             Summary { version: self.version.into(), verdict: self.verdict(), ..self.tally.summary(self.subject) };
         let mut weak_settings = Vec::new();
         for card in &self.explanation.cards {
-            for WeakSetting { setting, reason, cure, replay, .. } in card.all_weak() {
-                weak_settings.push(Cause {
-                    property: &card.property,
-                    setting,
-                    reason,
-                    cure,
-                    replay: replay.as_deref(),
-                });
-            }
+            weak_settings.extend(card.all_weak().map(|weak| text::Cause::new(&card.property, weak.clone())));
         }
         Json {
             summary,

@@ -7,6 +7,7 @@ mod blame;
 mod brief;
 pub(super) mod columns;
 mod full;
+mod json;
 mod services;
 mod setting;
 mod table;
@@ -15,6 +16,7 @@ pub(super) use blame::{blame, card};
 pub(super) use brief::{brief, conclusion};
 pub(super) use faultlab_api::results::run::Data;
 pub(super) use full::{full, speed};
+pub(super) use json::{Cause, Json};
 pub(super) use table::{Run, Table, line};
 
 use super::catalogue::{self, program};
