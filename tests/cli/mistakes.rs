@@ -277,6 +277,7 @@ fn the_most_frequent_mistakes_have_a_cure() {
         more("[fault]\nat = \"2s\"\ncrash = \"n1\""),
         more("[[fault]]\ntime = \"2s\"\ncrash = \"n1\""),
         fault("duration = \"1s\"\ncrash = \"n1\""),
+        fault("duplicate = \"20%\""),
         fault("crash = n1"),
         fault("crash = \"leader\""),
         fault("crash = \"node1\""),

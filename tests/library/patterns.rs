@@ -61,6 +61,7 @@ fn settings_that_cannot_be_are_refused_with_a_reason() {
         ("configuration", "[config]\nstages = ['20%', '10%']", "grow from each stage to the next"),
         ("configuration", "[config]\nwait = '0s'", "`wait` is 0s"),
         ("configuration", "[[operation]]\nat = '1s'\nclient = 'c1'\nask = 'Publish(Bad)'", "unknown variant `Bad`"),
+        ("bft", "[[operation]]\nat = '1s'\nclient = 'c1'\nask = 'pay'", "bft has no clients"),
         ("two_phase_commit", "[config]\nbusiness = { banks = 1 }", "transactions need 2 banks"),
         ("two_phase_commit", "[config]\nbug = 'no-such-bug'", "no-such-bug"),
         ("two_phase_commit", "[config]\ninquire = '0s'", "`inquire` is 0s"),

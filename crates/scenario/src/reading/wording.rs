@@ -93,8 +93,14 @@ fn wrong_type(
         }
         ("a list", _) => Some(format!("write a list even of one: {key} = [{written}]")),
         ("a table", _) => {
-            let elsewhere = cures::belongs(table, key, places());
-            Some(elsewhere.unwrap_or_else(|| format!("write {key} = {{ .. }} with its settings in the braces")))
+            let braces = format!("write {key} = {{ .. }} with its settings in the braces");
+            Some(match cures::belongs(table, key, places()) {
+                // A fault can have the name of a setting of the network.
+                Some(elsewhere) if table == "fault" => {
+                    format!("{braces}. If it is meant for the whole run, {elsewhere}")
+                }
+                elsewhere => elsewhere.unwrap_or(braces),
+            })
         }
         (number, text) if number.starts_with("a whole number") && is_number_in_quotes(text) => {
             Some(format!("write {key} = {}, without quotes", written.trim_matches(['"', '\''])))

@@ -9,6 +9,10 @@ use faultlab_core::engine::trace::NodeInfo;
 /// What is wrong with the list of operations in this cluster.
 pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let clients: Vec<NodeInfo> = infos.iter().filter(|info| info.client).cloned().collect();
+    if clients.is_empty() && !file.operation.is_empty() {
+        let message = format!("{} has no clients that could ask for an operation", settings.about().name);
+        return found.add(&["operation", "0", "client"], message, "leave `[[operation]]` out");
+    }
     for (index, operation) in file.operation.iter().enumerate() {
         let number = index.to_string();
         let place = |key: &'static str| ["operation", number.as_str(), key];
