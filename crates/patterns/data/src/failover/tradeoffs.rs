@@ -18,7 +18,10 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(LOST, "the primary acknowledges a write that no replica has yet")
-            .cure("wait = 1, fencing = true; a read can still be stale after a failover, less often with a `wait` for all replicas"),
+            .cure(intern(&format!(
+                "wait = 1, fencing = true; stale reads become rare only with wait = {}, which is all replicas",
+                config.servers.saturating_sub(1)
+            ))),
         Tradeoff::when(config.wait > 0 && !config.fencing, &["fencing"])
             .gives_up(
                 LOST,

@@ -203,6 +203,11 @@ impl Pattern for Log {
             run.has_delivered("produce"),
             "no record reached a broker",
         );
+        run.need(
+            &["replicas-agree", "in-sync-replicas-are-complete"],
+            config.copies() > 1,
+            "each partition has a single replica",
+        );
         run.need_sound_disks_except(&["no-acknowledged-record-is-lost"]);
     }
 
