@@ -88,12 +88,17 @@ impl OwnLoad {
     /// The first moment from this one on at which the load is there.
     pub(crate) fn next_active(self, moment: Span) -> Option<Span> {
         let moment = moment.max(self.from);
-        let passed = (moment - self.from).as_nanos();
-        let in_period = Span::from_nanos(self.every.map_or(passed, |every| passed % every.as_nanos()));
+        let in_period = self.since_begin(moment);
         match self.lasts.is_none_or(|lasts| in_period < lasts) {
             true => Some(moment),
             false => self.every.map(|every| moment + (every - in_period)),
         }
+    }
+
+    /// How long before this moment the load last began. The moment is not before `from`.
+    pub(crate) fn since_begin(self, moment: Span) -> Span {
+        let passed = (moment - self.from).as_nanos();
+        Span::from_nanos(self.every.map_or(passed, |every| passed % every.as_nanos()))
     }
 }
 

@@ -50,9 +50,7 @@ impl Recovery {
             let Some(active) = batch.next_active(late).filter(|active| Time::ZERO + *active < world.until()) else {
                 return false;
             };
-            let passed = (active - batch.from).as_nanos();
-            let within = Span::from_nanos(batch.every.map_or(passed, |every| passed % every.as_nanos()));
-            let began = Time::ZERO + (active - within);
+            let began = Time::ZERO + (active - batch.since_begin(active));
             let pause = batch.every.zip(batch.lasts).map(|(every, lasts)| every - lasts.min(every));
             let before =
                 self.ended.within(earlier(began, pause.map_or(Span::MAX, |it| it / 2).min(tenth(world)))..began);
