@@ -58,6 +58,7 @@ pub use pattern::added::Added;
 pub use pattern::class::Class;
 pub use pattern::gauge::{Gauge, GaugeReport};
 pub use pattern::headline::{Headline, Reading};
+pub use pattern::narrator::Narrator;
 pub use pattern::notation::read_debug;
 pub use pattern::observer::Observer;
 pub use pattern::pace::Pace;

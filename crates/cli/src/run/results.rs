@@ -90,7 +90,9 @@ fn write_rest(
     }
     let Some(trace) = &report.trace else { return Ok(()) };
     batch.add("trace.jsonl", |file| jsonl::write_named(trace, crate::json::released_name, file))?;
-    if let Some(drawing) = report.drawing() {
+    // A narration alone needs the player, which is in the page.
+    let drawing = report.drawing().filter(|drawing| !drawing.panels.is_empty());
+    if let Some(drawing) = drawing {
         batch.add("drawing.json", |file| Ok(serde_json::to_writer(file, drawing)?))?;
     }
     if png {
@@ -103,7 +105,7 @@ fn write_rest(
             Some(graph) => charts::draw_services(trace, graph, &report.stats.series, format),
             None => charts::draw(trace, format),
         };
-        let own = report.drawing().map(|drawing| charts::draw_drawing(trace, drawing, format)).transpose();
+        let own = drawing.map(|drawing| charts::draw_drawing(trace, drawing, format)).transpose();
         let own = own.map_err(sweep_report::undrawable)?;
         for chart in charts.map_err(sweep_report::undrawable)?.into_iter().chain(own) {
             let name = format!("charts/{}.{}", chart.name, format.extension());

@@ -53,6 +53,8 @@ fn colour(ink: Ink) -> Colour {
         Ink::Series(number) => palette::series(number),
         Ink::Quiet => Colour(176, 183, 194),
         Ink::Wrong => WRONG,
+        Ink::Pending => palette::series(1),
+        Ink::Done => palette::series(2),
         _ => INK,
     }
 }

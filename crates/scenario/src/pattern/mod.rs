@@ -7,6 +7,7 @@ pub(super) mod added;
 pub(super) mod class;
 pub(super) mod gauge;
 pub(super) mod headline;
+pub(crate) mod narrator;
 pub(super) mod notation;
 pub(crate) mod observer;
 pub(super) mod pace;
@@ -226,7 +227,8 @@ pub trait Pattern: Sync + Send + 'static {
         None
     }
 
-    /// What gathers its own picture from the beginning of this world, for the charts and the run explorer.
+    /// What gathers its own picture from the beginning of this world, for the charts and the run explorer. A
+    /// [`Narrator`](crate::Narrator) is the shortest way to one.
     fn drawing(
         _config: &Self::Config,
         _load: &Self::Load,

@@ -135,6 +135,9 @@ pub(super) fn add_monitors<P: Protocol>(
 /// Runs a world to its end.
 pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: Onlookers<P>, keep: Keep) -> Ran {
     let Onlookers { monitors, mut watch, mut observer, mut painter } = onlookers;
+    if painter.is_some() {
+        world.keep_last_exchange();
+    }
     match keep {
         Keep::Nothing => {}
         Keep::Outline { .. } => world.outline_into(Box::new(Recorder::new(OUTLINE_RECORDS))),

@@ -40,6 +40,12 @@ impl<P: Protocol> World<P> {
         self.exchanged.zip(self.exchange.as_deref())
     }
 
+    /// Does what [`Cluster::keep_last_exchange`](crate::sim::Cluster::keep_last_exchange) does, for a world that is built already.
+    #[doc(hidden)]
+    pub fn keep_last_exchange(&mut self) {
+        self.exchange.get_or_insert_with(|| Box::new(Exchange::start()));
+    }
+
     /// A handler has returned, and its effects are not carried out yet.
     #[inline(never)]
     pub(super) fn keep_effects(&mut self, node: NodeId) {

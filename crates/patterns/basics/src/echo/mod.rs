@@ -6,6 +6,7 @@
 pub mod client;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod properties;
 #[doc(hidden)]
@@ -20,8 +21,11 @@ use faultlab_core::actor::Counter;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Share, Span};
-use faultlab_core::sim::{Cluster, workload};
-use faultlab_scenario::{Class, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::{
+    Class, Headline, MAX_CLIENTS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use message::{Answer, Msg};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -220,6 +224,10 @@ impl Pattern for Echo {
             "no request reached the server twice, and at-least-once would execute it again",
         );
         run.need_sound_disks_except(&["every-request-is-answered", "a-reply-echoes-its-request"]);
+    }
+
+    fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Payments::default().alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

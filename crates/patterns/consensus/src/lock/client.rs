@@ -24,7 +24,7 @@ struct Current {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Stage {
+pub(super) enum Stage {
     Acquiring,
     Reading,
     Working { number: u64 },
@@ -50,6 +50,15 @@ impl Client {
     /// What it is carrying out.
     pub(super) fn op(&self) -> Option<OpId> {
         self.current.map(|current| current.op)
+    }
+
+    pub(super) fn stage(&self) -> Option<Stage> {
+        self.current.map(|current| current.stage)
+    }
+
+    /// The token of its lease, even if that has run out.
+    pub(super) fn token(&self) -> Option<Token> {
+        self.current?.lease.map(|lease| lease.token)
     }
 
     /// The token of the lease that the client trusts when its two clocks show these times.

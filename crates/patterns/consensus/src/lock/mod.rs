@@ -7,6 +7,7 @@ pub mod client;
 mod lookahead;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod properties;
 #[doc(hidden)]
@@ -19,10 +20,12 @@ use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{LocalTime, Share, Span, SpanRange};
-use faultlab_core::sim::{Cluster, Stats, workload};
+use faultlab_core::sim::{Cluster, Stats, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff, read_debug,
 };
 use message::{Add, Answer, Msg};
 
@@ -241,6 +244,10 @@ impl Pattern for Lock {
             "the lock was not granted twice",
         );
         run.need_sound_disks_except(&["one-lease-at-a-time"]);
+    }
+
+    fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Holders::default().alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

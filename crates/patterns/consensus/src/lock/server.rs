@@ -15,7 +15,7 @@ pub struct LockService {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum State {
+pub(super) enum State {
     Free,
     Held {
         client: NodeId,
@@ -35,6 +35,10 @@ impl LockService {
     /// How long a lease lasts.
     pub(super) fn lease(&self) -> Span {
         self.config.lease
+    }
+
+    pub(super) fn state(&self) -> State {
+        self.state
     }
 
     /// Who holds the lock, and for which operation.

@@ -1,6 +1,10 @@
-//! A pattern's own picture as plain data: panels of lines, dots, bars and linked boxes.
+//! A pattern's own picture as plain data: panels of lines, dots, bars and linked boxes, and a [`Narration`] of its state and events.
 //!
 //! A pattern says what to show, in its own units. The charts and the run explorer choose pixels and colours.
+
+mod narration;
+
+pub use narration::{Cell, Event, Narration, Row, Step, Table, Trouble, Weight};
 
 use faultlab_core::engine::Time;
 use serde::ser::SerializeStruct;
@@ -30,12 +34,15 @@ pub struct Drawing {
     pub keys: Vec<Key>,
     /// From top to bottom.
     pub panels: Vec<Panel>,
+    /// What a player shows at each moment. Charts leave it out.
+    #[serde(skip_serializing_if = "Narration::is_empty")]
+    pub narration: Narration,
 }
 
 impl Drawing {
     /// A drawing without panels.
     pub fn new(name: &'static str, about: impl Into<String>) -> Self {
-        Self { name, about: about.into(), keys: Vec::new(), panels: Vec::new() }
+        Self { name, about: about.into(), keys: Vec::new(), panels: Vec::new(), narration: Narration::default() }
     }
 
     /// Adds a panel below the others.
@@ -326,6 +333,10 @@ pub enum Ink {
     Quiet,
     /// What is wrong. Bars and boxes are hatched too, so that no reader depends on colour.
     Wrong,
+    /// What is open or in doubt, such as a reservation.
+    Pending,
+    /// What has ended well.
+    Done,
 }
 
 /// A shape with its look.

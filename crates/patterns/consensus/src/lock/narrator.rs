@@ -1,0 +1,134 @@
+//! A run in plain words: who holds the lock, who believes so, and what that does to the number in the storage.
+
+use super::client::{Client, Stage};
+use super::message::{LOCK, Msg, STORAGE, Timer, Token};
+use super::server::{LockService, State};
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_scenario::Narrator;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const SERVICE: &str = "The lock";
+const CLIENTS: &str = "What the clients believe";
+const NUMBER: &str = "The number that the lock guards";
+
+#[derive(Default)]
+pub(super) struct Holders {
+    /// Who held the lock after the last step, and with which token.
+    holder: Option<(NodeId, Token)>,
+    /// The number in the storage after the last step, and how often it had been written.
+    number: u64,
+    writes: u64,
+}
+
+/// Each client has a colour of its own.
+fn ink(client: NodeId) -> Ink {
+    Ink::Series(client.index() - STORAGE.index() - 1)
+}
+
+impl Holders {
+    fn follow_lock(&mut self, world: &World<Msg>, step: &mut Step) {
+        let service = world.actor::<LockService>(LOCK).expect("the first node is the lock service");
+        let before = self.holder.take();
+        let cells = match service.state() {
+            _ if !world.is_up(LOCK) => vec![Cell::new("unknown: the lock service is down", Ink::Quiet)],
+            State::Free => vec![Cell::new("nobody", Ink::Quiet)],
+            State::Closed => vec![Cell::new("nobody, until earlier leases must be over", Ink::Pending)],
+            State::Held { client, token, .. } => {
+                self.holder = Some((client, token));
+                let lease = Cell::new("lease", Ink::Plain);
+                let lease =
+                    world.timers(LOCK).find_map(|(_, due)| due).map_or(lease.clone(), |end| lease.expiring(end));
+                vec![Cell::new(client.to_string(), ink(client)), Cell::new(format!("token {token}"), Ink::Plain), lease]
+            }
+        };
+        step.show(SERVICE, "holder", cells);
+        let Some((LOCK, exchange)) = world.last_exchange() else { return };
+        match (before, self.holder) {
+            (None, Some((client, token))) => step.routine(format!("{client} gets the lock, with token {token}.")),
+            (Some((client, _)), None) if exchange.input == Input::Timer(Timer::Expire) => {
+                step.key(format!("The lease of {client} runs out, so the lock service takes the lock back."));
+            }
+            (Some((client, _)), None) => match exchange.input {
+                Input::Message { from, .. } if from != client => {
+                    step.harm(format!("{from} releases the lock, which belongs to {client}."));
+                }
+                _ => step.routine(format!("{client} releases the lock.")),
+            },
+            _ => {}
+        }
+    }
+
+    fn show_client(&self, node: NodeId, client: &Client, world: &World<Msg>, step: &mut Step) {
+        let mut cells = Vec::new();
+        // A paused client still acts on its lease when it wakes up, so what counts is its memory and not its clock.
+        if let Some(token) = client.token() {
+            cells.push(match self.holder == Some((node, token)) || !world.is_up(LOCK) {
+                true => Cell::new(format!("holds the lock, token {token}"), ink(node)),
+                false => Cell::new(format!("still thinks it holds the lock, token {token}"), Ink::Wrong),
+            });
+        }
+        cells.push(match client.stage() {
+            _ if !world.is_up(node) => Cell::new("down", Ink::Quiet),
+            None => Cell::new("idle", Ink::Quiet),
+            Some(Stage::Acquiring) => Cell::new("waits for the lock", Ink::Quiet),
+            Some(Stage::Reading) => Cell::new("reads the number", Ink::Plain),
+            Some(Stage::Working { number }) => Cell::new(format!("has read {number}"), Ink::Plain),
+            Some(Stage::Writing { number }) => Cell::new(format!("is about to write {}", number + 1), Ink::Plain),
+        });
+        if world.is_paused(node) {
+            cells.push(Cell::new("paused", Ink::Pending));
+        }
+        step.show(CLIENTS, &node.to_string(), cells);
+    }
+
+    fn tell_request(&self, world: &World<Msg>, exchange: &Exchange<Msg>, step: &mut Step) {
+        let Input::Message { from: client, message } = &exchange.input else { return };
+        let disk = world.node(STORAGE).disk();
+        let (before, fence) = (self.number, disk.fence);
+        match (message, exchange.sent().next()) {
+            (_, Some((_, Msg::Rejected(token)))) => step.key(format!(
+                "The storage rejects {client}: its token {token} is older than token {fence}, which the storage has seen."
+            )),
+            (Msg::Read(_), _) => step.routine(format!("{client} reads the number {before}.")),
+            (Msg::Write(..), _) if disk.writes == self.writes => {}
+            (Msg::Write(_, number), _) if *number <= before => step.harm(format!(
+                "{client} writes {number}, based on a number that it read too long ago. The number was {before} already, so an addition is lost."
+            )),
+            (Msg::Write(_, number), _) => step.routine(format!("{client} adds 1, and writes {number}.")),
+            _ => {}
+        }
+    }
+
+    fn follow_storage(&mut self, world: &World<Msg>, step: &mut Step) {
+        if let Some((STORAGE, exchange)) = world.last_exchange() {
+            self.tell_request(world, exchange, step);
+        }
+        let disk = world.node(STORAGE).disk();
+        (self.number, self.writes) = (disk.number, disk.writes);
+        let mut number = vec![Cell::new(disk.number.to_string(), Ink::Plain)];
+        if disk.number < disk.writes {
+            number.push(Cell::new(format!("should be {}", disk.writes), Ink::Wrong));
+        }
+        step.show(NUMBER, "number", number);
+        let fence = Cell::new(format!("token {}", disk.fence), Ink::Plain);
+        step.show(NUMBER, "newest token seen", if disk.fence > 0 { vec![fence] } else { Vec::new() });
+    }
+}
+
+impl Narrator<Msg> for Holders {
+    const TABLES: &[&str] = &[SERVICE, CLIENTS, NUMBER];
+
+    fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        let before = self.holder;
+        self.follow_lock(world, step);
+        let has_all_changed = before != self.holder || world.has_fault_changed();
+        for (node, client) in world.actors::<Client>() {
+            if has_all_changed || world.changed().contains(&node) {
+                self.show_client(node, client, world, step);
+            }
+        }
+        self.follow_storage(world, step);
+    }
+}
