@@ -10,6 +10,7 @@ pub mod disk;
 pub mod instance;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod operator;
 mod pattern;

@@ -3,6 +3,7 @@
 use super::config::{Config, Follow};
 use super::instance::Instance;
 use super::message::{Answer, Change, Msg};
+use super::narrator::Revisions;
 use super::operator::Operator;
 use super::properties::Watchman;
 use super::release::Quality;
@@ -13,9 +14,11 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pace, Pattern, Premises, SettingProblem, Tolerance, read_debug,
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem,
+    Tolerance, read_debug,
 };
 use std::sync::Arc;
 
@@ -231,6 +234,10 @@ impl Pattern for Configuration {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         super::products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Revisions::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

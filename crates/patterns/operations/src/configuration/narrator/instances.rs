@@ -1,0 +1,162 @@
+//! Which instances run which revision. There can be hundreds, so sentences tell only of the first and of the last.
+
+use super::centre::Centre;
+use super::{DAMAGE, INSTANCES, has_counted, name};
+use crate::configuration::FROM_FILE;
+use crate::configuration::disk::Write;
+use crate::configuration::instance::Instance;
+use crate::configuration::message::Msg;
+use crate::configuration::release::{Quality, Version};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+/// Of a larger group, the table shows only the size.
+const MOST_NAMES: usize = 2;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Health {
+    Works,
+    /// It works with its last good settings, because it cannot read newer ones.
+    KeepsOld,
+    /// Its settings are those of no revision.
+    Mixed,
+    Stopped,
+    /// It has tried to get settings, and has none.
+    Blank,
+    Starting,
+    Down,
+}
+
+/// The revision that an instance runs, and how it fares.
+type State = (Option<Version>, Health);
+
+#[derive(Default)]
+pub(super) struct Instances {
+    states: OrderedMap<NodeId, State>,
+    groups: OrderedMap<State, OrderedSet<NodeId>>,
+    ever_stopped: OrderedSet<NodeId>,
+    ever_blank: OrderedSet<NodeId>,
+    /// The last unreadable revision that went into a file.
+    bad_file: Option<Version>,
+}
+
+fn state_of(instance: &Instance, is_up: bool, centre: &Centre) -> State {
+    let health = match instance.running() {
+        _ if !is_up => return (None, Health::Down),
+        None if instance.is_blank() => Health::Blank,
+        None => Health::Starting,
+        Some(_) if !instance.serves() => Health::Stopped,
+        Some(running) if !centre.has_released(running) => Health::Mixed,
+        Some(_) if !instance.is_well() => Health::KeepsOld,
+        Some(_) => Health::Works,
+    };
+    (instance.running().map(|running| running.version), health)
+}
+
+impl Instances {
+    pub(super) fn follow(&mut self, node: NodeId, world: &World<Msg>, centre: &Centre, step: &mut Step) {
+        let Some(instance) = world.actor::<Instance>(node) else { return };
+        self.tell_file(node, world, step);
+        let new = state_of(instance, world.is_up(node), centre);
+        let old = self.states.insert(node, new).unwrap_or((None, Health::Down));
+        self.groups.entry(old).or_default().remove(&node);
+        self.groups.entry(new).or_default().insert(node);
+        if old == new {
+            return;
+        }
+        self.tell_change(node, instance, old, new, step);
+        self.show_revision(old.0, step);
+        self.show_revision(new.0, step);
+        self.show_outage(node, new.1, step);
+    }
+
+    fn tell_file(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
+        if world.last_exchange().is_some_and(|(actor, exchange)| actor == node && has_counted(exchange, FROM_FILE)) {
+            step.key(format!("{node} gets no settings from the centre, and falls back on those in its file."));
+        }
+        for write in world.became_confirmed(node) {
+            if let Write::File(file) = write
+                && file.quality() == Quality::Malformed
+                && self.bad_file.replace(file.version) != Some(file.version)
+            {
+                step.harm(format!("{node} overwrites its file with settings that cannot be read."));
+            }
+        }
+    }
+
+    fn size(&self, state: State) -> usize {
+        self.groups.get(&state).map_or(0, OrderedSet::len)
+    }
+
+    fn tell_change(&self, node: NodeId, instance: &Instance, old: State, new: State, step: &mut Step) {
+        let [from, to] = [old, new].map(|(version, _)| version.unwrap_or_default().revision);
+        let newest = instance.newest().revision;
+        let (size, all) = (self.size(new), self.states.len());
+        if new.0.is_some() && new.0 < old.0 {
+            step.harm(format!("{node} goes back from revision {from} to the older revision {to}."));
+        }
+        match new.1 {
+            Health::Stopped if size == 1 => step.harm(format!("The bad value in revision {to} stops {node}.")),
+            Health::Stopped if size == all => step.harm(format!("Revision {to} has stopped all {all} instances.")),
+            Health::Blank if old.0.is_some() => step.harm(format!("{node} drops its settings, and is out of service.")),
+            Health::Blank if size == 1 && newest > 0 => {
+                step.harm(format!("{node} cannot read revision {newest} and has no other, so it is out of service."));
+            }
+            Health::Blank if size == 1 => {
+                step.harm(format!("{node} gets no settings from the centre and has no file, so it is out of service."));
+            }
+            Health::Blank if size == all => step.harm(format!("All {all} instances are without settings.")),
+            Health::Mixed if size == 1 => {
+                step.harm(format!("{node} runs a mix of old and new values, which was never released."))
+            }
+            Health::KeepsOld if size == 1 => {
+                step.key(format!("{node} cannot read revision {newest}, and keeps revision {to}."))
+            }
+            Health::Works if matches!(old.1, Health::Stopped | Health::Blank) && self.size(old) == 0 => {
+                step.key(
+                    match self.groups.iter().all(|((_, health), group)| *health <= Health::Mixed || group.is_empty()) {
+                        true => format!("{node} gets revision {to}, and now all instances work."),
+                        false => format!("{node} gets revision {to}, and works."),
+                    },
+                );
+            }
+            Health::Works if size == all => step.routine(format!("All instances run revision {to}.")),
+            _ => {}
+        }
+    }
+
+    fn show_revision(&self, version: Option<Version>, step: &mut Step) {
+        let mut cells = Vec::new();
+        let groups = self.groups.range((version, Health::Works)..=(version, Health::Down));
+        for ((_, health), group) in groups.filter(|(_, group)| !group.is_empty()) {
+            let who = match group.len() {
+                ..=MOST_NAMES => group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
+                size => size.to_string(),
+            };
+            cells.push(match health {
+                Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
+                Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
+                Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
+                Health::Stopped => Cell::new(format!("stopped by a bad value: {who}"), Ink::Wrong),
+                Health::Blank => Cell::new(format!("out of service: {who}"), Ink::Wrong),
+                Health::Starting => Cell::new(format!("starting: {who}"), Ink::Quiet),
+                Health::Down => Cell::new(format!("down: {who}"), Ink::Quiet),
+            });
+        }
+        step.show(INSTANCES, &version.map_or_else(|| "no settings".to_owned(), name), cells);
+    }
+
+    fn show_outage(&mut self, node: NodeId, health: Health, step: &mut Step) {
+        let (trouble, hit) = match health {
+            Health::Stopped => ("stopped by a bad value", &mut self.ever_stopped),
+            Health::Blank => ("without settings", &mut self.ever_blank),
+            _ => return step.trouble(node, None),
+        };
+        step.trouble(node, Some(trouble));
+        hit.insert(node);
+        let share = format!("{} of {} instances", hit.len(), self.states.len());
+        step.show(DAMAGE, trouble, vec![Cell::new(share, Ink::Wrong)]);
+    }
+}
