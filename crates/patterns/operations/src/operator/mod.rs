@@ -21,6 +21,7 @@ pub mod host;
 pub mod informer;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod object;
 mod products;
@@ -45,10 +46,11 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, World, workload as load};
 use faultlab_scenario::Gauge;
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, MAX_SERVERS, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
-    read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, MAX_SERVERS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem,
+    Tolerance, Tradeoff, read_debug,
 };
 use message::{Msg, Op};
 
@@ -402,6 +404,10 @@ impl Pattern for ControlPlane {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Reconciliation::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
