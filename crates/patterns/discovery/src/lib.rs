@@ -1,6 +1,7 @@
 //! How services find each other, and how soon they notice that one is gone.
 
 pub mod gossip;
+mod narrator;
 mod old_names;
 pub mod registry;
 

@@ -7,6 +7,7 @@ mod config;
 mod load;
 mod member;
 mod message;
+mod narrator;
 mod operator;
 mod products;
 mod properties;
@@ -26,8 +27,11 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use member::Member;
 use message::Command;
 use std::sync::Arc;
@@ -202,6 +206,10 @@ impl Pattern for Gossip {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Rumours::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
