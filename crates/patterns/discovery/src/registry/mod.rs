@@ -31,6 +31,7 @@ pub mod disk;
 pub mod instance;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod properties;
 mod protocol;

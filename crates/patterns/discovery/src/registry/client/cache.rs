@@ -46,6 +46,11 @@ impl Cache {
         of(&self.list)
     }
 
+    /// The list, or the last good one that stands for it.
+    pub(crate) fn usable(&self) -> impl Iterator<Item = (Occupant, bool)> + '_ {
+        of(self.in_use())
+    }
+
     /// Whether a list has ever contained an instance.
     pub fn knew(&self) -> bool {
         self.knew

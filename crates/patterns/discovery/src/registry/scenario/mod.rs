@@ -20,6 +20,7 @@ pub mod workload;
 use super::bugs::Bug;
 use super::config::{Config, Discovery, Kind};
 use super::message::{Call, Msg};
+use super::narrator::Listings;
 use super::properties::{Watchman, clients::answers, liveness, rules};
 use super::server::core_of;
 use crate::registry::counters::COUNTERS;
@@ -30,9 +31,11 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use workload::{Calls, Load};
 
@@ -220,6 +223,10 @@ impl Pattern for Registry {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, world: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Listings::new(config, world).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -1,0 +1,76 @@
+//! The life of the instances, and what health checks find.
+
+use crate::narrator::has_counted;
+use crate::registry::checker::Checker;
+use crate::registry::counters::{HEALTH_CHANGES, RESTARTS};
+use crate::registry::instance::{Instance, Phase};
+use crate::registry::message::Msg;
+use faultlab_core::actor::Exchange;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::Step;
+
+/// Instances that must register again within this time of each other count as one event.
+const WAVE: Span = Span::from_secs(5);
+
+#[derive(Default)]
+pub(super) struct Instances {
+    /// The start, the phase and whether it hangs, for each instance.
+    states: OrderedMap<NodeId, (u32, Phase, bool)>,
+    last_refusal: Option<Time>,
+}
+
+impl Instances {
+    /// Returns whether anything has changed that lists show.
+    pub(super) fn follow(
+        &mut self,
+        node: NodeId,
+        instance: &Instance,
+        exchange: Option<&Exchange<Msg>>,
+        now: Time,
+        step: &mut Step,
+    ) -> bool {
+        let new = (instance.boot(), instance.phase(), instance.hangs());
+        let Some((_, phase, hung)) = self.states.insert(node, new).filter(|old| *old != new) else { return false };
+        let hangs = instance.hangs() && instance.phase() != Phase::Away;
+        step.trouble(node, hangs.then_some("hangs"));
+        let Some(exchange) = exchange else { return true };
+        match (phase, instance.phase()) {
+            _ if hangs && !hung => {
+                step.key(format!("{node} hangs. It answers no calls, but that does not end its lease."))
+            }
+            _ if has_counted(exchange, RESTARTS) => {
+                step.key(format!("{node} has failed its liveness probes, so the health checker restarts it."));
+            }
+            (_, Phase::Starting) => step.routine(format!("A new instance starts at the address of {node}.")),
+            (Phase::Listed, Phase::Registering) => {
+                let sentence = format!("The registry refuses to renew the lease of {node}, so {node} registers again.");
+                match self.last_refusal.replace(now).is_some_and(|last| now.since(last) < WAVE) {
+                    true => step.routine(sentence),
+                    false => step.key(sentence),
+                }
+            }
+            (_, Phase::Listed) => step.routine(format!("{node} has registered, and has a lease.")),
+            (Phase::Listed, Phase::Leaving) => step.routine(format!("{node} begins to shut down, and deregisters.")),
+            (Phase::Listed, Phase::Draining) => {
+                step.routine(format!("{node} begins to shut down, without deregistering."))
+            }
+            (_, Phase::Away) => step.routine(format!("{node} stops.")),
+            _ => {}
+        }
+        true
+    }
+}
+
+pub(super) fn tell_checks(node: NodeId, exchange: Option<&Exchange<Msg>>, world: &World<Msg>, step: &mut Step) {
+    if exchange.is_some_and(|exchange| has_counted(exchange, HEALTH_CHANGES))
+        && let Some(finding) = world.actor::<Checker>(node).and_then(Checker::finding)
+    {
+        let instance = finding.occupant.address;
+        step.key(match finding.healthy {
+            true => format!("{instance} passes its health checks again, and is reported as ready."),
+            false => format!("{instance} fails its health checks, and is reported as not ready."),
+        });
+    }
+}
