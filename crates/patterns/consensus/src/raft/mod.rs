@@ -7,6 +7,7 @@
 //! | [`core`](mod@core) | the consensus, without anything around it: [`Core`] replicates any [`StateMachine`], and any actor can embed it |
 //! | `service` | a key-value service that uses it: [`Server`], [`Client`], the operator ([`admin`]), [`Store`], and the settings ([`Config`], [`Profile`]) |
 //! | [`properties`] | what must hold in every run |
+//! | `narrator` | a run in plain words |
 //! | `scenario` | the pattern as scenario files use it: [`workload`], the settings that a sweep varies, published results |
 //!
 //! Start with [`core`](mod@core): it maps each file to a section of the paper. [`Bug`] lists the bugs that can be planted. Each is a single
@@ -14,6 +15,7 @@
 
 pub mod core;
 pub mod counters;
+mod narrator;
 #[doc(hidden)]
 pub mod properties;
 mod scenario;

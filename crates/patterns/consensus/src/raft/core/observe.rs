@@ -1,6 +1,7 @@
 //! What hosts and properties may see of a core.
 
 use super::log::Index;
+use super::membership::Membership;
 use super::{Core, Role, StateMachine};
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::{LocalTime, NodeId};
@@ -52,6 +53,11 @@ impl<S: StateMachine> Core<S> {
     /// The index of the membership in force, and of the one before it; 0 for the first.
     pub fn membership_indices(&self) -> (Index, Index) {
         self.memberships.last_two()
+    }
+
+    /// The membership in force.
+    pub(crate) fn membership(&self) -> Membership {
+        self.parts().named(&self.members)
     }
 
     /// All servers that have a vote now, in ascending order.

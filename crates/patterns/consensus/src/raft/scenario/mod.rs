@@ -20,6 +20,7 @@ pub mod workload;
 
 use crate::raft::admin::Admin;
 use crate::raft::counters::COUNTERS;
+use crate::raft::narrator::Story;
 use crate::raft::properties::history::CALLS;
 use crate::raft::properties::watchers::Watchers;
 use crate::raft::properties::{Leadership, Operator, liveness, quiescence, rules};
@@ -31,9 +32,11 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_history::models::key_value::KeyValue;
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::{Model, Study};
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, MAX_CLIENTS, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, MAX_CLIENTS, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use workload::{Load, Questions};
 
@@ -182,6 +185,10 @@ impl Pattern for Raft {
         run.need(&["leader-completeness"], run.stats.note("elections") > 1, "no leader followed another");
         run.need_success(&["answers-match-the-log", "served-when-healthy"]);
         run.need_sound_disks_except(&["linearizable"]);
+    }
+
+    fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Story::default().alone())
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {
