@@ -7,6 +7,7 @@ mod bugs;
 mod client;
 mod config;
 mod message;
+mod narrator;
 mod products;
 mod properties;
 mod sentinel;
@@ -25,7 +26,10 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_kit::client::{GIVEN_UP, RETRIES};
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use message::Msg;
 use server::Server;
 
@@ -151,6 +155,10 @@ impl Pattern for Failover {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Failovers::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -18,7 +18,7 @@ pub(super) struct Server {
 }
 
 /// The term in which a server takes part; `None` between a fence and the next primary.
-fn current(disk: &Disk) -> Option<Term> {
+pub(super) fn current(disk: &Disk) -> Option<Term> {
     (disk.term.epoch >= disk.fence).then_some(disk.term)
 }
 

@@ -192,6 +192,22 @@ impl Ledger {
         })
     }
 
+    /// The writes of a key that are newer than all these values and were acknowledged before the operation at `place` began, with their
+    /// places. The latest comes first.
+    pub(super) fn missed(&self, key: Key, values: &[Option<Value>], place: usize) -> Vec<(usize, Op)> {
+        let Some(register) = self.registers.get(&key) else { return Vec::new() };
+        let Ok(age) = self.age(key, values) else { return Vec::new() };
+        register.missed(age, place).map(|write| (write.place, write.op)).collect()
+    }
+
+    /// Whether all these values are older than every write of another value, acknowledged or not.
+    pub(super) fn is_older(&self, key: Key, values: &[Option<Value>], other: Value) -> bool {
+        let first = self.writers.get(&(key, Some(other))).and_then(|writers| writers.first());
+        first.is_some_and(|first| {
+            self.age(key, values).is_ok_and(|age| age <= self.registers[&key].writes[*first].place)
+        })
+    }
+
     /// Compares the writes with what the store holds in the end. Where `held` returns nothing, the last read shows it.
     pub(super) fn close(&mut self, held: &dyn Fn(Key) -> Vec<Option<Value>>) -> Vec<Anomaly> {
         let mut anomalies = Vec::new();

@@ -9,9 +9,11 @@
 //! | `workload` | [`Load`]: the table `[workload]`, and the operations that it generates |
 //! | `ledger` | which reads are stale and which writes are lost |
 //! | `audit` | [`Audit`]: the monitor that records the history and judges each [`Guarantee`] |
+//! | `narrator` | what clients are told, in plain words |
 
 mod audit;
 mod ledger;
+pub(crate) mod narrator;
 mod operation;
 mod workload;
 

@@ -13,10 +13,12 @@
 //! | `client` | requests, redirections and timeouts |
 //! | `received` | how a server recognises the second copy of a request |
 //! | `properties` | what must hold for the logs, and while nothing goes wrong |
+//! | `narrator` | who is the primary and which writes are lost, in plain words |
 
 pub(crate) mod client;
 pub(crate) mod log;
 pub(crate) mod message;
+pub(crate) mod narrator;
 pub(crate) mod persistence;
 pub(crate) mod properties;
 pub(crate) mod received;

@@ -1,0 +1,208 @@
+//! What the clients of a store see, in plain words, and what else the narrators of the stores share.
+
+use super::ledger::Ledger;
+use super::{Answer, Key, Op, Value};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Counter, Effect, Exchange, OpId, Protocol};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+pub(crate) const CLIENTS: &str = "What the clients were told";
+
+/// Whether a node has added to a counter in this exchange.
+pub(crate) fn has_counted<P: Protocol>(exchange: &Exchange<P>, counter: Counter) -> bool {
+    let adds = |effect: &Effect<P>| matches!(*effect, Effect::Note { name, amount: 1.. } if name == counter.name);
+    exchange.effects.iter().any(adds)
+}
+
+/// When the messages that are under way now will have arrived. Until then, one of them may still save what a crash has destroyed.
+pub(crate) fn after_arrivals<P: Protocol>(world: &World<P>) -> Time {
+    world.now() + Span::from_millis(50) + world.slowest_ever().times(2)
+}
+
+/// Tells a lasting condition once, and again only after a fault has begun or ended.
+#[derive(Default)]
+pub(crate) struct Once {
+    since: Option<Time>,
+    told: OrderedSet<String>,
+}
+
+impl Once {
+    pub(crate) fn key<P: Protocol>(&mut self, world: &World<P>, step: &mut Step, sentence: String) {
+        if self.since != world.last_fault_change() {
+            self.since = world.last_fault_change();
+            self.told.clear();
+        }
+        if self.told.insert(sentence.clone()) {
+            step.key(sentence);
+        }
+    }
+}
+
+/// An operation that has succeeded.
+pub(crate) struct Success {
+    pub(crate) client: NodeId,
+    pub(crate) op: Op,
+    /// What is wrong with it, if it is a stale read.
+    pub(crate) stale: Option<String>,
+    /// The same, if it misses no acknowledged write, but is older than an earlier read.
+    pub(crate) backward: Option<String>,
+}
+
+/// Follows the operations of all clients. It judges them with the ledger that the summary uses.
+#[derive(Default)]
+pub(crate) struct Clients {
+    ledger: Ledger,
+    /// The open operations, with their places in the ledger.
+    open: OrderedMap<OpId, (usize, Op)>,
+    /// The keys with an acknowledged write.
+    pub(crate) written: OrderedSet<Key>,
+    /// The last value that a read of each key has returned. The operations from that place on began afterwards.
+    last_reads: OrderedMap<Key, (usize, Value)>,
+    /// The places of the lost writes.
+    lost: OrderedSet<usize>,
+    failures: u64,
+    once: Once,
+}
+
+impl Clients {
+    /// Returns the operations that have succeeded in this step.
+    pub(crate) fn follow<P>(&mut self, world: &World<P>, step: &mut Step) -> Vec<Success>
+    where
+        P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>,
+    {
+        let mut successes = Vec::new();
+        for event in world.history() {
+            match event {
+                HistoryEvent::Invoke { id, op, .. } => {
+                    let Ok(op) = op.clone().try_into() else { continue };
+                    self.open.insert(*id, (self.ledger.next, op));
+                    self.ledger.begin(self.ledger.next, op);
+                }
+                HistoryEvent::Return { id, client, ret, outcome, time, .. } => {
+                    let Some((place, op)) = self.open.remove(id) else { continue };
+                    let answer: Option<Answer> = ret.clone().and_then(|ret| ret.try_into().ok());
+                    let values = answer.as_ref().map_or(&[][..], Answer::values);
+                    self.ledger.end(place, *outcome, values, *time);
+                    if *outcome == Outcome::Ok {
+                        successes.push(self.succeed(*client, place, op, values, step));
+                    } else if answer.is_some() {
+                        self.failures += 1;
+                        self.once.key(world, step, failure(op, *outcome).to_owned());
+                    }
+                }
+            }
+        }
+        successes
+    }
+
+    fn succeed(&mut self, client: NodeId, place: usize, op: Op, values: &[Option<Value>], step: &mut Step) -> Success {
+        match op {
+            Op::Get(key) => return self.read(client, place, key, values, step),
+            Op::Put(key, value) => step.routine(format!("{client} is told that {key} now has the value {value}.")),
+            Op::Delete(key) => step.routine(format!("{client} is told that {key} is deleted.")),
+        }
+        self.written.insert(op.key());
+        Success { client, op, stale: None, backward: None }
+    }
+
+    fn read(&mut self, client: NodeId, place: usize, key: Key, values: &[Option<Value>], step: &mut Step) -> Success {
+        let found = listed(values.iter().copied());
+        let stale = self.ledger.missed(key, values, place).first().map(|(_, missed)| match (&found, missed) {
+            (Some(old), Op::Put(_, new)) => {
+                format!("{client} reads the old value {old} of {key}, although the newer value {new} was acknowledged.")
+            }
+            (None, Op::Put(_, new)) => {
+                format!("{client} finds no value for {key}, although the value {new} was acknowledged.")
+            }
+            _ => format!("{client} reads an old value of {key}, although its deletion was acknowledged."),
+        });
+        let earlier = self.last_reads.get(&key).filter(|(from, _)| *from <= place && stale.is_none());
+        let backward = earlier.filter(|(_, value)| self.ledger.is_older(key, values, *value)).map(|(_, value)| {
+            format!(
+                "An earlier read of {key} has returned the value {value}, but {client} now reads the state before it."
+            )
+        });
+        if stale.is_none() && backward.is_none() {
+            step.routine(match found {
+                Some(found) => format!("{client} reads {key}, and gets {found}."),
+                None => format!("{client} reads {key}, and finds no value."),
+            });
+        }
+        if let [Some(value)] = *values {
+            self.last_reads.insert(key, (self.ledger.next, value));
+        }
+        Success { client, op: Op::Get(key), stale, backward }
+    }
+
+    /// The acknowledged writes of a key that are newer than all these values, with their places.
+    pub(crate) fn newer_than(&self, key: Key, values: &[Option<Value>]) -> Vec<(usize, Op)> {
+        self.ledger.missed(key, values, self.ledger.next)
+    }
+
+    pub(crate) fn is_lost(&self, place: usize) -> bool {
+        self.lost.contains(&place)
+    }
+
+    /// Tells that these writes are lost, and returns those for which that is news.
+    pub(crate) fn lose(&mut self, mut writes: Vec<(usize, Op)>, step: &mut Step) -> Vec<(usize, Op)> {
+        writes.retain(|(place, _)| self.lost.insert(*place));
+        match writes[..] {
+            [] => {}
+            [(_, Op::Put(key, value))] => {
+                step.harm(format!("The acknowledged value {value} of {key} is lost."));
+            }
+            [(_, op)] => {
+                step.harm(format!("The acknowledged deletion of {} is lost: an older value remains.", op.key()));
+            }
+            _ => step.harm(format!("{} acknowledged writes are lost: no replica has them any more.", writes.len())),
+        }
+        writes
+    }
+
+    /// Shows the totals. A store may know more about the writes.
+    pub(crate) fn show(&self, more: Option<Cell>, step: &mut Step) {
+        let mut writes = Vec::new();
+        if self.ledger.tally.acknowledged > 0 {
+            writes.push(Cell::new(format!("{} acknowledged", self.ledger.tally.acknowledged), Ink::Plain));
+        }
+        writes.extend(more);
+        if !self.lost.is_empty() {
+            writes.push(Cell::new(format!("{} lost", self.lost.len()), Ink::Wrong));
+        }
+        step.show(CLIENTS, "writes", writes);
+        self.show_reads(Ink::Wrong, step);
+        let failures = (self.failures > 0).then(|| Cell::new(format!("{} failed", self.failures), Ink::Pending));
+        step.show(CLIENTS, "requests", Vec::from_iter(failures));
+    }
+
+    pub(crate) fn show_reads(&self, ink_of_stale: Ink, step: &mut Step) {
+        let tally = &self.ledger.tally;
+        let mut reads = Vec::new();
+        if tally.reads > 0 {
+            reads.push(Cell::new(format!("{} answered", tally.reads), Ink::Plain));
+        }
+        if !tally.stale.is_empty() {
+            reads.push(Cell::new(format!("{} stale", tally.stale.len()), ink_of_stale));
+        }
+        step.show(CLIENTS, "reads", reads);
+    }
+}
+
+/// The values without the deletions, as in `7, 9`; `None` if that leaves none.
+pub(crate) fn listed(values: impl Iterator<Item = Option<Value>>) -> Option<String> {
+    let words: Vec<_> = values.flatten().map(|value| value.to_string()).collect();
+    (!words.is_empty()).then(|| words.join(", "))
+}
+
+/// It names no client, so that an outage is not told once for each of them.
+fn failure(op: Op, outcome: Outcome) -> &'static str {
+    match (op, outcome) {
+        (Op::Get(_), _) => "A read of a client fails.",
+        (_, Outcome::Failed) => "A write of a client fails, and has no effect.",
+        _ => "A client gives up on a write, and does not know whether it takes effect.",
+    }
+}
