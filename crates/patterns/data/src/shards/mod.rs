@@ -21,6 +21,7 @@ mod controller;
 mod disk;
 mod map;
 mod message;
+mod narrator;
 mod products;
 mod properties;
 mod server;
@@ -39,8 +40,11 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_kit::client::{GIVEN_UP, RETRIES};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use message::Msg;
 use server::Server;
 
@@ -188,6 +192,10 @@ impl Pattern for Shards {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(narrator::Slots::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

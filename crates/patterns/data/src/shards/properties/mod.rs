@@ -78,7 +78,7 @@ fn has_all_data(world: &World<Msg>) -> bool {
 }
 
 /// The newest of each part of the servers' maps.
-fn newest(config: &Config, world: &World<Msg>) -> Map {
+pub(super) fn newest(config: &Config, world: &World<Msg>) -> Map {
     let first = Map::new(config.shards);
     let maps = || config.server_ids().map(|server| &*world.confirmed(server).map);
     let term = |(shard, first)| *maps().filter_map(|map| map.terms.get(shard)).fold(first, Ord::max);
@@ -89,7 +89,7 @@ fn newest(config: &Config, world: &World<Msg>) -> Map {
 }
 
 /// The value of a key at its owner, on its way, or at the target of its migration.
-fn held(config: &Config, world: &World<Msg>, key: Key) -> Option<Value> {
+pub(super) fn held(config: &Config, world: &World<Msg>, key: Key) -> Option<Value> {
     let layout = newest(config, world).layout;
     let data = |shard| &surviving(world, config.members(shard), config.persistence.is_lossy()).contents;
     let owner = data(layout.owner(slot(key)));

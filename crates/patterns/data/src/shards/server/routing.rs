@@ -5,10 +5,11 @@ use super::migration::outgoing;
 use crate::keyspace::{Key, Op};
 use crate::replication::message::{Call, Reply};
 use crate::shards::disk::Write;
+use crate::shards::map::Map;
 use crate::shards::message::Msg;
 use crate::shards::{ASKED, Bug, MOVED};
 use faultlab_core::actor::Context;
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{LocalTime, NodeId};
 
 impl Server {
     pub(super) fn on_request(
@@ -46,7 +47,7 @@ impl Server {
     /// Why this server does not execute a request for the key; `None` if it does.
     fn objection(&self, key: Key, asking: Option<u32>, ctx: &Context<Msg>) -> Option<Reply> {
         let map = &ctx.disk().map;
-        if !self.is_serving(ctx) {
+        if !self.is_serving(ctx.steady(), map) {
             return Some(Reply::Refused("CLUSTERDOWN"));
         }
         let owner = map.server(key);
@@ -67,11 +68,11 @@ impl Server {
         (!is_here).then_some(Reply::Ask(map.terms[migration.to].primary, map.layout.version))
     }
 
-    fn is_serving(&self, ctx: &Context<Msg>) -> bool {
+    pub(in super::super) fn is_serving(&self, now: LocalTime, map: &Map) -> bool {
         if !self.config.gossips() {
-            return ctx.steady() < self.lease_ends;
+            return now < self.lease_ends;
         }
-        let uncovered = || ctx.disk().map.primaries().any(|primary| self.has_failed(primary));
-        ctx.steady() >= self.rejoins && !(self.config.full_coverage && uncovered())
+        let uncovered = || map.primaries().any(|primary| self.has_failed(primary));
+        now >= self.rejoins && !(self.config.full_coverage && uncovered())
     }
 }
