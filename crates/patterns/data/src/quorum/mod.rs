@@ -8,6 +8,7 @@ mod config;
 mod disk;
 mod merkle;
 mod message;
+mod narrator;
 mod object;
 mod pattern;
 mod products;

@@ -2,6 +2,7 @@
 
 use super::client::Client;
 use super::message::Msg;
+use super::narrator::Copies;
 use super::properties::{self, Observer};
 use super::server::Server;
 use super::{Bug, COUNTERS, Config, studies, vary};
@@ -10,8 +11,11 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use std::sync::Arc;
 
 /// A key-value store without a leader.
@@ -143,6 +147,14 @@ impl Pattern for Quorum {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         super::products::all()
+    }
+
+    fn drawing(
+        config: &Config,
+        load: &Load,
+        _: &World<Msg>,
+    ) -> Option<Box<dyn faultlab_scenario::Observer<Msg, Drawing>>> {
+        Some(Copies::new(config, load).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
