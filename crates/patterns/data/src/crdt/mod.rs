@@ -7,6 +7,7 @@ mod client;
 mod config;
 mod disk;
 mod message;
+mod narrator;
 mod operation;
 mod pattern;
 mod products;

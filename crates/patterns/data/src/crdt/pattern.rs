@@ -2,6 +2,7 @@
 
 use super::client::Client;
 use super::message::Msg;
+use super::narrator::Values;
 use super::operation::Operations;
 use super::properties::{Cost, Observer, Spread, behind, merged};
 use super::replica::Replica;
@@ -11,8 +12,11 @@ use faultlab_check::{Monitor, Service};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+};
 use std::cell::OnceCell;
 
 /// Replicas of a conflict-free replicated data type.
@@ -179,6 +183,14 @@ impl Pattern for Crdt {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         super::products::all()
+    }
+
+    fn drawing(
+        config: &Config,
+        load: &Load,
+        _: &World<Msg>,
+    ) -> Option<Box<dyn faultlab_scenario::Observer<Msg, Drawing>>> {
+        Some(Values::new(config, load).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

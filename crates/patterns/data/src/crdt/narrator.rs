@@ -1,0 +1,233 @@
+//! A run in plain words: the value of each replica, whether they agree, and which updates are lost.
+
+use super::message::Msg;
+use super::properties::merged;
+use super::replica::Replica;
+use super::types::Dot;
+use super::{Answer, Config, HELD_BACK, Op, UPDATES};
+use crate::keyspace::narrator::{CLIENTS, Clients, Once, after_arrivals, has_counted};
+use crate::keyspace::{self, Guarantee, Load};
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::Narrator;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const VALUES: &str = "What each replica would answer";
+const MOST_ROWS: usize = 7;
+const SHOWN_KEYS: usize = 4;
+const COMPARED_KEYS: usize = 32;
+const SHOWN_LETTERS: usize = 24;
+
+#[derive(Default)]
+pub(super) struct Values {
+    config: Config,
+    /// Stale reads are the price of this design. They are damage only if the clients rely on fresh ones.
+    needs_fresh_reads: bool,
+    clients: Clients,
+    /// The reads by which replicas are compared. The first ones are shown.
+    queries: Vec<Op>,
+    /// How many updates each running replica had after the last step.
+    counts: OrderedMap<NodeId, u32>,
+    /// The update whose acknowledgement was last sent to each client.
+    replies: OrderedMap<NodeId, Dot>,
+    acknowledged: Vec<Dot>,
+    lost: usize,
+    /// When to count what a crash has destroyed.
+    count_at: Option<Time>,
+    /// Two replicas that a partition has made differ.
+    parted: Option<(NodeId, NodeId)>,
+    has_diverged: bool,
+    has_reused_dot: bool,
+    once: Once,
+}
+
+impl Values {
+    pub(super) fn new(config: &Config, load: &Load) -> Self {
+        let needs_fresh_reads = load.relies_on.iter().any(|guarantee| *guarantee != Guarantee::NoWriteIsLost);
+        Self { config: config.clone(), needs_fresh_reads, ..Self::default() }
+    }
+
+    fn follow_clients(&mut self, world: &World<Msg>, step: &mut Step) {
+        for event in world.history() {
+            match event {
+                HistoryEvent::Invoke { op, .. } if self.queries.len() < COMPARED_KEYS => {
+                    self.queries.extend(Some(op.query()).filter(|query| !self.queries.contains(query)));
+                }
+                HistoryEvent::Return { client, ret: Some(Answer::DONE), .. } => {
+                    self.acknowledged.extend(self.replies.get(client));
+                }
+                _ => {}
+            }
+        }
+        for success in self.clients.follow(world, step) {
+            let Some(sentence) = success.stale else { continue };
+            if self.needs_fresh_reads {
+                step.harm(sentence);
+            } else if self.parted.is_some() {
+                let sentence =
+                    format!("{} reads an old value, although a newer write was acknowledged.", success.client);
+                self.once.key(world, step, sentence);
+            } else {
+                step.routine(sentence);
+            }
+        }
+    }
+
+    fn follow_replica(&mut self, world: &World<Msg>, node: NodeId, exchange: &Exchange<Msg>, step: &mut Step) {
+        let Some(replica) = world.actor::<Replica>(node) else { return };
+        for (client, message) in exchange.sent() {
+            if let (Msg::Reply(_, Answer::DONE), Some((_, dot))) = (message, replica.sessions.get(&client)) {
+                self.replies.insert(client, *dot);
+            }
+        }
+        let count = replica.document.seen().len();
+        let gained = count.saturating_sub(self.counts.insert(node, count).unwrap_or(0));
+        match exchange.input {
+            Input::Start if world.incarnation(node) > 0 && !self.config.durable => {
+                step.key(format!("{node} restarts empty, because it has kept its data only in memory."));
+            }
+            Input::Message { from, .. } if has_counted(exchange, UPDATES) => {
+                step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
+                self.on_update(world, node, replica.sessions.get(&from).map(|(_, dot)| *dot), step);
+            }
+            Input::Message { from, .. } if gained > 1 && self.parted.is_some() => {
+                step.key(format!("{node} gets {gained} updates from {from}, and merges them into its own value."));
+            }
+            Input::Message { from, .. } if has_counted(exchange, HELD_BACK) => {
+                step.routine(format!("{node} holds back a change from {from}, because it lacks an earlier update."));
+            }
+            _ => {}
+        }
+    }
+
+    fn on_update(&mut self, world: &World<Msg>, node: NodeId, dot: Option<Dot>, step: &mut Step) {
+        let peers = || world.running::<Replica>().filter(|(peer, _)| *peer != node);
+        if let Some((peer, _)) = peers().find(|(_, peer)| dot.is_some_and(|dot| peer.document.seen().contains(dot)))
+            && !std::mem::replace(&mut self.has_reused_dot, true)
+        {
+            step.harm(format!(
+                "{node} gives a new update the number of an old one, so {peer} takes it for a duplicate."
+            ));
+        }
+        if let Some((peer, _)) = peers().find(|(peer, _)| self.parted.is_none() && world.is_cut(node, *peer)) {
+            self.parted = Some((node, peer));
+            step.key(format!("{node} cannot reach {peer}, and applies an update anyway. The replicas drift apart."));
+        }
+    }
+
+    fn count_losses(&mut self, world: &World<Msg>, step: &mut Step) {
+        let all = merged(world);
+        let lost = self.acknowledged.iter().filter(|dot| !all.seen().contains(**dot)).count();
+        match lost.saturating_sub(self.lost) {
+            0 => {}
+            1 => step.harm("An acknowledged update is lost: the crash has destroyed its last copy."),
+            more => {
+                step.harm(format!("{more} acknowledged updates are lost: the crash has destroyed their last copies."))
+            }
+        }
+        self.lost = self.lost.max(lost);
+    }
+
+    /// Says whether the running replicas agree.
+    fn compare(&mut self, world: &World<Msg>, step: &mut Step) -> Cell {
+        let replicas: Vec<_> = world.running::<Replica>().map(|(node, replica)| (node, &replica.document)).collect();
+        let changed = replicas.iter().filter(|(node, _)| world.changed().contains(node));
+        for (node, own) in changed.filter(|_| !self.has_diverged).collect::<Vec<_>>() {
+            let Some((peer, twin)) = replicas.iter().find(|(peer, it)| peer != node && it.seen() == own.seen()) else {
+                continue;
+            };
+            if let Some(place) = self.queries.iter().position(|query| own.read(*query) != twin.read(*query)) {
+                self.queries.swap(0, place);
+                self.has_diverged = true;
+                step.harm(format!("{node} and {peer} count the same updates as received, but their values differ."));
+            }
+        }
+        let mut pairs = replicas.windows(2).map(|pair| (pair[0].1, pair[1].1));
+        if pairs.clone().any(|(one, other)| one.seen() != other.seen()) {
+            return Cell::new("have different updates", Ink::Pending);
+        }
+        if self.has_diverged && pairs.any(|(one, other)| self.queries.iter().any(|it| one.read(*it) != other.read(*it)))
+        {
+            return Cell::new("same updates, different values", Ink::Wrong);
+        }
+        if self.parted.take_if(|(one, other)| !world.is_cut(*one, *other)).is_some() {
+            step.key("The running replicas have the same updates again, and so the same value.");
+        }
+        Cell::new("agree", Ink::Done)
+    }
+
+    fn show_replicas(&mut self, world: &World<Msg>, step: &mut Step) {
+        let verdict = self.compare(world, step);
+        step.show(VALUES, "replicas", if self.counts.len() > 1 { vec![verdict] } else { Vec::new() });
+        let queries = self.queries.iter().take(SHOWN_KEYS);
+        let answers = |replica: &Replica| queries.clone().map(|query| replica.document.read(*query)).collect();
+        let running: Vec<(NodeId, Vec<Answer>)> = world.running().map(|(node, it)| (node, answers(it))).collect();
+        for node in self.config.replicas().take(MOST_ROWS) {
+            let mut cells = vec![Cell::new("down", Ink::Quiet)];
+            if let Some((_, own)) = running.iter().find(|(replica, _)| *replica == node) {
+                let cell = |(place, (query, answer)): (usize, (&Op, &Answer))| {
+                    let agrees = running.iter().all(|(_, other)| other.get(place) == Some(answer));
+                    Cell::new(words(*query, answer), if agrees { Ink::Plain } else { Ink::Pending })
+                };
+                cells = queries.clone().zip(own).enumerate().map(cell).collect();
+            }
+            step.show(VALUES, &node.to_string(), cells);
+        }
+    }
+
+    fn show_totals(&self, step: &mut Step) {
+        let mut updates = vec![Cell::new(format!("{} acknowledged", self.acknowledged.len()), Ink::Plain)];
+        if self.lost > 0 {
+            updates.push(Cell::new(format!("{} lost", self.lost), Ink::Wrong));
+        }
+        step.show(CLIENTS, "updates", updates);
+        self.clients.show_reads(if self.needs_fresh_reads { Ink::Wrong } else { Ink::Pending }, step);
+    }
+}
+
+fn words(query: Op, answer: &Answer) -> String {
+    match (query, answer) {
+        (Op::Contains(key), Answer::Contains(true)) => format!("has {key}"),
+        (Op::Contains(key), _) => format!("no {key}"),
+        (Op::Map(op), Answer::Store(keyspace::Answer::Value(Some(value)))) => format!("{} = {value}", op.key()),
+        (Op::Map(op), _) => format!("no {}", op.key()),
+        (_, Answer::Text(text)) if text.chars().nth(SHOWN_LETTERS).is_some() => {
+            format!("\"{}…\"", String::from_iter(text.chars().take(SHOWN_LETTERS)))
+        }
+        (_, Answer::Count(count)) => format!("count {count}"),
+        _ => answer.to_string(),
+    }
+}
+
+impl Narrator<Msg> for Values {
+    const TABLES: &[&str] = &[VALUES, CLIENTS];
+
+    fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        self.follow_clients(world, step);
+        let mut has_changed = false;
+        if let Some((node, exchange)) = world.last_exchange() {
+            self.follow_replica(world, node, exchange, step);
+            let merges = matches!(exchange.input, Input::Start | Input::Message { message: Msg::Changes(_), .. });
+            has_changed = merges || has_counted(exchange, UPDATES);
+        }
+        for node in world.changed().iter().filter(|node| !world.is_up(**node)) {
+            if self.counts.remove(node).is_some() {
+                self.count_at = Some(after_arrivals(world));
+                has_changed = true;
+            }
+        }
+        if has_changed {
+            self.show_replicas(world, step);
+        }
+        let counts = self.count_at.take_if(|time| *time <= world.now()).is_some();
+        if counts {
+            self.count_losses(world, step);
+        }
+        if counts || !world.history().is_empty() {
+            self.show_totals(step);
+        }
+    }
+}
