@@ -6,6 +6,7 @@ mod broker;
 mod consumer;
 mod controller;
 mod coordinator;
+mod narrator;
 mod producer;
 mod properties;
 mod protocol;

@@ -13,6 +13,7 @@ use super::broker::{Broker, Replica};
 use super::consumer::Consumer;
 use super::controller::Controller;
 use super::coordinator::Coordinator;
+use super::narrator::Topic;
 use super::producer::Producer;
 use super::protocol::{Msg, words};
 use super::{Bug, COUNTERS, Config, Load, Op, properties, studies};
@@ -20,9 +21,11 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tolerance, Tradeoff, read_debug,
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    read_debug,
 };
 use std::sync::Arc;
 
@@ -217,6 +220,10 @@ impl Pattern for Log {
 
     fn profiles() -> Vec<faultlab_scenario::ProfileInfo> {
         products::all()
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Topic::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

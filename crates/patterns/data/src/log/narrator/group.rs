@@ -1,0 +1,106 @@
+//! Which consumer reads which partition, and from where.
+
+use crate::keyspace::narrator::has_counted;
+use crate::log::consumer::Consumer;
+use crate::log::protocol::set::Set;
+use crate::log::protocol::{Msg, Offset, Partition, Timer};
+use crate::log::{Config, EXPIRED};
+use faultlab_core::actor::{Actor, Input};
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+pub(super) const TITLE: &str = "The consumers, and the offsets that they have reached";
+const MOST_ROWS: u32 = 4;
+const MOST_PARTITIONS: usize = 6;
+
+#[derive(Default)]
+pub(super) struct Group {
+    /// The partitions of each consumer after the last step, and whether it was outside of a rebalance.
+    members: OrderedMap<NodeId, (Set, bool)>,
+    /// Up to where any consumer has processed each partition.
+    processed: OrderedMap<Partition, Offset>,
+}
+
+impl Group {
+    pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
+        if let Some((_, exchange)) = world.last_exchange()
+            && let Input::Timer(Timer::Session(consumer)) = exchange.input
+            && has_counted(exchange, EXPIRED)
+        {
+            let timeout = config.group_session_timeout;
+            step.key(format!(
+                "The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."
+            ));
+        }
+        for &node in world.changed() {
+            let Some(consumer) = world.actor::<Consumer>(node) else { continue };
+            self.follow_member(world, node, consumer, step);
+            self.follow_offsets(node, consumer, step);
+            self.members.insert(node, (consumer.owned, consumer.role() == "consumer"));
+            self.show(config, world, step);
+        }
+    }
+
+    fn follow_member(&self, world: &World<Msg>, node: NodeId, consumer: &Consumer, step: &mut Step) {
+        let (owned, was_stable) = self.members.get(&node).copied().unwrap_or_default();
+        let revoked = owned - consumer.owned;
+        let sentence = match (was_stable, consumer.role() == "consumer") {
+            _ if !world.is_up(node) => return,
+            (_, false) if !revoked.is_empty() => {
+                format!("For a rebalance, {node} stops reading these partitions: {}.", listed(revoked))
+            }
+            (true, false) => format!("{node} takes part in a rebalance, and gives up no partition yet."),
+            (false, true) if consumer.owned.is_empty() => format!("The coordinator assigns no partition to {node}."),
+            (false, true) => format!("The coordinator assigns these partitions to {node}: {}.", listed(consumer.owned)),
+            _ => return,
+        };
+        // Every group forms with a few rebalances.
+        if world.last_fault_change().is_some() { step.key(sentence) } else { step.routine(sentence) }
+    }
+
+    fn follow_offsets(&mut self, node: NodeId, consumer: &Consumer, step: &mut Step) {
+        let (owned, _) = self.members.get(&node).copied().unwrap_or_default();
+        for (partition, offset) in consumer.offsets(consumer.owned) {
+            let processed = self.processed.entry(partition).or_default();
+            if offset < *processed && !owned.contains(partition) {
+                step.key(format!(
+                    "{node} resumes partition {partition} at the committed offset {offset}. It was read up to offset {processed}, so {node} repeats that part."
+                ));
+            }
+            *processed = offset.max(*processed);
+        }
+    }
+
+    fn show(&self, config: &Config, world: &World<Msg>, step: &mut Step) {
+        for node in (0..config.consumers.min(MOST_ROWS)).map(|place| config.consumer(place)) {
+            let Some(consumer) = world.actor::<Consumer>(node) else { continue };
+            let offsets = consumer.offsets(consumer.owned);
+            let cell = |&(partition, offset): &(Partition, Offset)| {
+                Cell::new(format!("partition {partition} at {offset}"), Ink::Series(partition as usize))
+            };
+            let mut cells: Vec<_> = offsets.iter().take(MOST_PARTITIONS).map(cell).collect();
+            if offsets.len() > MOST_PARTITIONS {
+                cells.push(Cell::new(format!("+{}", offsets.len() - MOST_PARTITIONS), Ink::Quiet));
+            }
+            if !world.is_up(node) {
+                cells.push(Cell::new("down", Ink::Quiet));
+            } else if consumer.role() != "consumer" {
+                cells.push(Cell::new("rebalancing", Ink::Pending));
+            } else if cells.is_empty() {
+                cells.push(Cell::new("idle", Ink::Quiet));
+            }
+            step.show(TITLE, &node.to_string(), cells);
+        }
+        let all: Set = (0..config.partitions).collect();
+        let unread = self.members.values().fold(all, |unread, (owned, _)| unread - *owned);
+        let cell = |partition| Cell::new(format!("partition {partition}"), Ink::Pending);
+        step.show(TITLE, "nobody reads", unread.iter().map(cell).collect());
+    }
+}
+
+/// Partitions as in `0, 2, 5`.
+fn listed(partitions: Set) -> String {
+    partitions.iter().map(|partition| partition.to_string()).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,167 @@
+//! Which acknowledged records are lost, and which are written twice. What counts is the log of each partition's latest leader.
+
+use crate::keyspace::narrator::{Once, has_counted};
+use crate::log::broker::{Broker, Replica};
+use crate::log::protocol::records::{Entry, Record};
+use crate::log::protocol::{Epoch, Msg, Partition};
+use crate::log::{Acks, Answer, Config, DEDUPLICATED, Op};
+use faultlab_core::actor::OpId;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+pub(super) const TITLE: &str = "What the producers were told";
+
+#[derive(Default)]
+pub(super) struct Records {
+    /// The epoch and the log of the latest leader of each partition.
+    logs: OrderedMap<Partition, (Epoch, Vec<Entry>)>,
+    /// How often each record is in these logs.
+    copies: OrderedMap<Record, u32>,
+    open: OrderedMap<OpId, (NodeId, Op)>,
+    /// The records whose operations have succeeded, and those of them that are in none of these logs.
+    reported: OrderedSet<Record>,
+    missing: OrderedSet<Record>,
+    duplicated: OrderedSet<Record>,
+    once: Once,
+}
+
+impl Records {
+    /// The oldest open operation of a producer, and whether all its records are written.
+    pub(super) fn oldest_of(&self, producer: NodeId) -> Option<(Op, bool)> {
+        let (&id, &(_, op)) = self.open.iter().find(|(_, (client, _))| *client == producer)?;
+        Some((op, op.keys().all(|key| self.is_written(Record { op: id, key }))))
+    }
+
+    fn is_written(&self, record: Record) -> bool {
+        self.copies.get(&record).is_some_and(|copies| *copies > 0)
+    }
+
+    pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
+        for &node in world.changed() {
+            let replicas = world.actor::<Broker>(node).into_iter().flat_map(Broker::replicas);
+            for replica in replicas.filter(|replica| replica.state.leader == Some(node)) {
+                self.follow_leader(config, world, node, replica, step);
+            }
+        }
+        for event in world.history() {
+            match *event {
+                HistoryEvent::Invoke { id, client, op, .. } => _ = self.open.insert(id, (client, op)),
+                HistoryEvent::Return { id, ret, .. } => self.end(world, id, ret, step),
+            }
+        }
+        self.tell_batches(config, world, step);
+        self.show(config, step);
+    }
+
+    fn follow_leader(&mut self, config: &Config, world: &World<Msg>, node: NodeId, replica: &Replica, step: &mut Step) {
+        let partition = replica.partition;
+        let own = &world.node(node).disk().log(partition).entries;
+        let (epoch, log) = self.logs.entry(partition).or_default();
+        if replica.state.epoch < *epoch {
+            return;
+        }
+        let mut dropped = Vec::new();
+        if std::mem::replace(epoch, replica.state.epoch) < replica.state.epoch {
+            dropped = log.split_off(log.iter().zip(own).take_while(|(old, new)| old == new).count());
+        }
+        let added = own.get(log.len()..).unwrap_or_default();
+        log.extend_from_slice(added);
+
+        for record in records(&dropped) {
+            let copies = self.copies.entry(record).or_default();
+            *copies = copies.saturating_sub(1);
+            self.duplicated.remove(&record);
+        }
+        let duplicated = self.duplicated.len();
+        for record in records(added) {
+            let copies = self.copies.entry(record).or_default();
+            *copies += 1;
+            self.duplicated.extend((*copies > 1).then_some(record));
+            self.missing.remove(&record);
+        }
+        if self.duplicated.len() > duplicated {
+            step.harm(format!(
+                "Partition {partition} now has a batch twice: the leader took a second copy for a new one."
+            ));
+        }
+
+        let missing = self.missing.len();
+        let gone = records(&dropped).filter(|record| self.reported.contains(record) && !self.is_written(*record));
+        self.missing.extend(gone.collect::<Vec<_>>());
+        match self.missing.len() - missing {
+            _ if config.acks == Acks::None => {}
+            0 => {}
+            1 => {
+                step.harm(format!("An acknowledged record is lost: {node} now leads partition {partition} without it."))
+            }
+            lost => step.harm(format!(
+                "{lost} acknowledged records are lost: {node} now leads partition {partition} without them."
+            )),
+        }
+    }
+
+    fn end(&mut self, world: &World<Msg>, id: OpId, answer: Option<Answer>, step: &mut Step) {
+        let Some((producer, op)) = self.open.remove(&id) else { return };
+        match answer {
+            Some(Answer::Written { offset }) => {
+                step.routine(format!("{producer} is told that its write is stored at offset {offset}."));
+            }
+            Some(Answer::Sent | Answer::Committed) => {}
+            Some(Answer::Unknown) => {
+                let sentence = format!("{producer} gives up on a write, and does not know whether it takes effect.");
+                return self.once.key(world, step, sentence);
+            }
+            _ => return,
+        }
+        let missing = self.missing.len();
+        for record in op.keys().map(|key| Record { op: id, key }) {
+            self.reported.insert(record);
+            if !self.is_written(record) {
+                self.missing.insert(record);
+            }
+        }
+        // Without acknowledgements, an operation ends while its records are still under way.
+        if self.missing.len() > missing && answer != Some(Answer::Sent) {
+            step.harm(format!(
+                "{producer} is told that its write has succeeded, but the latest leader lacks a record of it."
+            ));
+        }
+    }
+
+    fn tell_batches(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
+        let Some((node, exchange)) = world.last_exchange() else { return };
+        if has_counted(exchange, DEDUPLICATED) {
+            self.once.key(world, step, format!("{node} recognises a repeated batch, and does not append it again."));
+        }
+        for (broker, message) in exchange.sent().filter(|_| config.acks == Acks::None) {
+            if matches!(message, Msg::Produce { .. }) && !world.is_up(broker) {
+                let sentence = format!(
+                    "{node} sends records to {broker}, which is down. It asks for no acknowledgement, so it does not notice."
+                );
+                self.once.key(world, step, sentence);
+            }
+        }
+    }
+
+    fn show(&self, config: &Config, step: &mut Step) {
+        let reported = self.reported.len();
+        let missing = self.missing.len();
+        let (total, damage) = match config.acks {
+            Acks::None => (format!("{reported} sent"), Cell::new(format!("{missing} not in the log"), Ink::Pending)),
+            _ => (format!("{reported} acknowledged"), Cell::new(format!("{missing} lost"), Ink::Wrong)),
+        };
+        let mut cells = vec![Cell::new(total, Ink::Plain)];
+        cells.extend((missing > 0).then_some(damage));
+        if !self.duplicated.is_empty() {
+            cells.push(Cell::new(format!("{} written twice", self.duplicated.len()), Ink::Wrong));
+        }
+        step.show(TITLE, "records", cells);
+    }
+}
+
+fn records(entries: &[Entry]) -> impl Iterator<Item = Record> {
+    entries.iter().flat_map(|entry| entry.batch.records()).copied()
+}
