@@ -14,6 +14,7 @@
 //! | [`traffic`] | which deals people want ([`Traffic`]): how many are local, how many meet on one hot account |
 //! | [`audit`] | what must be true of all books together ([`Audit`]) |
 //! | [`receipts`] | what clients asked for and were told, compared with the books ([`Receipts`]) |
+//! | `narrator` | the tables of transactions and accounts that a player shows |
 //! | `scans` | the property that servers repeat their calls at the right interval |
 //! | `words` | the same deals as text: `transfer 30 a1 -> a2`, `order p1 by a3 in h2` |
 //!
@@ -28,6 +29,7 @@ pub mod audit;
 pub mod deal;
 pub mod ledger;
 pub mod lines;
+pub(crate) mod narrator;
 pub mod receipts;
 mod scans;
 pub mod setting;

@@ -36,6 +36,7 @@ pub mod locks;
 mod lookahead;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod outcome;
 #[doc(hidden)]

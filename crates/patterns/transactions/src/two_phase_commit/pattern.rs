@@ -5,6 +5,7 @@ use super::client::Client;
 use super::config::{self, Config, Load};
 use super::coordinator::Coordinator;
 use super::message::{Answer, Msg};
+use super::narrator::Votes;
 use super::participant::Participant;
 use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
@@ -15,8 +16,11 @@ use faultlab_core::engine::Span;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tradeoff,
+};
 
 /// Transactions over several banks, a warehouse and a courier.
 #[derive(Clone, Copy, Debug)]
@@ -189,6 +193,10 @@ impl Pattern for TwoPhaseCommit {
             },
         ];
         GAUGES
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Votes::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

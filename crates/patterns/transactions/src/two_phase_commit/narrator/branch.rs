@@ -1,0 +1,140 @@
+//! A transaction at one participant: its locks, its vote, its doubt, and its end.
+
+use crate::business::narrator::{Booking, Stage, Transaction};
+use crate::two_phase_commit::disk::State;
+use crate::two_phase_commit::message::{Msg, Vote};
+use crate::two_phase_commit::participant::Participant;
+use crate::two_phase_commit::txn::{Txn, Why};
+use faultlab_core::actor::Exchange;
+use faultlab_core::engine::{NodeId, Time};
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) enum Branch {
+    #[default]
+    Unreached,
+    /// It is the only participant, so there is no vote.
+    Alone,
+    Waiting,
+    Locked,
+    LockRefused,
+    VotedNo,
+    /// It has voted no, and has not released its locks.
+    LeftLocks,
+    ReadOnly,
+    InDoubt {
+        since: Time,
+        is_pre_committed: bool,
+    },
+    /// It has been in doubt for long, and its coordinator was down.
+    Blocked,
+    /// Its commit is not on the disk yet.
+    Committing,
+    Committed,
+    Aborted,
+    /// It has aborted a transaction that is committed.
+    Lost,
+}
+
+impl Stage for Branch {
+    fn cell(self, node: NodeId, _: usize) -> Cell {
+        let (text, ink) = match self {
+            Self::Unreached => (format!("{node}: not started"), Ink::Quiet),
+            Self::Alone => (format!("{node}: decides alone"), Ink::Plain),
+            Self::Waiting => (format!("{node}: waits for a lock"), Ink::Pending),
+            Self::Locked => (format!("{node}: holds locks"), Ink::Pending),
+            Self::LockRefused => (format!("{node}: lock refused"), Ink::Plain),
+            Self::VotedNo => (format!("{node}: voted no"), Ink::Plain),
+            Self::LeftLocks => (format!("{node}: voted no, kept its locks"), Ink::Wrong),
+            Self::ReadOnly => (format!("{node}: only read"), Ink::Done),
+            Self::InDoubt { is_pre_committed: false, .. } => (format!("{node}: voted yes, in doubt"), Ink::Pending),
+            Self::InDoubt { .. } => (format!("{node}: pre-committed"), Ink::Pending),
+            Self::Blocked => (format!("{node}: voted yes, blocked"), Ink::Wrong),
+            Self::Committing => (format!("{node}: commits"), Ink::Pending),
+            Self::Committed => (format!("{node}: committed"), Ink::Done),
+            Self::Aborted => (format!("{node}: aborted"), Ink::Plain),
+            Self::Lost => (format!("{node}: aborted"), Ink::Wrong),
+        };
+        Cell::new(text, ink)
+    }
+
+    fn booking(self) -> Booking {
+        match self {
+            Self::Committed => Booking::Booked,
+            Self::Lost => Booking::Lost,
+            _ => Booking::NotBooked,
+        }
+    }
+
+    fn is_stuck(self) -> bool {
+        self == Self::Blocked
+    }
+}
+
+impl Branch {
+    pub(super) fn is_in_doubt(self) -> bool {
+        matches!(self, Self::InDoubt { .. } | Self::Blocked)
+    }
+
+    /// What has become of it, now that the participant has handled an input.
+    pub(super) fn next(
+        self,
+        txn: Txn,
+        participant: &Participant,
+        state: Option<State>,
+        exchange: &Exchange<Msg>,
+        now: Time,
+    ) -> Self {
+        let is_pre_committed = state == Some(State::PreCommitted);
+        let reply = exchange.sent().find_map(|(_, message)| match message {
+            Msg::Worked { txn: other, locks: Err(_) } if *other == txn => Some(Self::LockRefused),
+            Msg::Vote { txn: other, vote: Vote::ReadOnly(_) } if *other == txn => Some(Self::ReadOnly),
+            Msg::Vote { txn: other, vote: Vote::No(Why::Refused(_)) } if *other == txn => Some(Self::VotedNo),
+            _ => None,
+        });
+        match (self, state, participant.working.get(txn)) {
+            (Self::InDoubt { since, .. }, Some(State::Prepared | State::PreCommitted), _) => {
+                Self::InDoubt { since, is_pre_committed }
+            }
+            (Self::Blocked, Some(State::Prepared | State::PreCommitted), _) => self,
+            (_, Some(State::Prepared | State::PreCommitted), _) => Self::InDoubt { since: now, is_pre_committed },
+            // Late copies of messages change nothing about these.
+            (Self::Alone | Self::ReadOnly | Self::LeftLocks | Self::Committed | Self::Lost, ..) => self,
+            (_, Some(State::Committed), _) => Self::Committing,
+            (_, _, Some(work)) if work.locked < work.lines.len() => Self::Waiting,
+            (_, _, Some(_)) => Self::Locked,
+            _ if reply == Some(Self::VotedNo) && holds_locks(participant, txn) => Self::LeftLocks,
+            (Self::Waiting | Self::Locked | Self::InDoubt { .. } | Self::Blocked, ..) => reply.unwrap_or(Self::Aborted),
+            _ => reply.unwrap_or(self),
+        }
+    }
+}
+
+pub(super) fn holds_locks(participant: &Participant, txn: Txn) -> bool {
+    participant.locks().held().any(|(_, holder)| holder == txn)
+}
+
+/// Tells of participants that have aborted a transaction that is committed.
+pub(super) fn check_atomicity(transaction: &mut Transaction<Branch>, coordinator: NodeId, step: &mut Step) {
+    let number = transaction.number;
+    let committed = transaction.find(|branch| branch == Branch::Committed);
+    if committed.is_none() && transaction.outcome != Some(true) {
+        return;
+    }
+    for (node, branch) in transaction.stages().collect::<Vec<_>>() {
+        // A participant that only reads has nothing to lose.
+        let has_changes = transaction.lines(node).iter().any(|line| !line.only_looks());
+        if has_changes && matches!(branch, Branch::Aborted | Branch::VotedNo | Branch::LockRefused) {
+            transaction.set(node, Branch::Lost);
+            transaction.harm(
+                step,
+                match committed {
+                    Some(other) => format!("{other} has committed transaction {number}, but {node} has aborted it."),
+                    None => {
+                        format!("{coordinator} has declared transaction {number} committed, but {node} has aborted it.")
+                    }
+                },
+            );
+        }
+    }
+}

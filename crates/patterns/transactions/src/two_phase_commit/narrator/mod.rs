@@ -1,0 +1,183 @@
+//! A run in plain words: how each participant has voted, what the coordinator has decided, and which accounts stay locked meanwhile.
+
+mod branch;
+mod participant;
+
+use super::config::Config;
+use super::coordinator::{Coordinator, Stage};
+use super::disk::Write;
+use super::message::{Answer, Msg};
+use super::participant::Participant;
+use super::txn::{Decision, Txn};
+use crate::business::narrator::{ACCOUNTS, Board, Transaction, balance_cells};
+use crate::business::{Balance, Item, Part, Party};
+use branch::Branch;
+use faultlab_core::actor::history::HistoryEvent;
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_scenario::Narrator;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const TRANSACTIONS: &str = "Transactions and their votes";
+
+pub(super) struct Votes {
+    config: Config,
+    board: Board<Branch>,
+}
+
+impl Votes {
+    pub(super) fn new(config: &Config) -> Self {
+        let board = Board::new(&config.business, TRANSACTIONS, |number| format!("transaction {number}"));
+        Self { config: config.clone(), board }
+    }
+
+    fn coordinator_of(&self, txn: Txn) -> NodeId {
+        NodeId(self.config.business.parties() + txn.coordinator())
+    }
+
+    fn coordinator_acts(&mut self, node: NodeId, coordinator: &Coordinator, exchange: &Exchange<Msg>, step: &mut Step) {
+        if let Input::Message { from, message: Msg::LocalEnd { txn, refused, .. } } = &exchange.input
+            && let Some(transaction) = self.board.get_mut(txn.deal())
+        {
+            return end_alone(transaction, *from, refused.is_none(), step);
+        }
+        let is_abort = exchange.sent().any(|(_, message)| {
+            matches!(
+                message,
+                Msg::Decide { decision: Decision::Abort, .. } | Msg::End { answer: Answer::Aborted(_), .. }
+            )
+        });
+        for &txn in coordinator.touched() {
+            let active = coordinator.active.get(txn);
+            if let (Some(active), &Input::Message { from: client, message: Msg::Begin { .. } }) =
+                (active, &exchange.input)
+            {
+                let parts = active.parts.iter().map(|it| Part { party: Party(it.node.0), lines: it.lines.clone() });
+                // A coordinator that has lost its disk counts from the beginning again.
+                self.board.reuse(txn.deal());
+                self.board.begin(txn.deal(), client, &parts.collect::<Vec<_>>(), step);
+            }
+            let Some(transaction) = self.board.get_mut(txn.deal()) else { continue };
+            match active.map(|active| active.stage) {
+                Some(Stage::Local) => {
+                    if let Some(only) = transaction.find(|branch| branch == Branch::Unreached) {
+                        transaction.set(only, Branch::Alone);
+                    }
+                }
+                None if is_abort => abort(transaction, node, matches!(exchange.input, Input::Timer(_)), step),
+                None | Some(Stage::Committing) => {
+                    transaction.status = Some(Cell::new(format!("{node}: commit"), Ink::Done));
+                }
+                Some(_) => transaction.status = Some(Cell::new(format!("{node}: no decision yet"), Ink::Pending)),
+            }
+        }
+    }
+
+    fn coordinator_crashes(&mut self, node: NodeId, step: &mut Step) {
+        for deal in self.board.open() {
+            let is_own = self.coordinator_of(Txn(deal.0)) == node;
+            let Some(transaction) = self.board.get_mut(deal) else { continue };
+            let status = Some(Cell::new(format!("{node}: crashed, no decision"), Ink::Plain));
+            if is_own && transaction.outcome.is_none() && transaction.status != status {
+                transaction.status = status;
+                let number = transaction.number;
+                transaction
+                    .key(step, format!("{node} crashes before it has logged a decision on transaction {number}."));
+            }
+        }
+    }
+
+    /// A record of the log is on the disk, where no crash undoes it.
+    fn logs(&mut self, node: NodeId, write: &Write, step: &mut Step) {
+        let (Write::Decided { txn, .. } | Write::Committed(txn)) = *write else { return };
+        let coordinator = self.coordinator_of(txn);
+        let Some(transaction) = self.board.get_mut(txn.deal()) else { return };
+        if node == coordinator {
+            transaction.outcome = Some(true);
+            let number = transaction.number;
+            transaction.tell(step, format!("{node} decides to commit transaction {number}, and logs the decision."));
+        } else {
+            transaction.set(node, Branch::Committed);
+        }
+        branch::check_atomicity(transaction, coordinator, step);
+    }
+}
+
+fn end_alone(transaction: &mut Transaction<Branch>, node: NodeId, is_committed: bool, step: &mut Step) {
+    let number = transaction.number;
+    if transaction.stage(node) != Branch::Alone {
+        return;
+    }
+    transaction.set(node, if is_committed { Branch::Committed } else { Branch::Aborted });
+    transaction.tell(step, format!("{node} is the only participant of transaction {number}, and has decided alone."));
+}
+
+fn abort(transaction: &mut Transaction<Branch>, node: NodeId, is_timeout: bool, step: &mut Step) {
+    let number = transaction.number;
+    transaction.outcome = Some(false);
+    transaction.status = Some(Cell::new(format!("{node}: abort"), Ink::Plain));
+    match transaction.find(|branch| branch == Branch::Waiting) {
+        _ if !is_timeout => transaction.tell(step, format!("{node} aborts transaction {number}.")),
+        Some(participant) => transaction.key(
+            step,
+            format!("Transaction {number} still waits for a lock at {participant}, so {node} times out and aborts it."),
+        ),
+        None => transaction
+            .key(step, format!("Not all participants answer in time, so {node} aborts transaction {number}.")),
+    }
+}
+
+/// The balance of an account, who locks it, and who waits for it.
+fn account_cells(board: &Board<Branch>, world: &World<Msg>, node: NodeId, item: Item, balance: Balance) -> Vec<Cell> {
+    // A lock protects the amount, which stays in the account until the commit.
+    let free = if balance.free < 0 { balance.free } else { balance.free + balance.held };
+    let mut cells = balance_cells(item, Balance { free, ..Balance::default() });
+    let Some(participant) = world.actor::<Participant>(node).filter(|_| world.is_up(node)) else { return cells };
+    let claimant = |(other, txn): (Item, Txn)| board.get(txn.deal()).filter(|_| other == item);
+    if let Some(holder) = participant.locks().held().find_map(claimant) {
+        let is_stuck = matches!(holder.stage(node), Branch::Blocked | Branch::LeftLocks);
+        let ink = if is_stuck { Ink::Wrong } else { Ink::Pending };
+        cells.push(Cell::new(format!("locked by transaction {}", holder.number), ink));
+    }
+    match participant.locks().waiting().filter_map(claimant).collect::<Vec<_>>()[..] {
+        [] => {}
+        [waiter] => cells.push(Cell::new(format!("transaction {} waits", waiter.number), Ink::Pending)),
+        ref waiters => cells.push(Cell::new(format!("{} transactions wait", waiters.len()), Ink::Pending)),
+    }
+    cells
+}
+
+impl Narrator<Msg> for Votes {
+    const TABLES: &[&str] = &[TRANSACTIONS, ACCOUNTS];
+
+    fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        let crashed = self.board.advance(world);
+        if let Some((node, exchange)) = world.last_exchange() {
+            match world.actor::<Coordinator>(node) {
+                Some(coordinator) => self.coordinator_acts(node, coordinator, exchange, step),
+                None => self.participant_acts(world, node, exchange, step),
+            }
+        }
+        for &node in world.changed() {
+            world.became_confirmed(node).iter().for_each(|write| self.logs(node, write, step));
+        }
+        for node in crashed {
+            match world.actor::<Coordinator>(node) {
+                Some(_) => self.coordinator_crashes(node, step),
+                None => self.participant_crashes(world, node, step),
+            }
+        }
+        for event in world.history() {
+            let HistoryEvent::Return { ret: Some(Answer::Committed { txn, .. }), .. } = event else { continue };
+            let coordinator = self.coordinator_of(*txn);
+            // A commit that a client has heard of is binding, whether or not a log has it.
+            if let Some(transaction) = self.board.get_mut(txn.deal()).filter(|it| it.status.is_some()) {
+                transaction.outcome = Some(true);
+                branch::check_atomicity(transaction, coordinator, step);
+            }
+        }
+        let cells = |board: &_, node, item, balance| account_cells(board, world, node, item, balance);
+        self.board.show(world, |disk| disk.books.as_ref(), cells, step);
+    }
+}

@@ -1,0 +1,185 @@
+//! What is told of participants: their votes, their doubts, and whom their locks keep waiting.
+
+use super::Votes;
+use super::branch::{Branch, check_atomicity, holds_locks};
+use crate::business::narrator::Transaction;
+use crate::two_phase_commit::config::Phases;
+use crate::two_phase_commit::message::{Msg, Timer};
+use crate::two_phase_commit::participant::Participant;
+use crate::two_phase_commit::txn::Txn;
+use faultlab_core::actor::{Exchange, Input};
+use faultlab_core::engine::NodeId;
+use faultlab_core::sim::World;
+use faultlab_scenario::drawing::Step;
+
+impl Votes {
+    pub(super) fn participant_acts(
+        &mut self,
+        world: &World<Msg>,
+        node: NodeId,
+        exchange: &Exchange<Msg>,
+        step: &mut Step,
+    ) {
+        let Some(participant) = world.actor::<Participant>(node) else { return };
+        let subject = match exchange.input {
+            Input::Message {
+                message: Msg::Work { txn, .. } | Msg::Prepare { txn, .. } | Msg::Inquire { txn }, ..
+            }
+            | Input::Timer(Timer::Participate(txn)) => Some(txn),
+            _ => None,
+        };
+        for txn in subject.into_iter().chain(participant.touched().iter().copied()) {
+            let obstacle = self.obstacle(world, node, participant, txn);
+            let coordinator = self.coordinator_of(txn);
+            let Some(transaction) = self.board.get_mut(txn.deal()) else { continue };
+            let state = world.node(node).disk().branches.get(txn).map(|branch| branch.state);
+            let before = transaction.stage(node);
+            let after = before.next(txn, participant, state, exchange, world.now());
+            if after != before {
+                transaction.set(node, after);
+                tell_change(transaction, node, before, &exchange.input, obstacle, step);
+                check_atomicity(transaction, coordinator, step);
+            }
+        }
+        if exchange.input == Input::Start && !participant.doubts.is_empty() {
+            step.key(format!(
+                "{node} restarts, and finds a yes vote without a decision in its log. It is in doubt again."
+            ));
+        }
+        if let Some(txn) = subject {
+            self.tell_doubt(world, node, txn, &exchange.input, step);
+        }
+    }
+
+    /// The number of a transaction that locks something that `txn` needs, and whose decision is overdue.
+    fn obstacle(&self, world: &World<Msg>, node: NodeId, participant: &Participant, txn: Txn) -> Option<usize> {
+        let lines = self.board.get(txn.deal())?.lines(node);
+        let locks = participant.locks().held();
+        let needed = locks.filter(|(item, holder)| *holder != txn && lines.iter().any(|line| line.item == *item));
+        let mut holders = needed.filter_map(|(_, holder)| self.board.get(holder.deal()));
+        let holder = holders.find(|holder| match holder.stage(node) {
+            Branch::InDoubt { since, .. } => world.now().since(since) > self.config.inquire,
+            branch => branch == Branch::Blocked,
+        });
+        holder.map(|holder| holder.number)
+    }
+
+    /// Tells of a participant that stays in doubt after a timeout, or after a question.
+    fn tell_doubt(&mut self, world: &World<Msg>, node: NodeId, txn: Txn, input: &Input<Msg>, step: &mut Step) {
+        let coordinator = self.coordinator_of(txn);
+        let Some(transaction) = self.board.get_mut(txn.deal()) else { return };
+        let Branch::InDoubt { since, .. } = transaction.stage(node) else { return };
+        let number = transaction.number;
+        let holds_locks = world.actor::<Participant>(node).is_some_and(|it| holds_locks(it, txn));
+        // Without its yes vote, it would have given up and released its locks by now.
+        let is_blocked = !world.is_up(coordinator) && world.now().since(since) > self.config.idle_timeout;
+        match (input, self.config.phases) {
+            (Input::Timer(_), _) if is_blocked && holds_locks => {
+                transaction.set(node, Branch::Blocked);
+                transaction.harm(step, format!(
+                    "{node} is blocked: {coordinator} is down, and nobody tells it how transaction {number} ends. Its locks keep other transactions out."
+                ));
+            }
+            (Input::Timer(_), Phases::Two) if holds_locks => transaction.key(step, format!(
+                "{node} has voted yes on transaction {number}, but hears no decision. It may neither commit nor abort, so it keeps its locks."
+            )),
+            (Input::Timer(_), _) => transaction
+                .key(step, format!("{node} hears no decision on transaction {number}, and asks for it.")),
+            (Input::Message { from, message: Msg::Inquire { .. } }, _) => transaction
+                .key(step, format!("{from} asks {node} about transaction {number}, but {node} is in doubt too.")),
+            _ => {}
+        }
+    }
+
+    /// A crash leaves only what is on the disk.
+    pub(super) fn participant_crashes(&mut self, world: &World<Msg>, node: NodeId, step: &mut Step) {
+        for deal in self.board.open() {
+            let txn = Txn(deal.0);
+            let coordinator = self.coordinator_of(txn);
+            let Some(transaction) = self.board.get_mut(deal) else { continue };
+            let (before, number) = (transaction.stage(node), transaction.number);
+            let is_logged = world.confirmed(node).branches.contains(txn);
+            if before == Branch::Committing && is_logged {
+                transaction.set(node, Branch::InDoubt { since: world.now(), is_pre_committed: false });
+            } else if !is_logged
+                && (before.is_in_doubt() || matches!(before, Branch::Waiting | Branch::Locked | Branch::Committing))
+            {
+                transaction.set(node, Branch::Aborted);
+                transaction
+                    .key(step, format!("{node} crashes with no vote on its disk, and forgets transaction {number}."));
+                check_atomicity(transaction, coordinator, step);
+            }
+        }
+    }
+}
+
+fn tell_change(
+    transaction: &mut Transaction<Branch>,
+    node: NodeId,
+    before: Branch,
+    input: &Input<Msg>,
+    obstacle: Option<usize>,
+    step: &mut Step,
+) {
+    let number = transaction.number;
+    let after = transaction.stage(node);
+    if before.is_in_doubt() && !after.is_in_doubt() {
+        return tell_end_of_doubt(transaction, node, after == Branch::Committing, input, step);
+    }
+    match (after, obstacle) {
+        (Branch::Waiting, Some(holder)) => transaction.key(step, format!(
+            "Transaction {number} waits at {node}. It needs a lock that is held by transaction {holder}, which is still in doubt."
+        )),
+        (Branch::LockRefused, Some(holder)) => transaction.key(step, format!(
+            "{node} refuses transaction {number}. It needs a lock that is held by transaction {holder}, which is still in doubt."
+        )),
+        (Branch::Waiting, _) => transaction.tell(step, format!("Transaction {number} waits for a lock at {node}.")),
+        (Branch::LockRefused, _) => {
+            transaction.tell(step, format!("{node} refuses transaction {number}, because another one holds a lock that it needs."));
+        }
+        (Branch::Locked, _) if before == Branch::Waiting && transaction.outcome.is_none() => transaction.tell(step, format!("Transaction {number} gets its locks at {node}.")),
+        (Branch::VotedNo, _) => {
+            transaction.tell(step, format!("{node} votes no on transaction {number}, because too little is available."));
+        }
+        (Branch::LeftLocks, _) => {
+            transaction.harm(step, format!("{node} votes no on transaction {number}, but does not release its locks."));
+        }
+        (Branch::InDoubt { .. }, _) if before.is_in_doubt() => {
+            transaction.tell(step, format!("{node} learns that all have voted yes on transaction {number}, and pre-commits."));
+        }
+        // This changes its role, which needs a reason even outside the sample. A restart has a sentence of its own.
+        (Branch::InDoubt { .. }, _) if *input != Input::Start => transaction
+            .tell_always(step, format!("{node} votes yes on transaction {number}, and is in doubt until it hears the decision.")),
+        (Branch::Aborted, _) if matches!(input, Input::Timer(_)) => transaction
+            .key(step, format!("{node} has not voted on transaction {number} in time, so it aborts it and releases its locks.")),
+        _ => {}
+    }
+}
+
+fn tell_end_of_doubt(
+    transaction: &mut Transaction<Branch>,
+    node: NodeId,
+    commits: bool,
+    input: &Input<Msg>,
+    step: &mut Step,
+) {
+    let number = transaction.number;
+    match (input, commits) {
+        (Input::Message { from, .. }, true) => transaction.tell_always(
+            step,
+            format!("{from} tells {node} to commit transaction {number}. {node} commits, and releases its locks."),
+        ),
+        (Input::Message { from, .. }, false) => transaction.tell_always(
+            step,
+            format!("{from} tells {node} to abort transaction {number}. {node} aborts, and releases its locks."),
+        ),
+        (_, true) => transaction.key_always(
+            step,
+            format!("{node} stops waiting for the decision, and commits transaction {number} on its own."),
+        ),
+        (_, false) => transaction.key_always(
+            step,
+            format!("{node} stops waiting for the decision, and aborts transaction {number} on its own."),
+        ),
+    }
+}
