@@ -24,6 +24,7 @@ mod liveness;
 pub mod manager;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod participant;
 mod pattern;
