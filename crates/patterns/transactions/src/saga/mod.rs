@@ -25,6 +25,7 @@ pub mod disk;
 mod liveness;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod odds;
 #[doc(hidden)]
 pub mod orchestrator;

@@ -5,6 +5,7 @@ use super::bugs::Bug;
 use super::config::{self, Config, Coordination, Load};
 use super::disk::Disk;
 use super::message::{Answer, Msg};
+use super::narrator::Sagas;
 use super::orchestrator::Orchestrator;
 use super::participant::Participant;
 use super::properties::Promises;
@@ -15,8 +16,11 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tradeoff,
+};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -154,6 +158,10 @@ impl Pattern for Saga {
             },
         ];
         GAUGES
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Sagas::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
