@@ -26,6 +26,7 @@ pub mod known;
 mod liveness;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod pattern;
 #[doc(hidden)]
 pub mod properties;

@@ -6,6 +6,7 @@ use super::broker::Broker;
 use super::bugs::Bug;
 use super::config::{self, Config, Load};
 use super::message::{Answer, Msg};
+use super::narrator::Transfers;
 use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
@@ -15,8 +16,11 @@ use faultlab_core::engine::printable;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
-use faultlab_scenario::{Class, Counter, Gauge, Headline, Pattern, Premises, SettingProblem, Tradeoff};
+use faultlab_scenario::{
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tradeoff,
+};
 
 /// The pattern.
 #[derive(Clone, Copy, Debug)]
@@ -142,6 +146,10 @@ impl Pattern for Outbox {
             },
         ];
         GAUGES
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        Some(Transfers::new(config).alone())
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
