@@ -101,6 +101,9 @@ impl Seen {
         match (self.role, core.role()) {
             (_, "leader") => self.explain_victory(node, core, term),
             (_, "candidate") => self.explain_candidacy(node, core, term, input),
+            (_, "pre-candidate") if core.electors() == [node] => {
+                format!("{node} has no leader when its election timeout ends, and prepares an election.")
+            }
             ("candidate", "pre-candidate") => format!(
                 "{node} has not won the election for term {term} in time. It asks the others whether they would vote for it in a new one."
             ),

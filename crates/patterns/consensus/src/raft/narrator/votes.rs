@@ -43,7 +43,7 @@ impl Votes {
         let free_before = std::mem::replace(&mut voter.free_from, free_from(disk));
         match exchange.input {
             Input::Start if voter.free_from < free_before => {
-                if let Some((term, candidates)) = voter.cast.range(voter.free_from..free_before).last()
+                if let Some((term, candidates)) = voter.cast.range(voter.free_from..free_before).next_back()
                     && let Some(candidate) = candidates.last()
                 {
                     step.key(match *candidate == node {
@@ -53,10 +53,8 @@ false => format!("{node} restarts, and has forgotten that it voted for {candidat
                 }
             }
             Input::Message { from, message: Msg::Raft(Message::Vote { term, granted: true, pre: false }) } => {
-                if self.cast(from, term, node, step)
-                    && world.is_up(from)
-                    && free_from(&world.node(from).disk().raft) <= term
-                {
+                let is_new = self.cast(from, term, node, step);
+                if is_new && world.is_up(from) && free_from(&world.node(from).disk().raft) <= term {
                     step.key(format!(
                         "{node} gets a vote for term {term} that {from} has already forgotten in a crash."
                     ));
