@@ -7,6 +7,7 @@ mod evidence;
 mod log;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod progress;
 mod properties;
 mod signer;
@@ -27,8 +28,8 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance,
-    Tradeoff,
+    Class, Counter, Gauge, Headline, Measure, Narrator, NoSettings, Observer, Pattern, Premises, SettingProblem,
+    Tolerance, Tradeoff,
 };
 use message::{Msg, Round, Timer};
 use signer::{RemoteSigner, Signer, Silent};
@@ -311,7 +312,7 @@ impl Pattern for Bft {
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::new(drawing::Painter::new(config)))
+        Some(narrator::Story::new(config).beside(drawing::Painter::new(config)))
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

@@ -73,6 +73,14 @@ impl Validator {
         (self.height, self.round)
     }
 
+    /// The power of the votes that it has in its present step, if it waits for a quorum of them.
+    pub(super) fn power_short_of_quorum(&self) -> Option<u32> {
+        let step = self.step.filter(|step| *step != Step::Propose && !self.started.contains(&Timer::Precommit))?;
+        let votes = self.log.at((self.height, self.round, step));
+        let signers: OrderedSet<_> = votes.iter().map(Signed::signer).collect();
+        (!self.set.is_quorum(votes.iter())).then(|| self.set.power(signers))
+    }
+
     /// Lines 11 to 21.
     fn start_round(&mut self, round: Round, ctx: &mut Context<Msg>) {
         if self.step.is_none() {
