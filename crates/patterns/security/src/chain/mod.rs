@@ -9,6 +9,7 @@ mod merchant;
 #[doc(hidden)]
 pub mod message;
 mod miner;
+mod narrator;
 mod network;
 mod node;
 mod properties;
@@ -25,7 +26,8 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use message::Msg;
 
@@ -234,7 +236,7 @@ impl Pattern for Chain {
     }
 
     fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::new(drawing::Painter::new(config)))
+        Some(narrator::Story::new(config).beside(drawing::Painter::new(config)))
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {
