@@ -7,6 +7,7 @@ mod control;
 mod drawing;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod properties;
 mod proxy;
 mod study;
@@ -23,8 +24,8 @@ use faultlab_kit::percent;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, MAX_CLIENTS, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
-    read_debug,
+    Class, Counter, Headline, MAX_CLIENTS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff, read_debug,
 };
 use message::{Answer, Call, Msg, Roots};
 
@@ -270,7 +271,7 @@ impl Pattern for Trust {
     }
 
     fn drawing(_: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::<drawing::Painter>::default())
+        Some(narrator::Story::default().beside(drawing::Painter::default()))
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
