@@ -14,6 +14,7 @@ pub mod kalman;
 pub mod message;
 #[doc(hidden)]
 pub mod mqtt;
+mod narrator;
 mod picture;
 mod properties;
 #[doc(hidden)]
@@ -37,8 +38,8 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
-    read_debug,
+    Class, Counter, Gauge, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff, read_debug,
 };
 use message::{Answer, GATEWAY, Msg, Op};
 
@@ -217,7 +218,7 @@ impl Pattern for Twin {
     }
 
     fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::new(picture::Painter::new(config)))
+        Some(narrator::Story::new(config).beside(picture::Painter::new(config)))
     }
 
     fn gauges() -> &'static [Gauge<Msg>] {

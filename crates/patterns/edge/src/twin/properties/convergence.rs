@@ -111,7 +111,7 @@ impl Convergence {
 }
 
 /// Whether both clients are connected, and no message about this device is under way or due.
-fn is_quiescent(device: DeviceId, world: &World<Msg>) -> Option<bool> {
+pub(in crate::twin) fn is_quiescent(device: DeviceId, world: &World<Msg>) -> Option<bool> {
     let state = world.node(node_of(device)).disk().state;
     let gateway = world.actor::<Gateway>(GATEWAY)?.idle_connection(device, state)?;
     let shadow = world.actor::<Shadow>(SHADOW)?.idle_connection(device)?;

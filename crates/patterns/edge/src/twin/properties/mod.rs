@@ -6,6 +6,6 @@ mod readings;
 mod setpoints;
 
 pub(super) use accuracy::Accuracy;
-pub(super) use convergence::Convergence;
+pub(super) use convergence::{Convergence, is_quiescent};
 pub(super) use readings::Readings;
 pub(super) use setpoints::Setpoints;

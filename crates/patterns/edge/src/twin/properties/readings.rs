@@ -51,6 +51,16 @@ impl Readings {
         }
     }
 
+    /// How many readings were certainly lost at the last audit, with those that the broker had dropped.
+    pub(in crate::twin) fn missing(&self) -> u64 {
+        self.missing
+    }
+
+    /// How often the twin has got a reading again.
+    pub(in crate::twin) fn duplicates(&self) -> u64 {
+        self.duplicates
+    }
+
     /// Returns how many readings are owed that no node has. The broker's counter must explain them.
     fn audit(&mut self, world: &World<Msg>, findings: &mut Findings) -> u64 {
         let running = world.actor::<Broker>(BROKER).filter(|_| world.is_up(BROKER)).map(Broker::store);

@@ -1,0 +1,174 @@
+//! A run in plain words: connections, readings that are late or lost, and setpoints that are undone.
+
+mod setpoints;
+
+use super::gateway::Gateway;
+use super::message::{BROKER, GATEWAY, Msg, SHADOW, node_of};
+use super::properties::{Accuracy, Readings};
+use super::shadow::Shadow;
+use super::{Config, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY};
+use faultlab_check::{Findings, Monitor};
+use faultlab_core::actor::{Actor, Input};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::Narrator;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+use setpoints::Setpoints;
+
+/// The chart shows only the newest reading, and so no gap in the history.
+const LOST: &str = "Readings that never reach the twin";
+/// A reading is late if it arrives this many seconds after it was taken.
+const LATE_SECONDS: u64 = 2;
+
+pub(super) struct Story {
+    links: Links,
+    losses: Losses,
+    freshness: Freshness,
+    setpoints: Setpoints,
+}
+
+impl Story {
+    pub(super) fn new(config: &Config) -> Self {
+        let losses = Losses {
+            qos: config.qos,
+            readings: Readings::new(config.qos),
+            drops: OrderedMap::new(),
+            missing: 0,
+            repeats: 0,
+        };
+        let freshness =
+            Freshness { accuracy: Accuracy::new(config), newest: Time::ZERO, is_late: false, is_wrong: false };
+        Self { links: Links::default(), losses, freshness, setpoints: Setpoints::default() }
+    }
+}
+
+impl Narrator<Msg> for Story {
+    fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        if self.links.follow(world, step) {
+            self.losses.drops.values_mut().for_each(|drops| drops.is_told = false);
+        }
+        self.losses.follow(world, step);
+        self.freshness.follow(world, step);
+        self.setpoints.follow(world, step);
+    }
+}
+
+/// Whether the gateway and the shadow service are connected to the broker, once they have been.
+#[derive(Default)]
+struct Links(OrderedMap<NodeId, bool>);
+
+impl Links {
+    /// Returns whether a connection has begun or ended.
+    fn follow(&mut self, world: &World<Msg>, step: &mut Step) -> bool {
+        let Some((node, exchange)) = world.last_exchange() else { return false };
+        let role = world.actor::<Gateway>(node).map(Actor::role).or(world.actor::<Shadow>(node).map(Actor::role));
+        let Some(is_connected) = role.map(|role| role != "offline") else { return false };
+        if is_connected == self.0.get(&node).is_some_and(|was_connected| *was_connected) {
+            return false;
+        }
+        let is_first = self.0.insert(node, is_connected).is_none();
+        let waiting = world.node(node).disk().store.waiting();
+        match exchange.input {
+            _ if is_first => step.routine(format!("The {node} connects to the broker.")),
+            _ if is_connected && waiting > 1 => {
+                step.key(format!("The {node} is connected again, and has {waiting} readings to send."))
+            }
+            _ if is_connected => step.key(format!("The {node} is connected to the broker again.")),
+            Input::Start => step.key(format!("The {node} restarts, and is offline until it has a new connection.")),
+            Input::Timer(_) => {
+                step.key(format!("The {node} has heard nothing from the broker for too long, and is offline."))
+            }
+            _ => step.key(format!("The broker no longer knows the connection of the {node}, which is now offline.")),
+        }
+        true
+    }
+}
+
+struct Losses {
+    qos: u32,
+    /// It knows which readings no node has any more.
+    readings: Readings,
+    drops: OrderedMap<NodeId, Drops>,
+    missing: u64,
+    repeats: u64,
+}
+
+#[derive(Default)]
+struct Drops {
+    count: u64,
+    /// Whether they have been told since a connection last began or ended.
+    is_told: bool,
+}
+
+impl Losses {
+    fn follow(&mut self, world: &World<Msg>, step: &mut Step) {
+        let at_broker = world.stats().note(DROPPED_AT_BROKER.name);
+        self.follow_drops(GATEWAY, world.stats().note(DROPPED_AT_GATEWAY.name), step);
+        self.follow_drops(BROKER, at_broker, step);
+        self.readings.step(world, &mut Findings::default());
+        if std::mem::replace(&mut self.missing, self.readings.missing()) < self.missing && self.missing > at_broker {
+            step.harm(
+                "The broker has crashed, and readings that were already stored are gone. No node has a copy of them.",
+            );
+            step.show(LOST, "after a crash", vec![Cell::new(format!("{} lost", self.missing - at_broker), Ink::Wrong)]);
+        }
+        if std::mem::replace(&mut self.repeats, self.readings.duplicates()) < self.repeats && self.qos == 2 {
+            step.harm("The twin gets the same reading twice, although QoS 2 promises to deliver it exactly once.");
+        }
+    }
+
+    fn follow_drops(&mut self, node: NodeId, count: u64, step: &mut Step) {
+        let drops = self.drops.entry(node).or_default();
+        if std::mem::replace(&mut drops.count, count) == count {
+            return;
+        }
+        step.show(LOST, &node.to_string(), vec![Cell::new(format!("{count} dropped"), Ink::Wrong)]);
+        if !std::mem::replace(&mut drops.is_told, true) {
+            step.harm(match (node, self.qos) {
+                (GATEWAY, 0) => "The gateway is offline, and drops readings: with QoS 0 it stores none.",
+                (GATEWAY, _) => "The buffer of the gateway is full, so it drops readings.",
+                (_, 0) => "The twin is not connected, so the broker drops its readings: with QoS 0 it queues none.",
+                _ => "The queue of the broker is full. It acknowledges readings, and drops them.",
+            });
+        }
+    }
+}
+
+/// Follows the twin of the first device, as the chart does.
+struct Freshness {
+    accuracy: Accuracy,
+    newest: Time,
+    is_late: bool,
+    is_wrong: bool,
+}
+
+impl Freshness {
+    fn follow(&mut self, world: &World<Msg>, step: &mut Step) {
+        let device = node_of(1);
+        if let Some(comparison) = self.accuracy.observe(world) {
+            let (mean, truth) = (comparison.mean, comparison.truth);
+            let error = (mean - truth).abs();
+            // Noise alone leaves the band now and then, but hardly by so much.
+            if !self.is_wrong && error > (2.0 * comparison.band).max(2.0) {
+                self.is_wrong = true;
+                step.key(format!(
+                    "The twin believes that it is {mean:.1} degrees at {device}. In truth it is {truth:.1}."
+                ));
+            }
+            self.is_wrong &= error > comparison.band;
+        }
+        let Some(newest) = self.accuracy.newest().filter(|newest| *newest > self.newest) else { return };
+        self.newest = newest;
+        let seconds = world.now().since(newest).as_nanos() / 1_000_000_000;
+        let age = Span::from_secs(seconds);
+        if !self.is_late && seconds >= LATE_SECONDS {
+            self.is_late = true;
+            step.key(format!("The twin gets a reading of {device} that is already {age} old. It has no newer one, so it shows the past."));
+        } else if self.is_late && seconds == 0 {
+            self.is_late = false;
+            step.key(format!("The twin has a fresh reading of {device} again."));
+        }
+        step.trouble(SHADOW, self.is_late.then(|| format!("{age} behind")).as_deref());
+    }
+}
