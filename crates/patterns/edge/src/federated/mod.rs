@@ -11,6 +11,7 @@ mod learning;
 pub mod masks;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod picture;
 mod properties;
 #[doc(hidden)]
@@ -32,7 +33,7 @@ use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, Measure, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
 };
 use learning::{Data, Score, Softmax, Task};
 use message::{Checkpoint, Msg, SERVER};
@@ -260,7 +261,8 @@ impl Pattern for Federated {
     }
 
     fn drawing(config: &Config, load: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::new(picture::Painter::new(&Federation::of(config, load))))
+        let federation = Federation::of(config, load);
+        Some(narrator::Story::new(&federation).beside(picture::Painter::new(&federation)))
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {
