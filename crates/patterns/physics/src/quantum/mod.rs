@@ -10,6 +10,7 @@ mod chance;
 mod config;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 mod picture;
 mod studies;
 pub mod testing;
@@ -26,7 +27,8 @@ use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Headline, Latency, Narrator, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use message::Msg;
 
@@ -217,7 +219,10 @@ impl Pattern for Quantum {
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(picture::painter(config))
+        Some(match config.mode {
+            Mode::Chain => narrator::Pairs::new(config).beside(picture::pairs(config)),
+            Mode::Bb84 => narrator::Keys::new(config).beside(picture::blocks()),
+        })
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

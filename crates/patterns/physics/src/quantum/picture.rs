@@ -4,7 +4,7 @@ use super::bb84::{ALICE, error_rate};
 use super::chain::physics::{Pair, Physics};
 use super::config::probability;
 use super::message::Msg;
-use super::{Config, Mode, names, werner};
+use super::{Config, names, werner};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::Observer;
@@ -19,11 +19,14 @@ const LINK: Ink = Ink::Series(0);
 const SWAPPED: Ink = Ink::Series(1);
 const GOOD: Ink = Ink::Series(2);
 
-pub(super) fn painter(config: &Config) -> Box<dyn Observer<Msg, Drawing>> {
-    match config.mode {
-        Mode::Chain => Box::new(Pairs { config: config.clone(), lives: Vec::new(), delivered: Vec::new(), sum: 0.0 }),
-        Mode::Bb84 => Box::new(Blocks { rates: Vec::new(), bits: vec![(0.0, 0.0)] }),
-    }
+/// The painter of a chain.
+pub(super) fn pairs(config: &Config) -> impl Observer<Msg, Drawing> + use<> {
+    Pairs { config: config.clone(), lives: Vec::new(), delivered: Vec::new(), sum: 0.0 }
+}
+
+/// The painter of BB84.
+pub(super) fn blocks() -> impl Observer<Msg, Drawing> {
+    Blocks { rates: Vec::new(), bits: vec![(0.0, 0.0)] }
 }
 
 /// A pair from its creation until it is swapped, purified, delivered or discarded.
