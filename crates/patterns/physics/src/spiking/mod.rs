@@ -6,6 +6,7 @@ mod config;
 mod layout;
 #[doc(hidden)]
 pub mod message;
+mod narrator;
 #[doc(hidden)]
 pub mod neurons;
 mod picture;
@@ -30,7 +31,7 @@ use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Headline, Latency, NoSettings, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
+    Class, Counter, Headline, Latency, Narrator, NoSettings, Observer, Pattern, SettingProblem, Tolerance, Tradeoff,
 };
 use layout::Layout;
 use message::Msg;
@@ -138,7 +139,7 @@ impl Pattern for Spiking {
     }
 
     fn drawing(config: &Config, _: &NoSettings, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
-        Some(Box::new(picture::Raster::new(config)))
+        Some(narrator::Story::new(config).beside(picture::Raster::new(config)))
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -90,6 +90,11 @@ impl Core {
         &self.input
     }
 
+    /// A core for whose spikes it waits.
+    pub(super) fn awaited(&self) -> Option<NodeId> {
+        self.missing().next().map(|source| NodeId(source as u32))
+    }
+
     fn is_free(&self) -> bool {
         self.config.sync == Synchronisation::Free
     }

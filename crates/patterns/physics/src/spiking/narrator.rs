@@ -1,0 +1,113 @@
+//! A run in plain words: where spikes are lost, who waits for whom, and when the result goes wrong.
+
+use super::message::{Msg, Timer};
+use super::processor::Core;
+use super::reference::Reference;
+use super::{Config, DROPPED, EARLY, LATE};
+use faultlab_core::actor::{Effect, Exchange, Input};
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+use faultlab_scenario::Narrator;
+use faultlab_scenario::drawing::Step;
+
+/// What happens to a node again and again once it has begun, and so is told only the first time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Condition {
+    Overflows,
+    IsLate,
+    IsEarly,
+    Asks,
+    HoldsUp,
+    FiresWrongly,
+}
+
+/// When a core last went on after a wait, and for whom it waits now, since when.
+#[derive(Default)]
+struct Pace {
+    resumed: Time,
+    waiting: Option<(NodeId, Time)>,
+}
+
+pub(super) struct Story {
+    reference: Reference,
+    paces: OrderedMap<NodeId, Pace>,
+    told: OrderedSet<(NodeId, Condition)>,
+}
+
+impl Story {
+    pub(super) fn new(config: &Config) -> Self {
+        Self { reference: Reference::new(config), paces: OrderedMap::new(), told: OrderedSet::new() }
+    }
+
+    fn tell_drops(&mut self, node: NodeId, exchange: &Exchange<Msg>, step: &mut Step) {
+        let Input::Message { message: Msg::Spikes { core, .. }, .. } = exchange.input else { return };
+        let source = NodeId(core as u32);
+        let has_counted =
+            |counter| exchange.effects.iter().any(|it| matches!(it, Effect::Note { name, .. } if *name == counter));
+        if has_counted(DROPPED.name) && self.told.insert((node, Condition::Overflows)) {
+            step.key(format!("The queue of {node} is full, so it drops spikes of {source}."));
+        } else if has_counted(LATE.name) && self.told.insert((source, Condition::IsLate)) {
+            step.key(format!(
+                "Spikes of {source} reach {node} after the step in which they were due, so it drops them."
+            ));
+        } else if has_counted(EARLY.name) && self.told.insert((node, Condition::IsEarly)) {
+            step.key(format!("{node} is so far behind {source} that it cannot store its spikes, and drops them."));
+        }
+    }
+
+    fn follow_pace(&mut self, node: NodeId, core: &Core, now: Time, step: &mut Step) {
+        let pace = self.paces.entry(node).or_default();
+        match (core.awaited(), pace.waiting) {
+            (Some(source), waiting) => pace.waiting = Some((source, waiting.map_or(now, |(_, since)| since))),
+            (None, Some((source, since))) => {
+                let waited = now.since(since);
+                // Every barrier takes a moment. It matters when a core waits longer than it works.
+                if waited > since.since(pace.resumed) && self.told.insert((source, Condition::HoldsUp)) {
+                    let waited = Span::from_micros(waited.as_nanos().div_ceil(1_000));
+                    step.key(format!(
+                        "{node} could not go on for {waited}, because it had to wait for the spikes of {source}."
+                    ));
+                }
+                *pace = Pace { resumed: now, waiting: None };
+            }
+            (None, None) => {}
+        }
+    }
+
+    fn check_spikes(&mut self, node: NodeId, core: &Core, step: &mut Step) {
+        let Some(fired) = core.log().last() else { return };
+        let number = core.step() - 1;
+        if !self.told.contains(&(node, Condition::FiresWrongly))
+            && *fired.0 != *self.reference.fired(number, core.range())
+        {
+            self.told.insert((node, Condition::FiresWrongly));
+            step.trouble(node, Some("fires wrong spikes"));
+            step.harm(format!("The result is wrong: in step {number}, {node} fires other spikes than the same network does on a single core."));
+        }
+    }
+}
+
+impl Narrator<Msg> for Story {
+    fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        let Some((node, exchange)) = world.last_exchange() else { return };
+        self.tell_drops(node, exchange, step);
+        let Some(core) = world.actor::<Core>(node) else { return };
+        match exchange.input {
+            Input::Start if world.incarnation(node) > 0 => {
+                self.paces.insert(node, Pace { resumed: world.now(), waiting: None });
+                self.told.remove(&(node, Condition::FiresWrongly));
+                step.trouble(node, None);
+                step.key(format!("{node} restarts, and computes everything again from step 0."));
+            }
+            Input::Timer(Timer::Step) => self.check_spikes(node, core, step),
+            Input::Timer(Timer::Retry) => {
+                if let Some(source) = core.awaited().filter(|_| self.told.insert((node, Condition::Asks))) {
+                    step.key(format!("{node} still lacks spikes of {source}, and asks for them directly."));
+                }
+            }
+            _ => {}
+        }
+        self.follow_pace(node, core, world.now(), step);
+    }
+}
