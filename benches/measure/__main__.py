@@ -27,7 +27,6 @@ class Table:
     name: str
     head: str
     rows: Callable[[], Rows]
-    may_be_empty: bool = False
 
 
 TABLES = [
@@ -46,7 +45,6 @@ TABLES = [
     Table("scoreboard", "raft", "| bug | found |", scores.raft),
     Table("mutants", "scores", "| pattern | seeds |", scores.mutants),
     Table("mutants", "drawn-files", "| files | runs |", scores.drawn_files),
-    Table("mutants", "alarms", "| pattern | property |", scores.alarms, may_be_empty=True),
 ]
 
 
@@ -107,7 +105,7 @@ def measure(table: Table) -> None:
             rows.append(line_of(cells))
             print(rows[-1], flush=True)
         os.chdir(ROOT)
-    if not rows and not table.may_be_empty:
+    if not rows:
         sys.exit(f"nothing was measured for `{table.name}`: its program may print another format now")
     write(table, rows)
 

@@ -60,19 +60,7 @@ def mutants() -> Rows:
     yield from rows_of(run(f"{command} --report", ROOT / "benches/mutants").output)
 
 
-@functools.cache
-def false_alarms() -> str:
-    return run("cargo bench --profile release --locked --bench false_alarms -- 11000 228 10", ROOT, codes=(0, 1)).output
-
-
 def drawn_files() -> Rows:
-    files, alarms, runs, _, undecided, explained = re.findall(r"\d+", false_alarms().splitlines()[-1])
+    ran = run("cargo bench --profile release --locked --bench false_alarms -- 13000 228 10", ROOT, codes=(0, 1))
+    files, alarms, runs, _, undecided, explained = re.findall(r"\d+", ran.output.splitlines()[-1])
     yield [number(int(count)) for count in (files, runs, explained, undecided, alarms)]
-
-
-def alarms() -> Rows:
-    files: dict[tuple[str, str], list[str]] = {}
-    for broken, pattern, file in re.findall(r"(?m)^# ([^:\n]*).*\n# faultlab run (\w+)-(\d+)\.toml", false_alarms()):
-        files.setdefault((pattern, broken), []).append(file)
-    for (pattern, broken), numbers in files.items():
-        yield [f"`{pattern}`", f"`{broken}`", ", ".join(numbers)]
