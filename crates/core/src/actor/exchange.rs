@@ -1,5 +1,6 @@
 //! What a node received and did in one step.
 
+use super::Counter;
 use super::context::Effects;
 use super::protocol::{Effect, Input, OpId, Protocol};
 use crate::engine::{NodeId, SpanRange};
@@ -72,6 +73,11 @@ impl<P: Protocol> Exchange<P> {
             Effect::Disarm(timer) if *timer == name => Some(None),
             _ => None,
         })?
+    }
+
+    /// Whether the step has raised a counter.
+    pub fn has_counted(&self, counter: Counter) -> bool {
+        self.effects.iter().any(|effect| matches!(effect, Effect::Note { name, amount: 1.. } if *name == counter.name))
     }
 
     /// Whether a timer was stopped.

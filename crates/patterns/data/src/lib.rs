@@ -7,6 +7,7 @@ pub mod crdt;
 pub mod failover;
 pub mod keyspace;
 pub mod log;
+mod once;
 pub mod quorum;
 pub mod replication;
 pub mod shards;

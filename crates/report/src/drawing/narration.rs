@@ -1,6 +1,6 @@
 //! What a pattern says about its own run: tables of its state, its events in plain sentences, and the nodes that are unwell.
 //!
-//! Each entry has the number of a record in the trace, so that a player shows it at the step at which it happened.
+//! Times are nanoseconds of the run. A sentence has the number of a record instead, so that a player tells it at its step.
 
 use super::Ink;
 use faultlab_check::violation::named;
@@ -25,7 +25,7 @@ pub struct Narration {
     pub events: Vec<Event>,
     /// In the order of the run.
     pub troubles: Vec<Trouble>,
-    /// The first record that it does not cover, if the run was too long for it.
+    /// The first moment that it does not cover, if the run was too long for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<u64>,
     #[serde(skip)]
@@ -53,7 +53,7 @@ pub struct Table {
 pub struct Row {
     /// What it is called.
     pub name: String,
-    /// Its cells from each of these records on. While it has none, it is not shown.
+    /// Its cells from each of these times on. While it has none, it is not shown.
     pub states: Vec<(u64, Vec<Cell>)>,
 }
 
@@ -111,8 +111,8 @@ pub enum Weight {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Trouble {
-    /// From which record on.
-    pub record: u64,
+    /// From when on.
+    pub since: u64,
     /// The number of the node.
     pub node: u32,
     /// What is wrong with it, in a few words; empty if it is well again.
@@ -137,12 +137,12 @@ impl Narration {
     }
 
     /// What adds to it for the step that ends with this record; `None` once it is full.
-    pub fn at(&mut self, RecordId(record): RecordId) -> Option<Step<'_>> {
+    pub fn at(&mut self, time: Time, RecordId(record): RecordId) -> Option<Step<'_>> {
         if self.entries >= MOST_ENTRIES {
-            self.ends_at.get_or_insert(record);
+            self.ends_at.get_or_insert(time.as_nanos());
             return None;
         }
-        Some(Step { narration: self, record })
+        Some(Step { narration: self, time: time.as_nanos(), record })
     }
 
     /// Gives nodes their names in all texts: `#3` becomes `n4`.
@@ -166,6 +166,7 @@ impl Narration {
 #[derive(Debug)]
 pub struct Step<'n> {
     narration: &'n mut Narration,
+    time: u64,
     record: u64,
 }
 
@@ -190,7 +191,7 @@ impl Step<'_> {
         let states = &mut rows[places[row]].states;
         if states.last().map_or(&[][..], |(_, last)| last) != cells {
             *entries += cells.len().max(1);
-            states.push((self.record, cells));
+            states.push((self.time, cells));
         }
     }
 
@@ -221,7 +222,7 @@ impl Step<'_> {
         if known != text {
             text.clone_into(known);
             self.narration.entries += 1;
-            self.narration.troubles.push(Trouble { record: self.record, node: node.0, text: text.to_owned() });
+            self.narration.troubles.push(Trouble { since: self.time, node: node.0, text: text.to_owned() });
         }
     }
 }
@@ -231,7 +232,7 @@ mod tests {
     use super::*;
 
     fn show(narration: &mut Narration, record: u64, texts: &[&str]) {
-        if let Some(mut step) = narration.at(RecordId(record)) {
+        if let Some(mut step) = narration.at(Time::from_nanos(record), RecordId(record)) {
             step.show("Lock", "#0", texts.iter().map(|text| Cell::new(*text, Ink::Plain)).collect());
         }
     }
@@ -262,7 +263,7 @@ mod tests {
         let mut cells = vec![Cell::new("ok", Ink::Plain); 99];
         cells.push(Cell::new("lost", Ink::Wrong));
         let mut narration = Narration::default();
-        narration.at(RecordId(1)).unwrap().show("Log", "n1", cells);
+        narration.at(Time::ZERO, RecordId(1)).unwrap().show("Log", "n1", cells);
         let (_, kept) = &narration.tables[0].rows[0].states[0];
         assert_eq!(kept.last(), Some(&Cell::new("+41", Ink::Wrong)));
     }

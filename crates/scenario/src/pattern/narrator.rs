@@ -39,7 +39,7 @@ impl<P: Protocol, N: Narrator<P>> Observer<P, Drawing> for Narrated<P, N> {
         if let Some(painter) = &mut self.painter {
             painter.step(world);
         }
-        if let Some(mut step) = self.narration.at(world.last_record()) {
+        if let Some(mut step) = self.narration.at(world.now(), world.last_record()) {
             self.narrator.step(world, &mut step);
         }
     }

@@ -34,7 +34,7 @@ impl Holders {
         let cells = match service.state() {
             _ if !world.is_up(LOCK) => vec![Cell::new("unknown: the lock service is down", Ink::Quiet)],
             State::Free => vec![Cell::new("nobody", Ink::Quiet)],
-            State::Closed => vec![Cell::new("nobody, until earlier leases must be over", Ink::Pending)],
+            State::Closed => vec![Cell::new("nobody, until all earlier leases have surely ended", Ink::Pending)],
             State::Held { client, token, .. } => {
                 self.holder = Some((client, token));
                 let lease = Cell::new("lease", Ink::Plain);

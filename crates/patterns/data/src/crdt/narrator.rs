@@ -5,8 +5,9 @@ use super::properties::merged;
 use super::replica::Replica;
 use super::types::Dot;
 use super::{Answer, Config, HELD_BACK, Op, UPDATES};
-use crate::keyspace::narrator::{CLIENTS, Clients, Once, after_arrivals, has_counted};
+use crate::keyspace::narrator::{CLIENTS, Clients, after_arrivals};
 use crate::keyspace::{self, Guarantee, Load};
+use crate::once::Once;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -89,14 +90,14 @@ impl Values {
             Input::Start if world.incarnation(node) > 0 && !self.config.durable => {
                 step.key(format!("{node} restarts empty, because it has kept its data only in memory."));
             }
-            Input::Message { from, .. } if has_counted(exchange, UPDATES) => {
+            Input::Message { from, .. } if exchange.has_counted(UPDATES) => {
                 step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
                 self.on_update(world, node, replica.sessions.get(&from).map(|(_, dot)| *dot), step);
             }
             Input::Message { from, .. } if gained > 1 && self.parted.is_some() => {
                 step.key(format!("{node} gets {gained} updates from {from}, and merges them into its own value."));
             }
-            Input::Message { from, .. } if has_counted(exchange, HELD_BACK) => {
+            Input::Message { from, .. } if exchange.has_counted(HELD_BACK) => {
                 step.routine(format!("{node} holds back a change from {from}, because it lacks an earlier update."));
             }
             _ => {}
@@ -211,7 +212,7 @@ impl Narrator<Msg> for Values {
         if let Some((node, exchange)) = world.last_exchange() {
             self.follow_replica(world, node, exchange, step);
             let merges = matches!(exchange.input, Input::Start | Input::Message { message: Msg::Changes(_), .. });
-            has_changed = merges || has_counted(exchange, UPDATES);
+            has_changed = merges || exchange.has_counted(UPDATES);
         }
         for node in world.changed().iter().filter(|node| !world.is_up(**node)) {
             if self.counts.remove(node).is_some() {

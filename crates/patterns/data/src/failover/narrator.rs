@@ -2,8 +2,8 @@
 
 use super::message::{Disk, Msg};
 use super::{CANDIDACIES, Config, server};
-use crate::keyspace::narrator::{Once, has_counted};
 use crate::keyspace::{Key, Value};
+use crate::once::Once;
 use crate::replication::log::{Contents, Term};
 use crate::replication::message::Call;
 use crate::replication::narrator::{Replicas, Store, TABLES};
@@ -64,7 +64,7 @@ impl Failovers {
             Input::Timer(_) if term != before => {
                 return step.key(format!("The monitor {monitor} chooses {primary} as the new primary."));
             }
-            Input::Timer(_) if has_counted(exchange, CANDIDACIES) => format!(
+            Input::Timer(_) if exchange.has_counted(CANDIDACIES) => format!(
                 "For {}, the monitor {monitor} has had no sign that the primary {primary} works. It calls a vote on a failover.",
                 self.config.down_after
             ),

@@ -2,8 +2,9 @@
 
 use super::ledger::Ledger;
 use super::{Answer, Key, Op, Value};
+use crate::once::Once;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::actor::{Counter, Effect, Exchange, OpId, Protocol};
+use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -12,34 +13,9 @@ use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 pub(crate) const CLIENTS: &str = "What the clients were told";
 
-/// Whether a node has added to a counter in this exchange.
-pub(crate) fn has_counted<P: Protocol>(exchange: &Exchange<P>, counter: Counter) -> bool {
-    let adds = |effect: &Effect<P>| matches!(*effect, Effect::Note { name, amount: 1.. } if name == counter.name);
-    exchange.effects.iter().any(adds)
-}
-
 /// When the messages that are under way now will have arrived. Until then, one of them may still save what a crash has destroyed.
 pub(crate) fn after_arrivals<P: Protocol>(world: &World<P>) -> Time {
     world.now() + Span::from_millis(50) + world.slowest_ever().times(2)
-}
-
-/// Tells a lasting condition once, and again only after a fault has begun or ended.
-#[derive(Default)]
-pub(crate) struct Once {
-    since: Option<Time>,
-    told: OrderedSet<String>,
-}
-
-impl Once {
-    pub(crate) fn key<P: Protocol>(&mut self, world: &World<P>, step: &mut Step, sentence: String) {
-        if self.since != world.last_fault_change() {
-            self.since = world.last_fault_change();
-            self.told.clear();
-        }
-        if self.told.insert(sentence.clone()) {
-            step.key(sentence);
-        }
-    }
 }
 
 /// An operation that has succeeded.

@@ -6,8 +6,8 @@ use super::map::{Layout, Map, Migration, slot};
 use super::message::Msg;
 use super::server::Server;
 use super::{Config, KEYS_MIGRATED, properties};
-use crate::keyspace::narrator::{Once, has_counted};
 use crate::keyspace::{Key, Value};
+use crate::once::Once;
 use crate::replication::log::Term;
 use crate::replication::message::{Call, Reply};
 use crate::replication::narrator::{Replicas, Store, TABLES};
@@ -97,7 +97,7 @@ impl Slots {
 
     fn follow_exchange(&mut self, world: &World<Msg>, node: NodeId, exchange: &Exchange<Msg>, step: &mut Step) {
         if let Input::Message { from, .. } = exchange.input
-            && has_counted(exchange, KEYS_MIGRATED)
+            && exchange.has_counted(KEYS_MIGRATED)
         {
             step.routine(format!("{node} takes over a batch of keys from {from}."));
         }
@@ -127,7 +127,8 @@ impl Slots {
             return;
         };
         if server.has_failed(primary) && !server.is_fresh(world.steady_clock(node)) {
-            let sentence = format!("{node} may not replace {primary}, because it cannot tell that its data is recent.");
+            let sentence =
+                format!("{node} is not allowed to replace {primary}, because it cannot tell that its data is recent.");
             self.once.key(world, step, sentence);
         }
     }

@@ -150,7 +150,7 @@ impl Story {
         if config.secure == Secure::Masks
             && let Some(client) = self.round.asked.keys().find(is_missing)
         {
-            step.harm(format!("The masks that hide the updates do not cancel without the one of {client}. They stay in the sum, and turn the model into noise."));
+            step.harm(format!("The masks that hide the updates do not cancel without the update of {client}. They stay in the sum, and turn the model into noise."));
         }
     }
 

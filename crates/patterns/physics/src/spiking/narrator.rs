@@ -4,7 +4,7 @@ use super::message::{Msg, Timer};
 use super::processor::Core;
 use super::reference::Reference;
 use super::{Config, DROPPED, EARLY, LATE};
-use faultlab_core::actor::{Effect, Exchange, Input};
+use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -43,15 +43,13 @@ impl Story {
     fn tell_drops(&mut self, node: NodeId, exchange: &Exchange<Msg>, step: &mut Step) {
         let Input::Message { message: Msg::Spikes { core, .. }, .. } = exchange.input else { return };
         let source = NodeId(core as u32);
-        let has_counted =
-            |counter| exchange.effects.iter().any(|it| matches!(it, Effect::Note { name, .. } if *name == counter));
-        if has_counted(DROPPED.name) && self.told.insert((node, Condition::Overflows)) {
+        if exchange.has_counted(DROPPED) && self.told.insert((node, Condition::Overflows)) {
             step.key(format!("The queue of {node} is full, so it drops spikes of {source}."));
-        } else if has_counted(LATE.name) && self.told.insert((source, Condition::IsLate)) {
+        } else if exchange.has_counted(LATE) && self.told.insert((source, Condition::IsLate)) {
             step.key(format!(
                 "Spikes of {source} reach {node} after the step in which they were due, so it drops them."
             ));
-        } else if has_counted(EARLY.name) && self.told.insert((node, Condition::IsEarly)) {
+        } else if exchange.has_counted(EARLY) && self.told.insert((node, Condition::IsEarly)) {
             step.key(format!("{node} is so far behind {source} that it cannot store its spikes, and drops them."));
         }
     }

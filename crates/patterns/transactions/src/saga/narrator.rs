@@ -6,7 +6,7 @@ use super::message::{Answer, Msg};
 use super::{CALLS_AGAIN, EMPTY_COMPENSATIONS, HANGING_STEPS, STEPS_UNKNOWN};
 use crate::barrier::Phase;
 use crate::business::Ledger;
-use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells, has_counted};
+use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Share};
@@ -86,12 +86,12 @@ impl Sagas {
         let Input::Timer(_) = exchange.input else { return };
         let Some(saga) = self.board.get_mut(deal) else { return };
         let number = saga.number;
-        if phase == Phase::Back && saga.outcome.is_none() && has_counted(exchange, STEPS_UNKNOWN) {
+        if phase == Phase::Back && saga.outcome.is_none() && exchange.has_counted(STEPS_UNKNOWN) {
             saga.key(
                 step,
                 format!("The orchestrator gives up on a step of saga {number}, without knowing whether it was taken."),
             );
-        } else if has_counted(exchange, CALLS_AGAIN) {
+        } else if exchange.has_counted(CALLS_AGAIN) {
             saga.key(step, format!("{node} still waits for {to} in saga {number}, and repeats its call."));
         }
     }
@@ -106,7 +106,7 @@ impl Sagas {
         // A participant of a choreography says nothing when its compensation fails.
         let has_failed = exchange.sent().all(|(_, reply)| matches!(reply, Msg::Called { done: false, .. }));
         let sentence = match (phase, saga.stage(node)) {
-            (_, before) if has_counted(exchange, EMPTY_COMPENSATIONS) => {
+            (_, before) if exchange.has_counted(EMPTY_COMPENSATIONS) => {
                 if before == Progress::NotTaken {
                     saga.set(node, Progress::Barred);
                 }
@@ -114,7 +114,7 @@ impl Sagas {
                     "{node} is asked to compensate step {position} of saga {number}, which it has not taken. It has nothing to undo."
                 )
             }
-            _ if has_counted(exchange, HANGING_STEPS) => {
+            _ if exchange.has_counted(HANGING_STEPS) => {
                 format!("Step {position} of saga {number} reaches {node} after its compensation, so {node} rejects it.")
             }
             (Phase::Back, _) if has_failed => {

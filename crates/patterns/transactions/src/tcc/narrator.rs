@@ -6,7 +6,7 @@ use super::message::{Answer, Msg, Timer};
 use super::{CALLS_AGAIN, EMPTY_CANCELS, HANGING_TRIES, TIMEOUTS, TRIES_TIMED_OUT};
 use crate::barrier::Phase;
 use crate::business::DealId;
-use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells, has_counted};
+use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
@@ -89,7 +89,7 @@ impl Reservations {
         let is_scan = exchange.input == Input::Timer(Timer::Scan);
         let is_decided = transaction.outcome.is_some();
         let sentence = match (message, before) {
-            (Msg::Tried { .. }, Branch::CancelledEarly) if has_counted(exchange, HANGING_TRIES) => {
+            (Msg::Tried { .. }, Branch::CancelledEarly) if exchange.has_counted(HANGING_TRIES) => {
                 transaction.set(node, Branch::LateTryRefused);
                 format!(
                     "The try of transaction {number} reaches {node} after its cancel. {node} remembers the cancel, and reserves nothing."
@@ -100,23 +100,23 @@ impl Reservations {
                 transaction.set(node, Branch::Refused);
                 format!("{node} refuses the try of transaction {number}, because too little is available.")
             }
-            (Msg::Done { .. }, Branch::Untried) if has_counted(exchange, EMPTY_CANCELS) => {
+            (Msg::Done { .. }, Branch::Untried) if exchange.has_counted(EMPTY_CANCELS) => {
                 transaction.set(node, Branch::CancelledEarly);
                 self.early_cancels.push((node, deal));
                 format!("The cancel of transaction {number} reaches {node}, which has reserved nothing for it.")
             }
-            (Msg::Abort { .. }, _) if has_counted(exchange, TRIES_TIMED_OUT) => {
+            (Msg::Abort { .. }, _) if exchange.has_counted(TRIES_TIMED_OUT) => {
                 format!("A try of transaction {number} is not answered in time, so {node} asks the manager to cancel.")
             }
-            (Msg::Submit { .. }, _) if has_counted(exchange, TRIES_TIMED_OUT) => {
+            (Msg::Submit { .. }, _) if exchange.has_counted(TRIES_TIMED_OUT) => {
                 format!(
                     "A try of transaction {number} is not answered in time, but {node} asks the manager to confirm."
                 )
             }
-            (Msg::Cancel { .. }, _) if !is_decided && has_counted(exchange, TIMEOUTS) => {
+            (Msg::Cancel { .. }, _) if !is_decided && exchange.has_counted(TIMEOUTS) => {
                 format!("The manager has waited too long for a request to confirm or cancel transaction {number}.")
             }
-            (Msg::Confirm { .. } | Msg::Cancel { .. }, _) if is_scan && has_counted(exchange, CALLS_AGAIN) => {
+            (Msg::Confirm { .. } | Msg::Cancel { .. }, _) if is_scan && exchange.has_counted(CALLS_AGAIN) => {
                 format!("The manager has no answer from {to} about transaction {number}, and calls it again.")
             }
             (Msg::Overdue { .. }, _) => {

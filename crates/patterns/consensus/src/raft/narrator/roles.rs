@@ -116,7 +116,7 @@ impl Seen {
             _ if core.electors().contains(&node) => {
                 format!("{node} becomes a follower: its log lists it as a member with a vote.")
             }
-            _ => format!("{node} is a follower until it learns that the loss of its vote is committed."),
+            _ => format!("{node} is a follower until it learns that the loss of its right to vote is committed."),
         }
     }
 

@@ -1,6 +1,5 @@
 //! Which consumer reads which partition, and from where.
 
-use crate::keyspace::narrator::has_counted;
 use crate::log::consumer::Consumer;
 use crate::log::protocol::set::Set;
 use crate::log::protocol::{Msg, Offset, Partition, Timer};
@@ -27,7 +26,7 @@ impl Group {
     pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
         if let Some((_, exchange)) = world.last_exchange()
             && let Input::Timer(Timer::Session(consumer)) = exchange.input
-            && has_counted(exchange, EXPIRED)
+            && exchange.has_counted(EXPIRED)
         {
             let timeout = config.group_session_timeout;
             step.key(format!(

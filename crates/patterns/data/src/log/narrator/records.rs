@@ -1,10 +1,10 @@
 //! Which acknowledged records are lost, and which are written twice. What counts is the log of each partition's latest leader.
 
-use crate::keyspace::narrator::{Once, has_counted};
 use crate::log::broker::{Broker, Replica};
 use crate::log::protocol::records::{Entry, Record};
 use crate::log::protocol::{Epoch, Msg, Partition};
 use crate::log::{Acks, Answer, Config, DEDUPLICATED, Op};
+use crate::once::Once;
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
@@ -84,7 +84,7 @@ impl Records {
         }
         if self.duplicated.len() > duplicated {
             step.harm(format!(
-                "Partition {partition} now has a batch twice: the leader took a second copy for a new one."
+                "Partition {partition} now has a batch twice: the leader mistook a second copy for a new one."
             ));
         }
 
@@ -126,14 +126,14 @@ impl Records {
         // Without acknowledgements, an operation ends while its records are still under way.
         if self.missing.len() > missing && answer != Some(Answer::Sent) {
             step.harm(format!(
-                "{producer} is told that its write has succeeded, but the latest leader lacks a record of it."
+                "{producer} is told that its write has succeeded, but the latest leader lacks one of its records."
             ));
         }
     }
 
     fn tell_batches(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
         let Some((node, exchange)) = world.last_exchange() else { return };
-        if has_counted(exchange, DEDUPLICATED) {
+        if exchange.has_counted(DEDUPLICATED) {
             self.once.key(world, step, format!("{node} recognises a repeated batch, and does not append it again."));
         }
         for (broker, message) in exchange.sent().filter(|_| config.acks == Acks::None) {

@@ -1,10 +1,10 @@
 //! Why a transaction ends, and which producers are fenced.
 
 use super::records::{Records, TITLE};
-use crate::keyspace::narrator::Once;
 use crate::log::protocol::disk::{Phase, Transaction};
 use crate::log::protocol::{self, Msg, Timer};
 use crate::log::{Config, Op};
+use crate::once::Once;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;

@@ -8,8 +8,9 @@ use super::message::Msg;
 use super::object::Object;
 use super::properties::outcome;
 use super::{Config, Conflicts, JOINS};
-use crate::keyspace::narrator::{CLIENTS, Clients, Once, Success, after_arrivals, has_counted};
+use crate::keyspace::narrator::{CLIENTS, Clients, Success, after_arrivals};
 use crate::keyspace::{Guarantee, Key, Load, Op, Value};
+use crate::once::Once;
 use cells::words;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -83,7 +84,7 @@ impl Copies {
             }));
         }
         let Some((_, exchange)) = world.last_exchange() else { return keys };
-        if has_counted(exchange, JOINS) {
+        if exchange.has_counted(JOINS) {
             self.count_at = Some(after_arrivals(world));
         }
         // A replica that syncs only from time to time serves a write long before its disk confirms it.

@@ -1,7 +1,7 @@
 //! What servers do about replicas that are away, out of date or new.
 
 use crate::keyspace::Key;
-use crate::keyspace::narrator::{Once, has_counted};
+use crate::once::Once;
 use crate::quorum::message::Msg;
 use crate::quorum::{Config, HINTS, JOINS, PURGED, READ_REPAIRS, UNAVAILABLE};
 use faultlab_core::actor::Input;
@@ -16,16 +16,16 @@ pub(super) fn tell(config: &Config, world: &World<Msg>, once: &mut Once, step: &
         sentences.extend(on_message(world, node, *from, message));
     }
     // The hints of a fallback node have a sentence of their own.
-    if sentences.is_empty() && has_counted(exchange, HINTS) {
+    if sentences.is_empty() && exchange.has_counted(HINTS) {
         let hints = &world.node(node).disk().hints;
         let has_hints = |home: &NodeId| hints.range((*home, Key(0))..=(*home, Key(u32::MAX))).next().is_some();
         let homes = config.servers().filter(has_hints);
         sentences.extend(homes.map(|home| format!("{node} keeps hints: writes that {home} has not confirmed.")));
     }
-    if has_counted(exchange, UNAVAILABLE) {
+    if exchange.has_counted(UNAVAILABLE) {
         sentences.push(format!("{node} refuses a request, because it reaches too few replicas for a quorum."));
     }
-    if has_counted(exchange, JOINS) {
+    if exchange.has_counted(JOINS) {
         sentences.push(match node.0.checked_sub(config.nodes).and_then(|place| config.join.get(place as usize)) {
             Some(join) if !join.bootstrap => {
                 format!("{node} joins the ring, and answers reads without copying its keys.")
@@ -36,12 +36,12 @@ pub(super) fn tell(config: &Config, world: &World<Msg>, once: &mut Once, step: &
     for sentence in sentences {
         once.key(world, step, sentence);
     }
-    if has_counted(exchange, READ_REPAIRS) {
+    if exchange.has_counted(READ_REPAIRS) {
         step.routine(format!(
             "A read at {node} gets different answers, so {node} repairs the replicas that are behind."
         ));
     }
-    if has_counted(exchange, PURGED) {
+    if exchange.has_counted(PURGED) {
         let sentence = format!("{node} purges a tombstone, and so forgets that the key was deleted.");
         once.key(world, step, sentence);
     }

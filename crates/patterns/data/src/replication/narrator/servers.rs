@@ -2,7 +2,7 @@
 
 use super::Store;
 use crate::keyspace::Answer;
-use crate::keyspace::narrator::Once;
+use crate::once::Once;
 use crate::replication::Replicated;
 use crate::replication::log::Term;
 use crate::replication::message::{Call, Reply};

@@ -2,7 +2,7 @@
 //! has it discards its data for a full copy.
 
 use super::Store;
-use crate::keyspace::narrator::{Clients, after_arrivals, has_counted};
+use crate::keyspace::narrator::{Clients, after_arrivals};
 use crate::keyspace::{Key, Op};
 use crate::replication::log::{Contents, Position};
 use crate::replication::properties::surviving;
@@ -156,7 +156,7 @@ impl Writes {
 fn tell_full_copy<P: Replicated>(world: &World<P>, step: &mut Step) {
     if let Some((node, exchange)) = world.last_exchange()
         && let Input::Message { from, .. } = exchange.input
-        && has_counted(exchange, FULL_SYNCS)
+        && exchange.has_counted(FULL_SYNCS)
     {
         step.key(format!("{node} discards its own data, and takes a full copy from the primary {from}."));
     }

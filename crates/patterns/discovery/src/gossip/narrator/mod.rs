@@ -5,7 +5,6 @@ mod roles;
 use super::message::{Msg, Timer};
 use super::view::{Record, Status, View};
 use super::{Config, REFUTATIONS, running};
-use crate::narrator::has_counted;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -167,7 +166,7 @@ impl Rumours {
 
     fn tell_refutation(&mut self, node: NodeId, exchange: &Exchange<Msg>, step: &mut Step) {
         let Some(incarnation) = self.views.get(&node).map(|view| view.get(node).incarnation) else { return };
-        if !has_counted(exchange, REFUTATIONS) || !self.told.insert((node, incarnation, News::Refutation)) {
+        if !exchange.has_counted(REFUTATIONS) || !self.told.insert((node, incarnation, News::Refutation)) {
             return;
         }
         let heard = match &exchange.input {
@@ -229,12 +228,12 @@ impl Opinions {
     fn cells(&self, is_running: bool) -> Vec<Cell> {
         let who = |holders: &OrderedSet<NodeId>| match holders.len() {
             ..=MOST_NAMES => holders.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
-            count => count.to_string(),
+            count => format!("{count} members"),
         };
         let mut cells = Vec::new();
         if self.alive > 0 {
             let ink = if is_running { Ink::Done } else { Ink::Pending };
-            cells.push(Cell::new(format!("seen as alive by {}", self.alive), ink));
+            cells.push(Cell::new(format!("seen as alive by {} of the others", self.alive), ink));
         }
         if !self.suspect.is_empty() {
             cells.push(Cell::new(format!("suspected by {}", who(&self.suspect)), Ink::Pending));

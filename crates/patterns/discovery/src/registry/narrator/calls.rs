@@ -1,7 +1,6 @@
 //! Calls that fail. The same failure repeats many times a second, so it is told once and then only counted.
 
 use super::{CALLS, Fate, fate};
-use crate::narrator::has_counted;
 use crate::registry::client::Client;
 use crate::registry::counters::{EJECTIONS, FAILED_CALLS, RELISTS};
 use crate::registry::message::{Answer, Msg, Timer};
@@ -47,16 +46,16 @@ impl Calls {
         let picked = client.picked().last;
         let before = std::mem::replace(&mut self.callers.entry(node).or_default().picked, picked);
         let Some(exchange) = exchange else { return };
-        if let Some((called, _)) = before.filter(|_| has_counted(exchange, FAILED_CALLS)) {
+        if let Some((called, _)) = before.filter(|_| exchange.has_counted(FAILED_CALLS)) {
             self.tell_attempt(node, called, fate(called, world), step);
-            if has_counted(exchange, EJECTIONS) && self.callers.entry(node).or_default().avoided.insert(called) {
+            if exchange.has_counted(EJECTIONS) && self.callers.entry(node).or_default().avoided.insert(called) {
                 step.key(format!("{node} avoids {} for a while, because its calls there fail.", called.address));
             }
         }
         if let (Some((_, false)), Some((_, true))) = (before, picked) {
             step.key(format!("{node} goes on calling with its last list, which may be out of date."));
         }
-        if has_counted(exchange, RELISTS) {
+        if exchange.has_counted(RELISTS) {
             step.key(format!("{node} cannot continue its watch, and asks for the whole list."));
         }
         for event in world.history() {

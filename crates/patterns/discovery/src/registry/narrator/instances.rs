@@ -1,6 +1,5 @@
 //! The life of the instances, and what health checks find.
 
-use crate::narrator::has_counted;
 use crate::registry::checker::Checker;
 use crate::registry::counters::{HEALTH_CHANGES, RESTARTS};
 use crate::registry::instance::{Instance, Phase};
@@ -40,7 +39,7 @@ impl Instances {
             _ if hangs && !hung => {
                 step.key(format!("{node} hangs. It answers no calls, but that does not end its lease."))
             }
-            _ if has_counted(exchange, RESTARTS) => {
+            _ if exchange.has_counted(RESTARTS) => {
                 step.key(format!("{node} has failed its liveness probes, so the health checker restarts it."));
             }
             (_, Phase::Starting) => step.routine(format!("A new instance starts at the address of {node}.")),
@@ -64,7 +63,7 @@ impl Instances {
 }
 
 pub(super) fn tell_checks(node: NodeId, exchange: Option<&Exchange<Msg>>, world: &World<Msg>, step: &mut Step) {
-    if exchange.is_some_and(|exchange| has_counted(exchange, HEALTH_CHANGES))
+    if exchange.is_some_and(|exchange| exchange.has_counted(HEALTH_CHANGES))
         && let Some(finding) = world.actor::<Checker>(node).and_then(Checker::finding)
     {
         let instance = finding.occupant.address;

@@ -21,10 +21,13 @@ const MOST_ROWS: usize = 3;
 /// Of more instances in the same state, a row has only the number.
 const MOST_NAMES: usize = 5;
 
+/// The state of a list, its length, and whether it comes with a warning.
+type RowSource = (Option<Mark>, usize, bool);
+
 #[derive(Default)]
 pub(super) struct Lists {
-    /// The nodes that have rows, and what those were last made from: a list, its length, and a warning.
-    rows: Vec<(NodeId, (Option<Mark>, usize, bool))>,
+    /// The nodes that have rows, and what those were last made from.
+    rows: Vec<(NodeId, RowSource)>,
     /// Up to where each history was told. Registries with a log share one.
     told: OrderedMap<Origin, Revision>,
     /// Each peer finds an expiry for itself, and only the first is told.

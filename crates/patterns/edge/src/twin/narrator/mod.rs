@@ -128,7 +128,9 @@ impl Losses {
             step.harm(match (node, self.qos) {
                 (GATEWAY, 0) => "The gateway is offline, and drops readings: with QoS 0 it stores none.",
                 (GATEWAY, _) => "The buffer of the gateway is full, so it drops readings.",
-                (_, 0) => "The twin is not connected, so the broker drops its readings: with QoS 0 it queues none.",
+                (_, 0) => {
+                    "The twin is not connected, so the broker drops the readings for it: with QoS 0 it queues none."
+                }
                 _ => "The queue of the broker is full. It acknowledges readings, and drops them.",
             });
         }

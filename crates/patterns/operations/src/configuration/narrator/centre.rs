@@ -1,6 +1,6 @@
 //! What the first server releases, refuses and withdraws.
 
-use super::{CENTRE, has_counted, name};
+use super::{CENTRE, name};
 use crate::configuration::disk::Write;
 use crate::configuration::instance::Instance;
 use crate::configuration::message::{Change, FIRST, Msg};
@@ -53,7 +53,7 @@ impl Centre {
             Input::Message { from, message: Msg::Change(number, change) } => {
                 self.requests.insert((from, number), change);
             }
-            _ if !has_counted(exchange, WITHDRAWN) => {}
+            _ if !exchange.has_counted(WITHDRAWN) => {}
             Input::Message { from, .. } => step.key(format!("{from} reports that the new revision does not work.")),
             _ => step.key("Not all instances of the stage have reported in time that they are well."),
         }
@@ -66,7 +66,7 @@ impl Centre {
                 self.mark = Some((release.version, *stage));
                 if *stage < config.last_stage() {
                     let (count, all) = (config.members(*stage).count(), config.instances);
-                    step.key(format!("The first stage of the rollout gives it to {count} of {all} instances."));
+                    step.key(format!("The first stage of the rollout reaches {count} of {all} instances."));
                 }
             }
             Write::Stage(version, stage) => {
@@ -76,12 +76,12 @@ impl Centre {
             }
             Write::Refuse(operator, number) => step.key(match self.requests.get(&(*operator, *number)) {
                 Some(Change::Rollback) => {
-                    format!("The centre refuses the rollback of {operator}: it has no earlier revision.")
+                    format!("The centre refuses the rollback by {operator}: it has no earlier revision.")
                 }
                 _ if self.mark.is_some_and(|(_, stage)| stage < config.last_stage()) => {
-                    format!("The centre refuses the change of {operator}, because a rollout is under way.")
+                    format!("The centre refuses the change by {operator}, because a rollout is under way.")
                 }
-                _ => format!("The centre refuses the change of {operator}, because a value cannot be read."),
+                _ => format!("The centre refuses the change by {operator}, because a value cannot be read."),
             }),
             Write::Start | Write::File(_) => {}
         }

@@ -1,7 +1,7 @@
 //! Which instances run which revision. There can be hundreds, so sentences tell only of the first and of the last.
 
 use super::centre::Centre;
-use super::{DAMAGE, INSTANCES, has_counted, name};
+use super::{DAMAGE, INSTANCES, name};
 use crate::configuration::FROM_FILE;
 use crate::configuration::disk::Write;
 use crate::configuration::instance::Instance;
@@ -73,7 +73,7 @@ impl Instances {
     }
 
     fn tell_file(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
-        if world.last_exchange().is_some_and(|(actor, exchange)| actor == node && has_counted(exchange, FROM_FILE)) {
+        if world.last_exchange().is_some_and(|(actor, exchange)| actor == node && exchange.has_counted(FROM_FILE)) {
             step.key(format!("{node} gets no settings from the centre, and falls back on those in its file."));
         }
         for write in world.became_confirmed(node) {

@@ -7,7 +7,6 @@ use super::config::Config;
 use super::message::{FIRST, Msg};
 use super::release::Version;
 use centre::Centre;
-use faultlab_core::actor::{Counter, Effect, Exchange};
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
@@ -49,8 +48,4 @@ fn name(Version { history, revision }: Version) -> String {
         0 | 1 => format!("revision {revision}"),
         _ => format!("revision {revision} of history {history}"),
     }
-}
-
-fn has_counted(exchange: &Exchange<Msg>, counter: Counter) -> bool {
-    exchange.effects.iter().any(|effect| matches!(effect, Effect::Note { name, amount: 1.. } if *name == counter.name))
 }

@@ -98,12 +98,12 @@ impl Clusters {
             step.key(format!("{node} asks to delete cluster {number}."));
         } else if event.by.op == 0 && (old.members, old.release) != (members, release) {
             let sentence = format!(
-                "{node} writes cluster {number} back as it read it earlier, which undoes the change of a user."
+                "{node} writes cluster {number} back as it read it earlier, which undoes the change by a user."
             );
             self.harm(number, "a user's change was lost", sentence, step);
         } else if old.release != release && old.by == spec.by {
             let sentence =
-                format!("One upgrade of {node} is carried out twice, and takes cluster {number} to release {release}.");
+                format!("One upgrade by {node} is carried out twice, and takes cluster {number} to release {release}.");
             self.harm(number, "upgraded twice", sentence, step);
         } else if old.release != release {
             step.key(format!("{node} asks to upgrade cluster {number} to release {release}."));

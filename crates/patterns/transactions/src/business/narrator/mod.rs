@@ -11,11 +11,10 @@ pub(crate) use transaction::{Booking, Stage, Transaction};
 
 use super::{Amount, Balance, Business, DealId, Item, Ledger, Part};
 use accounts::Accounts;
-use faultlab_core::actor::{Effect, Exchange, Protocol};
+use faultlab_core::actor::Protocol;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Counter;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 pub(crate) const ACCOUNTS: &str = "Accounts";
@@ -210,9 +209,4 @@ impl<S: Stage> Board<S> {
             step.show(self.title, &(self.row_name)(transaction.number), transaction.cells());
         }
     }
-}
-
-/// Whether a node has added to this counter while it handled an input.
-pub(crate) fn has_counted<P: Protocol>(exchange: &Exchange<P>, counter: Counter) -> bool {
-    exchange.effects.iter().any(|effect| matches!(effect, Effect::Note { name, .. } if *name == counter.name))
 }

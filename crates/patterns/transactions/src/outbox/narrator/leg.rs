@@ -31,7 +31,7 @@ impl Stage for Leg {
     fn cell(self, node: NodeId, _: usize) -> Cell {
         let (text, ink) = match self {
             Self::Untouched => (format!("{node}: nothing booked"), Ink::Quiet),
-            Self::Committing => (format!("{node}: commits"), Ink::Pending),
+            Self::Committing => (format!("{node}: committing"), Ink::Pending),
             Self::Debited => (format!("{node}: debited"), Ink::Done),
             Self::Refused => (format!("{node}: refused"), Ink::Plain),
             Self::Undone => (format!("{node}: commit undone"), Ink::Plain),

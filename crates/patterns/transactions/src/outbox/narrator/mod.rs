@@ -8,7 +8,7 @@ use super::bank::origin;
 use super::config::{Config, Publishing};
 use super::disk::Write;
 use super::message::{Answer, EventId, Msg, Timer};
-use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells, has_counted};
+use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells};
 use crate::business::{DealId, Lines, Part, Party};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
@@ -88,7 +88,7 @@ impl Transfers {
                     "The broker has no acknowledgement from {to}, and delivers the event of transfer {number} again."
                 ),
             ),
-            Msg::Delivered { .. } if has_counted(exchange, DUPLICATES_IGNORED) => transfer.key(
+            Msg::Delivered { .. } if exchange.has_counted(DUPLICATES_IGNORED) => transfer.key(
                 step,
                 format!("{node} finds the event of transfer {number} in its inbox, and does not credit it again."),
             ),
@@ -203,7 +203,7 @@ fn check_payment(transfer: &mut Transaction<Leg>, step: &mut Step) {
         transfer.set(bank, Leg::Unpaid);
         transfer.harm(
             step,
-            format!("{receiver} has credited transfer {number}, which {bank} has published but not committed."),
+            format!("{receiver} has credited transfer {number}, which {bank} has announced but not committed."),
         );
     }
 }

@@ -50,7 +50,7 @@ impl Stage for Branch {
             Self::InDoubt { is_pre_committed: false, .. } => (format!("{node}: voted yes, in doubt"), Ink::Pending),
             Self::InDoubt { .. } => (format!("{node}: pre-committed"), Ink::Pending),
             Self::Blocked => (format!("{node}: voted yes, blocked"), Ink::Wrong),
-            Self::Committing => (format!("{node}: commits"), Ink::Pending),
+            Self::Committing => (format!("{node}: committing"), Ink::Pending),
             Self::Committed => (format!("{node}: committed"), Ink::Done),
             Self::Aborted => (format!("{node}: aborted"), Ink::Plain),
             Self::Lost => (format!("{node}: aborted"), Ink::Wrong),
