@@ -50,14 +50,15 @@ fn a_sweep_names_what_it_varied_and_the_setting_behind_a_failure() {
 #[test]
 fn a_run_tells_scripts_which_setting_is_to_blame_and_which_guarantee_was_lucky() {
     let text = "title = 'T'\npattern = 'echo'\nduration = '2s'\nconfig.delivery = 'at-least-once'";
-    let place = Place::with(&[("lucky.toml", text), ("lossy.toml", &format!("{text}\nnetwork.loss = '30%'"))]);
+    let unfenced = "title = 'T'\npattern = 'lock'\nduration = '2s'\nconfig.fencing = false";
+    let place = Place::with(&[("lucky.toml", unfenced), ("lossy.toml", &format!("{text}\nnetwork.loss = '30%'"))]);
     let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).unwrap();
     let lossy =
         json(&place.run(&["run", "lossy.toml", "--seed", "5", "--json", "--no-page"]).exits(code::VIOLATED).out);
     assert_eq!(lossy["weak_settings"][0]["cure"], "delivery = \"exactly-once\"");
     assert_eq!(json(&place.read("out/echo/lossy/summary.json"))["weak_settings"], lossy["weak_settings"]);
     let lucky = json(&place.run(&["run", "lucky.toml", "--json", "--no-files"]).exits(code::PASSED).out);
-    assert_eq!(lucky["unpromised"][0]["setting"], "delivery = \"at-least-once\"");
+    assert_eq!(lucky["unpromised"][0]["setting"], "fencing = false");
     assert!(lucky["weak_settings"].is_null());
 }
 

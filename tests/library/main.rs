@@ -16,6 +16,7 @@ mod fates;
 mod hard_cases;
 mod links;
 mod machines;
+mod narration;
 mod nemesis;
 #[cfg(feature = "ops")]
 mod operations;

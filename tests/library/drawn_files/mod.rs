@@ -4,7 +4,7 @@
 //! wrong about each of these. `benches/false_alarms.rs` is the long form of this test.
 
 mod faults;
-mod file;
+pub(crate) mod file;
 mod known;
 mod schema;
 mod search;
